@@ -73,10 +73,10 @@ def header_of(file, entries):
         fields = fields_of(entry.english)
         values = ", ".join(f"&{name}" for name in fields)
         members = f"ErrorValue {', '.join(fields)}; " if fields else ""
-        result = "Phrase" if entry.code == "phrase" else "Error"
+        result, factory = ("LocalizedMessage", "localized_message") if entry.code == "phrase" else ("Error", "error")
         lines.append(
             f'struct {type_name(entry.reason)} {{ static constexpr std::string_view kReason = "{entry.reason}"; {members}'
-            f"operator {result}() const {{ return make_{result.lower()}(kReason, {{{values}}}); }} }};"
+            f"operator {result}() const {{ return make_{factory}(kReason, {{{values}}}); }} }};"
         )
     return "\n".join([*lines, "}", ""])
 

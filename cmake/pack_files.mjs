@@ -40,9 +40,9 @@ extern "C" const char cc_${site}[${size}];
 namespace cc::api::console {
 namespace {
 
-constexpr File kFiles[] = {
+constexpr EmbeddedFile kFiles[] = {
 ${lines.join("")}};
-[[maybe_unused]] const bool kEmbedded = embed(Site::${site}, kFiles);
+[[maybe_unused]] const bool kEmbedded = register_embedded_files(Bundle::${site}, kFiles);
 
 }  // namespace
 }  // namespace cc::api::console

@@ -19,12 +19,12 @@ ONE_WAY = [
 ]
 
 # Services and protocols open secrets for a caller. These files may get at them in another way, for these reasons.
-UNGUARDED = re.compile(r"unguarded\(|sealing::open_(draft|values)\(|keyring_?(\.|->)open\(")
+UNGUARDED = re.compile(r"unchecked_bytes\(|sealing::decrypt_(draft|values)\(|keyring_?(\.|->)decrypt\(")
 SERVES_CALLERS = ("src/server/service/", "src/server/api/")
 MAY_BE_UNGUARDED = (
     "src/server/service/secrets/",
     "src/server/service/configs/flat_config_cache.cc",  # parses for all callers; get() opens for each
-    "src/server/service/configs/explain.cc",  # one value, after try_open()
+    "src/server/service/configs/explain.cc",  # one value, after try_reveal()
     "src/server/service/configs/drafts.cc",  # checksums for a list, which masks them
     "src/server/service/gray/rollouts.cc",  # the contents of a command, for comparisons
     "src/server/service/change_requests/",  # the same

@@ -4,8 +4,8 @@
 #include "net/http/transport/static_build.h"
 
 namespace {
-constexpr cc::cli::Command kCommands[] = {{"agent", cc::cli::add_agent, "Keep files in sync with configs"},
-                                          {"run", cc::cli::add_run, "Start a program with its configs"}};
+constexpr cc::cli::CommandSpec kCommands[] = {{"agent", cc::cli::add_agent_command, "Keep files in sync with configs"},
+                                          {"run", cc::cli::add_run_command, "Start a program with its configs"}};
 constexpr cc::cli::CommandGroup kGroups[] = {{"Commands", kCommands}};
 }  // namespace
 
@@ -13,9 +13,9 @@ int main(int argc, char** argv) {
   cc::http::prepare_static_binary();
   return cc::cli::run(
       argc, argv,
-      {.meaning = "Files and environment variables from configs of a config-center server.",
-       .start = "Start here:\n  config-center-agent run --from dev/shop/default/application.yaml -- env\n"
+      {.description = "Files and environment variables from configs of a config-center server.",
+       .quick_start = "Start here:\n  config-center-agent run --from dev/shop/default/application.yaml -- env\n"
                 "  config-center-agent --config /etc/config-center/agent.yaml",
        .groups = kGroups,
-       .usual_command = "agent"});
+       .default_command = "agent"});
 }

@@ -18,18 +18,18 @@ const char* malloc_conf = "background_thread:true,max_background_threads:1,dirty
 namespace {
 
 // The time zones and the CA certificates of the system are preferred: they get its updates.
-void prepare_portable_program(const cc::Path& folder) {
+void prepare_portable_program(const cc::Path& directory) {
   ::prctl(PR_SET_NAME, "config-center");  // for ps and pgrep, which would show the loader
   cc::http::prepare_static_binary();
   cc::utf8_locale();
-  if (::access("/usr/share/zoneinfo/Europe", R_OK) != 0) ::setenv("TZDIR", (folder / "zoneinfo").c_str(), 0);
-  if (const std::string file = cc::http::other_ca_file(folder / "ca-certificates.crt"); !file.empty())
+  if (::access("/usr/share/zoneinfo/Europe", R_OK) != 0) ::setenv("TZDIR", (directory / "zoneinfo").c_str(), 0);
+  if (const std::string file = cc::http::find_system_ca_bundle(directory / "ca-certificates.crt"); !file.empty())
     ::setenv("SSL_CERT_FILE", file.c_str(), 0);
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (const auto folder = cc::portable_folder()) prepare_portable_program(*folder);
+  if (const auto directory = cc::portable_runtime_dir()) prepare_portable_program(*directory);
   return cc::cli::run(argc, argv);
 }

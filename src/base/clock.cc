@@ -4,22 +4,22 @@ namespace cc {
 
 using std::chrono::milliseconds;
 
-Mono SystemClock::now() const {
+SteadyTime SystemClock::now() const {
   return std::chrono::steady_clock::now();
 }
-Wall SystemClock::wall() const {
+Timestamp SystemClock::wall_time() const {
   return std::chrono::floor<milliseconds>(std::chrono::system_clock::now());
 }
 
-Mono ManualClock::now() const {
-  return Mono{milliseconds(elapsed_ms_.load())};
+SteadyTime ManualClock::now() const {
+  return SteadyTime{milliseconds(elapsed_ms_.load())};
 }
-Wall ManualClock::wall() const {
+Timestamp ManualClock::wall_time() const {
   using namespace std::chrono_literals;
   return std::chrono::sys_days(2026y / 1 / 1) + milliseconds(elapsed_ms_.load());
 }
-void ManualClock::advance(milliseconds by) {
-  elapsed_ms_ += by.count();
+void ManualClock::advance(milliseconds duration) {
+  elapsed_ms_ += duration.count();
 }
 
 }  // namespace cc

@@ -7,33 +7,33 @@
 
 namespace cc {
 
-using Mono = std::chrono::steady_clock::time_point;             // deadlines
-using Wall = std::chrono::sys_time<std::chrono::milliseconds>;  // history, audit, times shown to users
+using SteadyTime = std::chrono::steady_clock::time_point;             // deadlines
+using Timestamp = std::chrono::sys_time<std::chrono::milliseconds>;  // history, audit, times shown to users
 
 // Thread-safe.
-inline Mono mono_now() {
-  return Mono::clock::now();
+inline SteadyTime steady_now() {
+  return SteadyTime::clock::now();
 }
 
 class Clock {
  public:
   virtual ~Clock() = default;
-  virtual Mono now() const = 0;
-  virtual Wall wall() const = 0;
+  virtual SteadyTime now() const = 0;
+  virtual Timestamp wall_time() const = 0;
 };
 
 class SystemClock final : public Clock {
  public:
-  Mono now() const override;
-  Wall wall() const override;
+  SteadyTime now() const override;
+  Timestamp wall_time() const override;
 };
 
 // Advances only by advance(). Starts at 2026-01-01T00:00:00Z.
 class ManualClock final : public Clock {
  public:
-  Mono now() const override;
-  Wall wall() const override;
-  void advance(std::chrono::milliseconds by);
+  SteadyTime now() const override;
+  Timestamp wall_time() const override;
+  void advance(std::chrono::milliseconds duration);
 
  private:
   std::atomic<std::int64_t> elapsed_ms_{0};

@@ -10,11 +10,11 @@
 namespace cc {
 namespace {
 
-constexpr int kZstdQuickLevel = 1;
-constexpr std::size_t kLongPrefix = 16u << 10;  // the table of the quick level forgets the start of a longer one
-constexpr int kSmallestWindowLog = 10;
-constexpr int kLargestWindowLog = 27;  // what every decoder accepts
-constexpr std::size_t kLargestKeptContext = 256u << 10;
+constexpr int kZstdFastLevel = 1;
+constexpr std::size_t kLongPrefixBytes = 16u << 10;  // the table of the quick level forgets the start of a longer one
+constexpr int kMinWindowLog = 10;
+constexpr int kMaxWindowLog = 27;  // what every decoder accepts
+constexpr std::size_t kMaxCachedContextBytes = 256u << 10;
 
 using ZstdCompressor = std::unique_ptr<ZSTD_CCtx, decltype([](ZSTD_CCtx* context) { ZSTD_freeCCtx(context); })>;
 using ZstdDecompressor = std::unique_ptr<ZSTD_DCtx, decltype([](ZSTD_DCtx* context) { ZSTD_freeDCtx(context); })>;
@@ -27,21 +27,21 @@ std::string zstd_compress(std::string_view bytes, std::string_view prefix) {
   if (!context) context.reset(ZSTD_createCCtx());
   if (!context) throw std::bad_alloc();
   ZSTD_CCtx_reset(context.get(), ZSTD_reset_session_and_parameters);
-  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kZstdQuickLevel);
-  if (prefix.size() > kLongPrefix) {
-    const int both = static_cast<int>(std::bit_width(prefix.size() + bytes.size()));
-    ZSTD_CCtx_setParameter(context.get(), ZSTD_c_windowLog, std::clamp(both, kSmallestWindowLog, kLargestWindowLog));
+  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kZstdFastLevel);
+  if (prefix.size() > kLongPrefixBytes) {
+    const int window_log = static_cast<int>(std::bit_width(prefix.size() + bytes.size()));
+    ZSTD_CCtx_setParameter(context.get(), ZSTD_c_windowLog, std::clamp(window_log, kMinWindowLog, kMaxWindowLog));
     ZSTD_CCtx_setParameter(context.get(), ZSTD_c_enableLongDistanceMatching, 1);
   }
   if (!prefix.empty()) ZSTD_CCtx_refPrefix(context.get(), prefix.data(), prefix.size());
 
   std::string frame;
   std::size_t size = 0;
-  frame.resize_and_overwrite(ZSTD_compressBound(bytes.size()), [&](char* to, std::size_t room) {
-    size = ZSTD_compress2(context.get(), to, room, bytes.data(), bytes.size());
+  frame.resize_and_overwrite(ZSTD_compressBound(bytes.size()), [&](char* buffer, std::size_t capacity) {
+    size = ZSTD_compress2(context.get(), buffer, capacity, bytes.data(), bytes.size());
     return ZSTD_isError(size) != 0 ? 0 : size;
   });
-  if (ZSTD_sizeof_CCtx(context.get()) > kLargestKeptContext) context.reset();
+  if (ZSTD_sizeof_CCtx(context.get()) > kMaxCachedContextBytes) context.reset();
   if (ZSTD_isError(size) != 0) throw std::bad_alloc();  // there is room for any result, so nothing else can fail
   frame.shrink_to_fit();
   return frame;

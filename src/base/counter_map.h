@@ -12,13 +12,13 @@ namespace cc {
 
 class CounterMap {
  public:
-  void add(std::string_view name, std::uint64_t more = 1) {
+  void add(std::string_view name, std::uint64_t amount = 1) {
     auto count = counts_.find(name);
     if (count == counts_.end()) {
       const std::lock_guard lock(mutex_);
       count = counts_.try_emplace(std::string(name)).first;
     }
-    count->second.store(count->second.load(std::memory_order_relaxed) + more, std::memory_order_relaxed);
+    count->second.store(count->second.load(std::memory_order_relaxed) + amount, std::memory_order_relaxed);
   }
 
   // Only on the thread that increments them.
@@ -28,7 +28,7 @@ class CounterMap {
   }
 
   // Adds the counters to `counts`.
-  void sample(std::map<std::string, std::uint64_t>& counts) const {
+  void merge_into(std::map<std::string, std::uint64_t>& counts) const {
     const std::lock_guard lock(mutex_);
     for (const auto& [name, count] : counts_)
       counts[name] += count.load(std::memory_order_relaxed);

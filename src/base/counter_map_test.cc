@@ -8,14 +8,14 @@ namespace cc {
 namespace {
 
 TEST(CounterMap, AddsUpTheCountsOfThreads) {
-  CounterMap one, two;
-  one.add("prod");
-  one.add("prod");
-  one.add("dev");
-  two.add("prod");
+  CounterMap first, second;
+  first.add("prod");
+  first.add("prod");
+  first.add("dev");
+  second.add("prod");
   std::map<std::string, std::uint64_t> counts;
-  one.sample(counts);
-  two.sample(counts);
+  first.merge_into(counts);
+  second.merge_into(counts);
   EXPECT_EQ(counts, (std::map<std::string, std::uint64_t>{{"dev", 1}, {"prod", 3}}));
 }
 
@@ -29,7 +29,7 @@ TEST(CounterMap, CanBeReadWhileCounting) {
   std::uint64_t last = 0;
   while (last < 10'000) {
     std::map<std::string, std::uint64_t> counts;
-    counters.sample(counts);
+    counters.merge_into(counts);
     std::uint64_t sum = 0;
     for (const auto& [name, count] : counts)
       sum += count;

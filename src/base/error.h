@@ -47,14 +47,14 @@ enum class Code {
 std::string_view to_string(Code code) noexcept;
 
 // The reverse; `internal` for an unknown name.
-Code code_of(std::string_view name) noexcept;
+Code parse_error_code(std::string_view name) noexcept;
 
 enum class ErrorLanguage { english, chinese };
 
 class ErrorValue;
 
 // A part of a sentence, in no language yet.
-struct Phrase {
+struct LocalizedMessage {
   std::string_view reason;  // its name in the catalog
   boost::json::object values;
 };
@@ -62,7 +62,7 @@ struct Phrase {
 struct Error {
   // Defined in error.cc: if they were inline, each TRY would expand them. Only a failure pays for the call.
   Error() noexcept;
-  Error(Code of_code, std::string with_message, std::string with_details = {}) noexcept;
+  Error(Code error_code, std::string error_message, std::string details_json = {}) noexcept;
   Error(const Error& other);
   Error(Error&& other) noexcept;
   Error& operator=(const Error& other);
@@ -74,16 +74,16 @@ struct Error {
   // Change it only by with_context() and with_advice(), which keep the values in step.
   std::string message;
   std::string details = {};  // for programs: a JSON object as text, or empty
-  bool repeated = false;     // the error of an earlier request with the same idempotency key
+  bool replayed = false;     // the error of an earlier request with the same idempotency key
   // A name of the catalog, valid forever. Empty: there is only the message, e.g. of a library or of a newer server.
   std::string_view reason = {};
   // By the names of the sentence's fields: texts, numbers, lists, and {"reason","values"} for phrases and causes.
   // They reveal as much as the message: who hides one must hide the other.
   boost::json::object values = {};
 
-  template <class Declared>
+  template <class Reason>
   [[nodiscard]] bool is() const noexcept {
-    return reason == Declared::kReason;
+    return reason == Reason::kReason;
   }
 
   // "<context>: <sentence>", with the same code and reason. `context`: a name or a phrase.
@@ -98,15 +98,15 @@ class ErrorValue {
   ErrorValue(std::string_view text);  // bytes that are not UTF-8 become \xNN
   ErrorValue(const std::string& text) : ErrorValue(std::string_view(text)) {}
   ErrorValue(const char* text) : ErrorValue(std::string_view(text)) {}
-  ErrorValue(const Phrase& phrase);
+  ErrorValue(const LocalizedMessage& message);
   ErrorValue(const Error& cause);
   template <std::integral Number>
     requires(sizeof(Number) > 1)
   ErrorValue(Number number) : json_(number) {}
-  template <class Declared>
-    requires requires { Declared::kReason; }
-  ErrorValue(const Declared& declared)
-      : ErrorValue(static_cast<std::conditional_t<std::convertible_to<Declared, Phrase>, Phrase, Error>>(declared)) {}
+  template <class Reason>
+    requires requires { Reason::kReason; }
+  ErrorValue(const Reason& reason)
+      : ErrorValue(static_cast<std::conditional_t<std::convertible_to<Reason, LocalizedMessage>, LocalizedMessage, Error>>(reason)) {}
   // Written with the comma of the language.
   template <std::ranges::input_range List>
     requires(!std::convertible_to<List, std::string_view> && !std::same_as<std::ranges::range_value_t<List>, char> &&
@@ -123,8 +123,8 @@ class ErrorValue {
 };
 
 // The error's sentence in a language. Its message, if it has no reason or its values do not fit this release.
-std::string sentence_of(const Error& error, ErrorLanguage language);
-std::string sentence_of(const ErrorValue& value, ErrorLanguage language);
+std::string format_message(const Error& error, ErrorLanguage language);
+std::string format_message(const ErrorValue& value, ErrorLanguage language);
 
 // An error that was stored, or that another process has sent. It keeps `message` if there is one; otherwise the
 // sentence is made in the words of this release. An unknown reason is dropped.
@@ -132,6 +132,6 @@ Error restore_error(Code code, std::string_view reason, boost::json::object valu
 
 // For the generated code. `values`: in the order of the English sentence.
 Error make_error(std::string_view reason, std::initializer_list<const ErrorValue*> values);
-Phrase make_phrase(std::string_view reason, std::initializer_list<const ErrorValue*> values);
+LocalizedMessage make_localized_message(std::string_view reason, std::initializer_list<const ErrorValue*> values);
 
 }  // namespace cc

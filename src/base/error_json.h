@@ -11,21 +11,21 @@
 namespace cc {
 
 // The members of a JSON object; none if the text is something else.
-boost::json::object object_in(std::string_view text);
-inline boost::json::object details_of(const Error& error) {
-  return object_in(error.details);
+boost::json::object parse_object_or_empty(std::string_view text);
+inline boost::json::object error_details(const Error& error) {
+  return parse_object_or_empty(error.details);
 }
 
 // {"code","message","reason","values","details"}; the last three only if the error has them.
-boost::json::object error_json(const Error& error);
+boost::json::object error_to_json(const Error& error);
 // The reverse, for JSON of another process. nullopt without code and message. Of an error whose values are too large
 // or too deep for a sentence, only the message is kept.
 std::optional<Error> error_from_json(const boost::json::value& json);
 
 // An error as a problem of a file or a draft: {"message","sentence":{"reason","values"}} and the members of its
 // details. These have a "reason" of their own, which is the message without name and position.
-boost::json::object problem_json(const Error& error);
+boost::json::object error_to_problem_json(const Error& error);
 // The reverse, without code and details.
-Error error_from_problem(const boost::json::value& problem);
+Error error_from_problem_json(const boost::json::value& problem);
 
 }  // namespace cc

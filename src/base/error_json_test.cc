@@ -19,17 +19,17 @@ Error with_causes(int count) {
 
 TEST(ErrorJson, KeepsAllPartsOfAnError) {
   const Error sent = fail(with_causes(2).with_advice(errors::DidYouMean{.name = "x"}), R"({"line":1})").error();
-  const Error got = error_from_json(error_json(sent)).value();
+  const Error got = error_from_json(error_to_json(sent)).value();
   EXPECT_EQ(got.code, sent.code);
   EXPECT_EQ(got.message, sent.message);
   EXPECT_EQ(got.details, sent.details);
-  EXPECT_EQ(sentence_of(got, ErrorLanguage::chinese), "first；您是否想输入“x”？");
-  EXPECT_EQ(error_from_problem(problem_json(sent)).values, sent.values);
+  EXPECT_EQ(format_message(got, ErrorLanguage::chinese), "first；您是否想输入“x”？");
+  EXPECT_EQ(error_from_problem_json(error_to_problem_json(sent)).values, sent.values);
 }
 
 TEST(ErrorJson, KeepsOnlyTheMessageIfTheValuesAreTooDeepOrTooLarge) {
   for (const Error& sent : {with_causes(12), Error(errors::Other{.text = std::string(100'000, 'x')})}) {
-    const Error got = error_from_json(error_json(sent)).value();
+    const Error got = error_from_json(error_to_json(sent)).value();
     EXPECT_EQ(got.reason, "");
     EXPECT_EQ(got.message, sent.message);
   }
@@ -41,7 +41,7 @@ TEST(ErrorJson, KeepsOnlyTheMessageIfRepeatedFieldsMultiplyTheSentence) {
     sent = boost::json::object{{"reason", "template_key_not_single"}, {"values", boost::json::object{{"name", sent}}}};
   sent.as_object()["code"] = "invalid_argument";
   sent.as_object()["message"] = "short";
-  EXPECT_EQ(sentence_of(error_from_json(sent).value(), ErrorLanguage::chinese).size(), 5U);
+  EXPECT_EQ(format_message(error_from_json(sent).value(), ErrorLanguage::chinese).size(), 5U);
 }
 
 TEST(ErrorJson, NeedsCodeAndMessage) {

@@ -8,9 +8,9 @@
 namespace cc {
 
 template <std::unsigned_integral T>
-void put_little_endian(char* to, T value) {
+void put_little_endian(char* out, T value) {
   for (std::size_t i = 0; i < sizeof(T); ++i)
-    to[i] = static_cast<char>(static_cast<unsigned char>(value >> (8 * i)));
+    out[i] = static_cast<char>(static_cast<unsigned char>(value >> (8 * i)));
 }
 
 // requires: bytes.size() >= sizeof(T)

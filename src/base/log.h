@@ -18,23 +18,23 @@
 namespace cc {
 
 enum class LogLevel { trace, debug, info, warn, error, off };
-enum class LogStyle { automatic, text, json };
+enum class LogFormat { automatic, text, json };
 
 Result<LogLevel> parse_log_level(std::string_view text);
 void set_log_level(LogLevel level);  // thread-safe; also at run time (SIGHUP)
 LogLevel log_level() noexcept;
-void set_log_style(LogStyle style);  // once, at start
-bool log_is_json();
+void set_log_format(LogFormat format);  // once, at start
+bool is_json_logging();
 
 struct LogField {
-  LogField(std::string_view name_, std::string_view value_) : name(name_), value(std::string(value_)) {}
-  LogField(std::string_view name_, const char* value_) : name(name_), value(std::string(value_)) {}
-  LogField(std::string_view name_, const std::string& value_) : name(name_), value(value_) {}
-  LogField(std::string_view name_, bool value_) : name(name_), value(value_) {}
-  LogField(std::string_view name_, double value_) : name(name_), value(value_) {}
+  LogField(std::string_view field_name, std::string_view field_value) : name(field_name), value(std::string(field_value)) {}
+  LogField(std::string_view field_name, const char* field_value) : name(field_name), value(std::string(field_value)) {}
+  LogField(std::string_view field_name, const std::string& field_value) : name(field_name), value(field_value) {}
+  LogField(std::string_view field_name, bool field_value) : name(field_name), value(field_value) {}
+  LogField(std::string_view field_name, double field_value) : name(field_name), value(field_value) {}
   template <std::integral T>
-  LogField(std::string_view name_, T value_) : name(name_), value(static_cast<std::int64_t>(value_)) {}
-  LogField(std::string_view name_, const Error& error) : name(name_), value(error.message) {}
+  LogField(std::string_view field_name, T field_value) : name(field_name), value(static_cast<std::int64_t>(field_value)) {}
+  LogField(std::string_view field_name, const Error& error) : name(field_name), value(error.message) {}
 
   std::string_view name;
   std::variant<std::string, bool, double, std::int64_t> value;
@@ -44,14 +44,14 @@ class Logger {
  public:
   constexpr explicit Logger(std::string_view module) : module_(module) {}
   using Fields = std::initializer_list<LogField>;
-  void debug(std::string_view sentence, Fields fields = {}) const { write(LogLevel::debug, sentence, fields); }
-  void info(std::string_view sentence, Fields fields = {}) const { write(LogLevel::info, sentence, fields); }
-  void warn(std::string_view sentence, Fields fields = {}) const { write(LogLevel::warn, sentence, fields); }
-  void error(std::string_view sentence, Fields fields = {}) const { write(LogLevel::error, sentence, fields); }
+  void debug(std::string_view message, Fields fields = {}) const { write(LogLevel::debug, message, fields); }
+  void info(std::string_view message, Fields fields = {}) const { write(LogLevel::info, message, fields); }
+  void warn(std::string_view message, Fields fields = {}) const { write(LogLevel::warn, message, fields); }
+  void error(std::string_view message, Fields fields = {}) const { write(LogLevel::error, message, fields); }
   bool enabled(LogLevel level) const noexcept { return level >= log_level(); }
 
  private:
-  void write(LogLevel level, std::string_view sentence, Fields fields) const;
+  void write(LogLevel level, std::string_view message, Fields fields) const;
   std::string_view module_;
 };
 

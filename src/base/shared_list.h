@@ -17,44 +17,44 @@
 namespace cc {
 
 template <class T, std::string T::* Name>
-class SharedList {
+class SharedSortedList {
   using Items = std::vector<std::shared_ptr<const T>>;
 
  public:
   using value_type = T;
   using const_iterator = boost::indirect_iterator<typename Items::const_iterator, const T>;
 
-  SharedList() = default;
-  explicit SharedList(std::vector<T> all) {
-    std::ranges::stable_sort(all, {}, Name);
+  SharedSortedList() = default;
+  explicit SharedSortedList(std::vector<T> values) {
+    std::ranges::stable_sort(values, {}, Name);
     Items items;
-    items.reserve(all.size());
-    for (T& each : all)
-      items.push_back(std::make_shared<const T>(std::move(each)));
+    items.reserve(values.size());
+    for (T& value : values)
+      items.push_back(std::make_shared<const T>(std::move(value)));
     items_ = std::make_shared<const Items>(std::move(items));
   }
 
-  // The list without the items of these `names`, and with `added`. requires: `names` has the names of `added`
-  SharedList replacing(std::span<const std::string> names, std::vector<T> added) const {
-    if (names.empty()) return *this;
+  // The list without the items of these `removed_names`, and with `added`. requires: `removed_names` has the names of `added`
+  SharedSortedList with_changes(std::span<const std::string> removed_names, std::vector<T> added) const {
+    if (removed_names.empty()) return *this;
     Items items = *items_;
-    for (const std::string& name : names) {
-      const auto at = place_of(items, name);
-      if (at != items.end() && name_of(*at) == name) items.erase(at);
+    for (const std::string& name : removed_names) {
+      const auto it = lower_bound(items, name);
+      if (it != items.end() && item_name(*it) == name) items.erase(it);
     }
-    for (T& each : added) {
-      const auto at = place_of(items, each.*Name);
-      items.insert(at, std::make_shared<const T>(std::move(each)));
+    for (T& value : added) {
+      const auto it = lower_bound(items, value.*Name);
+      items.insert(it, std::make_shared<const T>(std::move(value)));
     }
-    SharedList changed;
+    SharedSortedList changed;
     changed.items_ = std::make_shared<const Items>(std::move(items));
     return changed;
   }
 
   // Null if there is none. Valid as long as a list has the item.
   const T* find(std::string_view name) const {
-    const auto at = place_of(*items_, name);
-    return at != items_->end() && name_of(*at) == name ? at->get() : nullptr;
+    const auto it = lower_bound(*items_, name);
+    return it != items_->end() && item_name(*it) == name ? it->get() : nullptr;
   }
 
   const_iterator begin() const { return const_iterator(items_->begin()); }
@@ -64,9 +64,9 @@ class SharedList {
   const T& at(std::size_t index) const { return *items_->at(index); }
 
  private:
-  static std::string_view name_of(const std::shared_ptr<const T>& item) { return (*item).*Name; }
-  static typename Items::const_iterator place_of(const Items& items, std::string_view name) {
-    return std::ranges::lower_bound(items, name, {}, name_of);
+  static std::string_view item_name(const std::shared_ptr<const T>& item) { return (*item).*Name; }
+  static typename Items::const_iterator lower_bound(const Items& items, std::string_view name) {
+    return std::ranges::lower_bound(items, name, {}, item_name);
   }
 
   std::shared_ptr<const Items> items_ = std::make_shared<const Items>();

@@ -27,23 +27,23 @@ class HasReason {
 
   explicit HasReason(std::string_view reason, std::initializer_list<Field> fields = {});
 
-  bool matches(const ErrorValue& actual) const { return occurs_in(actual.json()); }
+  bool matches(const ErrorValue& actual) const { return matches_json(actual.json()); }
 
   bool MatchAndExplain(const ErrorValue& actual, std::ostream* explanation) const;
   void DescribeTo(std::ostream* out) const;
   void DescribeNegationTo(std::ostream* out) const;
 
  private:
-  bool occurs_in(const boost::json::value& value) const;
-  bool occurs_in_text(std::string_view text) const;
+  bool matches_json(const boost::json::value& value) const;
+  bool matches_text(std::string_view text) const;
 
   std::string reason_;
   std::string pattern_;  // the sentence, with a wildcard for each field that may have any value
 };
 
 // The English sentence of an error or phrase, for comparing a whole text.
-inline std::string message_for(const ErrorValue& error) {
-  return sentence_of(error, ErrorLanguage::english);
+inline std::string english_message(const ErrorValue& error) {
+  return format_message(error, ErrorLanguage::english);
 }
 
 }  // namespace cc

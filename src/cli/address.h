@@ -14,24 +14,24 @@
 namespace cc::cli {
 
 // "prod/order-service/default/application.yaml".
-Result<ConfigKey> parse_key(std::string_view text);
+Result<ConfigAddress> parse_config_address(std::string_view text);
 
 // A part of a key: "prod", "prod/shop", "prod/shop/default", or "prod/shop/default/app" for names with this prefix.
 // Empty members match everything.
-using Where = contract::KeyFilter;
-Result<Where> parse_where(std::string_view text);
+using AddressFilter = contract::AddressFilter;
+Result<AddressFilter> parse_address_filter(std::string_view text);
 
 // "3..5", "draft..published", "3" (3..published), "" (published..draft).
-struct VersionRange {
+struct ReleaseRange {
   std::string from, to;
-  bool operator==(const VersionRange&) const = default;
+  bool operator==(const ReleaseRange&) const = default;
 };
-Result<VersionRange> parse_range(std::string_view text);
+Result<ReleaseRange> parse_release_range(std::string_view text);
 
 // A revision as an ETag for If-Match: `"17"`.
-std::string etag_of(std::uint64_t revision);
+std::string format_etag(std::uint64_t revision);
 // The same for an option; empty if it is not given.
-std::string etag_of(const std::optional<std::uint64_t>& revision);
+std::string format_etag(const std::optional<std::uint64_t>& revision);
 
 // The value of --format, which may be empty.
 Result<std::optional<Format>> parse_format_option(std::string_view text);

@@ -15,27 +15,27 @@ namespace cc::cli {
 
 class Session;
 
-struct Command {
+struct CommandSpec {
   std::string_view name;
-  void (*add)(CLI::App& root, Session& session);
+  void (*register_command)(CLI::App& root, Session& session);
   std::string_view summary;  // for the program's --help, which has two commands in a line: at most 40 columns
 };
 
 struct CommandGroup {
   std::string_view heading;  // in --help
-  std::span<const Command> commands;
+  std::span<const CommandSpec> commands;
 };
 
-struct Program {
-  std::string meaning, start;  // for the top of --help
+struct ProgramSpec {
+  std::string description, quick_start;  // for the top of --help
   std::span<const CommandGroup> groups;
-  std::string notes{}, end{};   // for `help options`, and for the end of --help; each line ends with "\n"
-  std::string usual_command{};  // the default command, if the first word is an option; empty: none
+  std::string options_footer{}, help_footer{};   // for `help options`, and for the end of --help; each line ends with "\n"
+  std::string default_command{};  // the default command, if the first word is an option; empty: none
   // See cli/typed_names.h. nullptr: names are not checked.
-  Result<> (*check_places)(Session& session, const CLI::App& command) = nullptr;
-  Error (*with_meant_name)(Session& session, const CLI::App& command, Error error) = nullptr;
+  Result<> (*validate_scopes)(Session& session, const CLI::App& command) = nullptr;
+  Error (*add_name_suggestion)(Session& session, const CLI::App& command, Error error) = nullptr;
 };
-int run(int argc, char** argv, const Program& program);
+int run(int argc, char** argv, const ProgramSpec& program);
 
 // Runs the command in argv. Returns the exit status: 0 success, 1 failure, 2 usage error.
 int run(int argc, char** argv);

@@ -11,98 +11,98 @@ namespace cc::cli {
 class Session;
 
 // configs/
-void add_publish(CLI::App& root, Session& session);
-void add_get(CLI::App& root, Session& session);
-void add_set(CLI::App& root, Session& session);
-void add_edit(CLI::App& root, Session& session);
-void add_delete(CLI::App& root, Session& session);
-void add_list(CLI::App& root, Session& session);
-void add_search(CLI::App& root, Session& session);
-void add_history(CLI::App& root, Session& session);
-void add_diff(CLI::App& root, Session& session);
-void add_explain(CLI::App& root, Session& session);
-void add_rollback(CLI::App& root, Session& session);
-void add_lint(CLI::App& root, Session& session);
-void add_schema(CLI::App& root, Session& session);
-void add_secret(CLI::App& root, Session& session);
+void add_publish_command(CLI::App& root, Session& session);
+void add_get_command(CLI::App& root, Session& session);
+void add_set_command(CLI::App& root, Session& session);
+void add_edit_command(CLI::App& root, Session& session);
+void add_delete_command(CLI::App& root, Session& session);
+void add_list_command(CLI::App& root, Session& session);
+void add_search_command(CLI::App& root, Session& session);
+void add_history_command(CLI::App& root, Session& session);
+void add_diff_command(CLI::App& root, Session& session);
+void add_explain_command(CLI::App& root, Session& session);
+void add_rollback_command(CLI::App& root, Session& session);
+void add_lint_command(CLI::App& root, Session& session);
+void add_schema_command(CLI::App& root, Session& session);
+void add_secret_command(CLI::App& root, Session& session);
 
 // releases/
-void add_draft(CLI::App& root, Session& session);
-void add_change(CLI::App& root, Session& session);
-void add_gray(CLI::App& root, Session& session);
-void add_promote(CLI::App& root, Session& session);
-void add_apply(CLI::App& root, Session& session);
-void add_export(CLI::App& root, Session& session);
+void add_draft_command(CLI::App& root, Session& session);
+void add_change_request_command(CLI::App& root, Session& session);
+void add_gray_command(CLI::App& root, Session& session);
+void add_promote_command(CLI::App& root, Session& session);
+void add_apply_command(CLI::App& root, Session& session);
+void add_export_command(CLI::App& root, Session& session);
 
 // clients/
-void add_run(CLI::App& root, Session& session);
-void add_agent(CLI::App& root, Session& session);
-void add_watch(CLI::App& root, Session& session);
-void add_instances(CLI::App& root, Session& session);
+void add_run_command(CLI::App& root, Session& session);
+void add_agent_command(CLI::App& root, Session& session);
+void add_watch_command(CLI::App& root, Session& session);
+void add_instances_command(CLI::App& root, Session& session);
 
 // administration/
-void add_login(CLI::App& root, Session& session);
-void add_user(CLI::App& root, Session& session);
-void add_ldap(CLI::App& root, Session& session);
-void add_roles(CLI::App& user, Session& session);
-void add_whoami(CLI::App& user, Session& session);
-void add_logout(CLI::App& user, Session& session);
-void add_team(CLI::App& root, Session& session);
-void add_key(CLI::App& root, Session& session);
-void add_env(CLI::App& root, Session& session);
-void add_env_keys(CLI::App& env, Session& session);
-void add_app(CLI::App& root, Session& session);
-void add_app_cluster(CLI::App& app, Session& session);
-void add_app_access(CLI::App& app, Session& session);
-void add_mapping(CLI::App& app, Session& session);
-void add_notify(CLI::App& root, Session& session);
-void add_audit(CLI::App& root, Session& session);
-void add_completion(CLI::App& root, Session& session);
+void add_login_command(CLI::App& root, Session& session);
+void add_user_command(CLI::App& root, Session& session);
+void add_ldap_command(CLI::App& root, Session& session);
+void add_roles_command(CLI::App& parent, Session& session);
+void add_whoami_command(CLI::App& parent, Session& session);
+void add_logout_command(CLI::App& parent, Session& session);
+void add_team_command(CLI::App& root, Session& session);
+void add_access_key_command(CLI::App& root, Session& session);
+void add_env_command(CLI::App& root, Session& session);
+void add_env_keys_command(CLI::App& parent, Session& session);
+void add_app_command(CLI::App& root, Session& session);
+void add_app_cluster_command(CLI::App& parent, Session& session);
+void add_app_access_command(CLI::App& parent, Session& session);
+void add_mapping_command(CLI::App& parent, Session& session);
+void add_notify_command(CLI::App& root, Session& session);
+void add_audit_command(CLI::App& root, Session& session);
+void add_completion_command(CLI::App& root, Session& session);
 
 // servers/
-void add_demo(CLI::App& root, Session& session);
-void add_serve(CLI::App& root, Session& session);
-void add_node(CLI::App& root, Session& session);
-void add_health(CLI::App& group, Session& session);
-void add_settings(CLI::App& parent, Session& session);
-void add_metrics(CLI::App& group, Session& session);
-void add_node_maintenance(CLI::App& group, Session& session);
-void add_backup(CLI::App& root, Session& session);
-void add_restore(CLI::App& group, Session& session);
+void add_demo_command(CLI::App& root, Session& session);
+void add_serve_command(CLI::App& root, Session& session);
+void add_node_command(CLI::App& root, Session& session);
+void add_health_command(CLI::App& parent, Session& session);
+void add_settings_command(CLI::App& parent, Session& session);
+void add_metrics_command(CLI::App& parent, Session& session);
+void add_node_maintenance_command(CLI::App& parent, Session& session);
+void add_backup_command(CLI::App& root, Session& session);
+void add_restore_command(CLI::App& parent, Session& session);
 
 // servers/cluster/
-void add_cluster(CLI::App& root, Session& session);
-void add_cluster_status(CLI::App& group, Session& session);
-void add_cluster_changes(CLI::App& group, Session& session);
-void add_cluster_members(CLI::App& group, Session& session);
-void add_cluster_recover(CLI::App& group, Session& session);
-void add_probe(CLI::App& group, Session& session);
-void add_archive(CLI::App& parent, Session& session);
-void add_edge(CLI::App& parent, Session& session);
-void add_encryption(CLI::App& parent, Session& session);
+void add_cluster_command(CLI::App& root, Session& session);
+void add_cluster_status_command(CLI::App& parent, Session& session);
+void add_cluster_membership_commands(CLI::App& parent, Session& session);
+void add_set_members_command(CLI::App& parent, Session& session);
+void add_cluster_recover_command(CLI::App& parent, Session& session);
+void add_probe_command(CLI::App& parent, Session& session);
+void add_archive_command(CLI::App& parent, Session& session);
+void add_edge_command(CLI::App& parent, Session& session);
+void add_encryption_command(CLI::App& parent, Session& session);
 
 // servers/doctor/
-void add_doctor(CLI::App& root, Session& session);
+void add_doctor_command(CLI::App& root, Session& session);
 
 // servers/deploy/
-void add_deploy(CLI::App& root, Session& session);
-void add_topology(CLI::App& parent, Session& session);
-void add_check_environment(CLI::App& group, Session& session);
-void add_plan(CLI::App& group, Session& session);
-void add_deploy_apply(CLI::App& group, Session& session);
-void add_services(CLI::App& group, Session& session);     // status, start, stop, restart, reload, logs
-void add_hosts(CLI::App& group, Session& session);        // exec, diagnose, destroy
-void add_deployments(CLI::App& group, Session& session);  // list, show, rollback, backup, restore, unlock
-void add_scale(CLI::App& parent, Session& session);
-void add_failover(CLI::App& parent, Session& session);
-void add_maintenance(CLI::App& parent, Session& session);
-void add_monitoring(CLI::App& parent, Session& session);
-void add_monitoring_check(CLI::App& group, Session& session);
-void add_monitoring_query(CLI::App& group, Session& session);
-void add_monitoring_routes(CLI::App& group, Session& session);
-void add_monitoring_test_alert(CLI::App& group, Session& session);
-void add_playground(CLI::App& group, Session& session);
-void add_container(CLI::App& parent, Session& session);
-void add_kubernetes(CLI::App& parent, Session& session);
+void add_deploy_command(CLI::App& root, Session& session);
+void add_topology_command(CLI::App& parent, Session& session);
+void add_check_environment_command(CLI::App& parent, Session& session);
+void add_plan_command(CLI::App& parent, Session& session);
+void add_deploy_apply_command(CLI::App& parent, Session& session);
+void add_service_commands(CLI::App& parent, Session& session);     // status, start, stop, restart, reload, logs
+void add_host_commands(CLI::App& parent, Session& session);        // exec, diagnose, destroy
+void add_deployment_commands(CLI::App& parent, Session& session);  // list, show, rollback, backup, restore, unlock
+void add_scale_command(CLI::App& parent, Session& session);
+void add_failover_command(CLI::App& parent, Session& session);
+void add_maintenance_command(CLI::App& parent, Session& session);
+void add_monitoring_command(CLI::App& parent, Session& session);
+void add_monitoring_check_command(CLI::App& parent, Session& session);
+void add_monitoring_query_command(CLI::App& parent, Session& session);
+void add_monitoring_routes_command(CLI::App& parent, Session& session);
+void add_monitoring_test_alert_command(CLI::App& parent, Session& session);
+void add_playground_command(CLI::App& parent, Session& session);
+void add_container_command(CLI::App& parent, Session& session);
+void add_kubernetes_command(CLI::App& parent, Session& session);
 
 }  // namespace cc::cli

@@ -14,13 +14,13 @@ namespace cc::cli {
 namespace {
 
 // The completion for options and arguments, by the value name in --help.
-const std::map<std::string_view, Completion::Ask> kAsked = {
-    {"CONFIG", Completion::Ask::config_keys}, {"CONFIG|PREFIX", Completion::Ask::config_keys},
-    {"WHERE", Completion::Ask::config_keys},  {"PLACE", Completion::Ask::config_keys},
-    {"FILE", Completion::Ask::files},         {"DIR|ZIP", Completion::Ask::files},
-    {"ENV", Completion::Ask::environments},   {"APP", Completion::Ask::applications},
-    {"USER", Completion::Ask::users},         {"PLACE|A..B", Completion::Ask::config_keys},
-    {"DIR|ZIP|URL", Completion::Ask::files}};
+const std::map<std::string_view, CompletionResult::Source> kCompletionSources = {
+    {"CONFIG", CompletionResult::Source::config_addresses}, {"CONFIG|PREFIX", CompletionResult::Source::config_addresses},
+    {"WHERE", CompletionResult::Source::config_addresses},  {"PLACE", CompletionResult::Source::config_addresses},
+    {"FILE", CompletionResult::Source::files},         {"DIR|ZIP", CompletionResult::Source::files},
+    {"ENV", CompletionResult::Source::environments},   {"APP", CompletionResult::Source::applications},
+    {"USER", CompletionResult::Source::users},         {"PLACE|A..B", CompletionResult::Source::config_addresses},
+    {"DIR|ZIP|URL", CompletionResult::Source::files}};
 const std::map<std::string_view, std::vector<std::string>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},
     {"FORMAT", format_names()},
@@ -39,119 +39,119 @@ bool takes_value(const CLI::Option& option) {
   return option.get_items_expected_max() > 0;
 }
 
-std::vector<const CLI::App*> subcommands_of(const CLI::App& command) {
+std::vector<const CLI::App*> visible_subcommands(const CLI::App& command) {
   std::vector<const CLI::App*> out;
-  for (const CLI::App* each : command.get_subcommands([](const CLI::App*) { return true; }))
-    if (!each->get_group().empty()) out.push_back(each);
+  for (const CLI::App* subcommand : command.get_subcommands([](const CLI::App*) { return true; }))
+    if (!subcommand->get_group().empty()) out.push_back(subcommand);
   return out;
 }
 
 // Only the first part of the description is shown next to a candidate.
-std::string brief(const std::string& description) {
-  const std::string text = translation_of(description);
+std::string short_description(const std::string& description) {
+  const std::string text = translate(description);
   return text.substr(0, std::min(text.find(';'), text.find("；")));
 }
 
-void add_if(std::vector<Candidate>& out, std::string text, std::string description, std::string_view start) {
-  if (text.starts_with(start)) out.push_back({std::move(text), std::move(description)});
+void add_if_prefix_matches(std::vector<CompletionCandidate>& out, std::string text, std::string description, std::string_view prefix) {
+  if (text.starts_with(prefix)) out.push_back({std::move(text), std::move(description)});
 }
 
-void add_value(Completion& completion, const CLI::Option& option, std::string_view start) {
-  const std::string type = value_name(option);
-  if (const auto asked = kAsked.find(type); asked != kAsked.end()) completion.ask = asked->second;
+void complete_value(CompletionResult& completion, const CLI::Option& option, std::string_view prefix) {
+  const std::string type = option_value_name(option);
+  if (const auto source = kCompletionSources.find(type); source != kCompletionSources.end()) completion.source = source->second;
   if (const auto choices = kChoices.find(type); choices != kChoices.end())
-    for (const std::string_view each : choices->second)
-      add_if(completion.candidates, std::string(each), "", start);
+    for (const std::string_view choice : choices->second)
+      add_if_prefix_matches(completion.candidates, std::string(choice), "", prefix);
 }
 
-void add_options(Completion& completion, const CLI::App& command, std::string_view start) {
+void complete_options(CompletionResult& completion, const CLI::App& command, std::string_view prefix) {
   std::set<std::string> seen;
-  for (const CLI::App* at = &command; at != nullptr; at = at->get_parent()) {
-    for (const CLI::Option* option : at->get_options()) {
-      if (at != &command && option->get_group() != "Global options") continue;
+  for (const CLI::App* current = &command; current != nullptr; current = current->get_parent()) {
+    for (const CLI::Option* option : current->get_options()) {
+      if (current != &command && option->get_group() != "Global options") continue;
       for (const std::string& name : option->get_lnames())
         if (seen.insert(name).second)
-          add_if(completion.candidates, "--" + name, brief(option->get_description()), start);
+          add_if_prefix_matches(completion.candidates, "--" + name, short_description(option->get_description()), prefix);
     }
   }
 }
 
-void add_argument(Completion& completion, const CLI::App& command, std::size_t before, std::string_view start) {
+void complete_argument(CompletionResult& completion, const CLI::App& command, std::size_t position, std::string_view prefix) {
   std::vector<const CLI::Option*> arguments;
   for (const CLI::Option* option : command.get_options())
     if (option->get_positional()) arguments.push_back(option);
   if (arguments.empty()) return;
-  if (before < arguments.size()) return add_value(completion, *arguments[before], start);
-  if (arguments.back()->get_items_expected_max() > 1) add_value(completion, *arguments.back(), start);
+  if (position < arguments.size()) return complete_value(completion, *arguments[position], prefix);
+  if (arguments.back()->get_items_expected_max() > 1) complete_value(completion, *arguments.back(), prefix);
 }
 
 }  // namespace
 
-Completion complete(const CLI::App& root, const std::vector<std::string>& words) {
-  Completion completion;
+CompletionResult complete(const CLI::App& root, const std::vector<std::string>& words) {
+  CompletionResult completion;
   const CLI::App* command = &root;
-  const CLI::Option* waiting = nullptr;  // an option that still needs its value
+  const CLI::Option* pending_option = nullptr;  // an option that still needs its value
   std::size_t arguments = 0;
-  const auto note = [&](const CLI::Option& option, std::string_view value) {
+  const auto record_option = [&](const CLI::Option& option, std::string_view value) {
     if (option.check_lname("server")) completion.server = value;
-    if (option.check_lname("ca-file")) completion.tls.ca = value;
-    if (option.check_lname("cert-file")) completion.tls.certificate = value;
-    if (option.check_lname("key-file")) completion.tls.key = value;
+    if (option.check_lname("ca-file")) completion.tls.ca_file = value;
+    if (option.check_lname("cert-file")) completion.tls.cert_file = value;
+    if (option.check_lname("key-file")) completion.tls.key_file = value;
   };
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
     const std::string& word = words[i];
-    if (waiting != nullptr) {
-      note(*waiting, word);
-      waiting = nullptr;
+    if (pending_option != nullptr) {
+      record_option(*pending_option, word);
+      pending_option = nullptr;
     } else if (word.starts_with('-') && word != "-") {
       const std::size_t equals = word.find('=');
       const CLI::Option* option = find_option(command, word.substr(0, equals));
       if (option == nullptr || !takes_value(*option)) continue;
       if (equals == std::string::npos) {
-        waiting = option;
+        pending_option = option;
       } else {
-        note(*option, std::string_view(word).substr(equals + 1));
+        record_option(*option, std::string_view(word).substr(equals + 1));
       }
-    } else if (const auto all = subcommands_of(*command); !all.empty()) {
-      const auto found = std::ranges::find_if(all, [&](const CLI::App* each) { return each->check_name(word); });
-      if (found == all.end()) return completion;
+    } else if (const auto subcommands = visible_subcommands(*command); !subcommands.empty()) {
+      const auto found = std::ranges::find_if(subcommands, [&](const CLI::App* subcommand) { return subcommand->check_name(word); });
+      if (found == subcommands.end()) return completion;
       command = *found;
     } else {
       ++arguments;
     }
   }
 
-  completion.typed = words.empty() ? "" : words.back();
-  std::string& typed = completion.typed;
-  if (waiting != nullptr) {
-    add_value(completion, *waiting, typed);
-  } else if (const std::size_t equals = typed.find('='); typed.starts_with("--") && equals != std::string::npos) {
-    const CLI::Option* option = find_option(command, typed.substr(0, equals));
-    completion.before = typed.substr(0, equals + 1);
-    typed.erase(0, equals + 1);
-    if (option != nullptr && takes_value(*option)) add_value(completion, *option, typed);
-  } else if (typed.starts_with('-')) {
-    add_options(completion, *command, typed);
-  } else if (const auto all = subcommands_of(*command); !all.empty()) {
-    for (const CLI::App* each : all)
-      add_if(completion.candidates, each->get_name(), brief(each->get_description()), typed);
+  completion.partial_word = words.empty() ? "" : words.back();
+  std::string& partial_word = completion.partial_word;
+  if (pending_option != nullptr) {
+    complete_value(completion, *pending_option, partial_word);
+  } else if (const std::size_t equals = partial_word.find('='); partial_word.starts_with("--") && equals != std::string::npos) {
+    const CLI::Option* option = find_option(command, partial_word.substr(0, equals));
+    completion.option_prefix = partial_word.substr(0, equals + 1);
+    partial_word.erase(0, equals + 1);
+    if (option != nullptr && takes_value(*option)) complete_value(completion, *option, partial_word);
+  } else if (partial_word.starts_with('-')) {
+    complete_options(completion, *command, partial_word);
+  } else if (const auto subcommands = visible_subcommands(*command); !subcommands.empty()) {
+    for (const CLI::App* subcommand : subcommands)
+      add_if_prefix_matches(completion.candidates, subcommand->get_name(), short_description(subcommand->get_description()), partial_word);
   } else {
-    add_argument(completion, *command, arguments, typed);
+    complete_argument(completion, *command, arguments, partial_word);
   }
   return completion;
 }
 
-std::vector<Candidate> next_steps(std::string_view typed, const std::vector<std::string>& keys) {
-  std::set<Candidate> steps;
-  for (const std::string& key : keys) {
-    if (!key.starts_with(typed)) continue;
-    const std::size_t slash = key.find('/', typed.size());
-    steps.insert({slash == std::string::npos ? key : key.substr(0, slash + 1), ""});
+std::vector<CompletionCandidate> complete_path_segment(std::string_view partial_word, const std::vector<std::string>& paths) {
+  std::set<CompletionCandidate> segments;
+  for (const std::string& path : paths) {
+    if (!path.starts_with(partial_word)) continue;
+    const std::size_t slash = path.find('/', partial_word.size());
+    segments.insert({slash == std::string::npos ? path : path.substr(0, slash + 1), ""});
   }
-  return {steps.begin(), steps.end()};
+  return {segments.begin(), segments.end()};
 }
 
-std::string_view bash_completion() {
+std::string_view bash_completion_script() {
   return R"script(# bash completion for config-center; load it with:  source <(config-center completion bash)
 # What could come next is asked of the program itself, as in: config-center __complete publish dev/
 _config_center() {
@@ -193,7 +193,7 @@ complete -F _config_center config-center
 )script";
 }
 
-std::string_view zsh_completion() {
+std::string_view zsh_completion_script() {
   return R"script(#compdef config-center
 # zsh completion for config-center; load it with:  source <(config-center completion zsh)
 # What could come next is asked of the program itself, as in: config-center __complete publish dev/

@@ -36,11 +36,11 @@ class Complete : public testing::Test {
 
   std::vector<std::string> texts_for(const std::vector<std::string>& words) const {
     std::vector<std::string> out;
-    for (const Candidate& each : complete(root, words).candidates)
-      out.push_back(each.text);
+    for (const CompletionCandidate& candidate : complete(root, words).candidates)
+      out.push_back(candidate.text);
     return out;
   }
-  Completion::Ask ask_for(const std::vector<std::string>& words) const { return complete(root, words).ask; }
+  CompletionResult::Source completion_source(const std::vector<std::string>& words) const { return complete(root, words).source; }
 
   CLI::App root{"", "config-center"};
   std::string text;
@@ -70,24 +70,24 @@ TEST_F(Complete, SuggestsOptionsOfTheCommandAndGlobalOnes) {
 TEST_F(Complete, SuggestsTheValuesOfAnOption) {
   EXPECT_THAT(texts_for({"get", "-o", ""}), ElementsAre("table", "json", "yaml"));
   EXPECT_THAT(texts_for({"draft", "save", "--format", "t"}), ElementsAre("toml", "text"));
-  EXPECT_EQ(ask_for({"get", "--output-file", ""}), Completion::Ask::files);
+  EXPECT_EQ(completion_source({"get", "--output-file", ""}), CompletionResult::Source::files);
 }
 
 TEST_F(Complete, SuggestsAValueAfterAnEqualsSign) {
-  const Completion completion = complete(root, {"draft", "save", "--format=t"});
-  EXPECT_EQ(completion.before, "--format=");
-  EXPECT_EQ(completion.typed, "t");
+  const CompletionResult completion = complete(root, {"draft", "save", "--format=t"});
+  EXPECT_EQ(completion.option_prefix, "--format=");
+  EXPECT_EQ(completion.partial_word, "t");
   EXPECT_THAT(texts_for({"draft", "save", "--format=t"}), ElementsAre("toml", "text"));
-  EXPECT_EQ(ask_for({"get", "--output-file=a"}), Completion::Ask::files);
+  EXPECT_EQ(completion_source({"get", "--output-file=a"}), CompletionResult::Source::files);
   EXPECT_THAT(texts_for({"get", "--nonsense=a"}), IsEmpty());
 }
 
 TEST_F(Complete, RequestsConfigKeysWhereTheyAreExpected) {
-  EXPECT_EQ(ask_for({"get", ""}), Completion::Ask::config_keys);
-  EXPECT_EQ(ask_for({"get", "-o", "json", "dev/"}), Completion::Ask::config_keys);
-  EXPECT_EQ(ask_for({"draft", "save", "--dry-run", ""}), Completion::Ask::config_keys);
-  EXPECT_EQ(ask_for({"get", "dev/shop/default/a", ""}), Completion::Ask::nothing) << "get takes one key";
-  EXPECT_EQ(ask_for({"watch", "dev/shop/", "dev/mail/", ""}), Completion::Ask::config_keys) << "watch takes many";
+  EXPECT_EQ(completion_source({"get", ""}), CompletionResult::Source::config_addresses);
+  EXPECT_EQ(completion_source({"get", "-o", "json", "dev/"}), CompletionResult::Source::config_addresses);
+  EXPECT_EQ(completion_source({"draft", "save", "--dry-run", ""}), CompletionResult::Source::config_addresses);
+  EXPECT_EQ(completion_source({"get", "dev/shop/default/a", ""}), CompletionResult::Source::none) << "get takes one key";
+  EXPECT_EQ(completion_source({"watch", "dev/shop/", "dev/mail/", ""}), CompletionResult::Source::config_addresses) << "watch takes many";
 }
 
 TEST_F(Complete, FindsTheServerOnTheCommandLine) {
@@ -99,20 +99,20 @@ TEST_F(Complete, FindsTheServerOnTheCommandLine) {
 TEST(NextSteps, StopAtTheNextSlash) {
   const std::vector<std::string> keys = {"dev/shop/default/a.yaml", "dev/shop/default/conf.d/b.yaml",
                                          "dev/shop/beijing/a.yaml", "dev/mail/default/a.yaml"};
-  EXPECT_THAT(next_steps("dev/", keys), ElementsAre(Candidate{"dev/mail/", ""}, Candidate{"dev/shop/", ""}));
-  EXPECT_THAT(next_steps("dev/s", keys), ElementsAre(Candidate{"dev/shop/", ""}));
-  EXPECT_THAT(next_steps("dev/shop/default/", keys),
-              ElementsAre(Candidate{"dev/shop/default/a.yaml", ""}, Candidate{"dev/shop/default/conf.d/", ""}));
-  EXPECT_THAT(next_steps("prod/", keys), IsEmpty());
+  EXPECT_THAT(complete_path_segment("dev/", keys), ElementsAre(CompletionCandidate{"dev/mail/", ""}, CompletionCandidate{"dev/shop/", ""}));
+  EXPECT_THAT(complete_path_segment("dev/s", keys), ElementsAre(CompletionCandidate{"dev/shop/", ""}));
+  EXPECT_THAT(complete_path_segment("dev/shop/default/", keys),
+              ElementsAre(CompletionCandidate{"dev/shop/default/a.yaml", ""}, CompletionCandidate{"dev/shop/default/conf.d/", ""}));
+  EXPECT_THAT(complete_path_segment("prod/", keys), IsEmpty());
 }
 
 TEST(CompletionScripts, CallTheProgramAndRegisterThemselves) {
-  for (const std::string_view script : {bash_completion(), zsh_completion()}) {
+  for (const std::string_view script : {bash_completion_script(), zsh_completion_script()}) {
     EXPECT_THAT(std::string(script), HasSubstr("__complete"));
     EXPECT_THAT(std::string(script), HasSubstr(":files"));
   }
-  EXPECT_THAT(std::string(bash_completion()), HasSubstr("complete -F _config_center config-center"));
-  EXPECT_TRUE(zsh_completion().starts_with("#compdef config-center\n"));
+  EXPECT_THAT(std::string(bash_completion_script()), HasSubstr("complete -F _config_center config-center"));
+  EXPECT_TRUE(zsh_completion_script().starts_with("#compdef config-center\n"));
 }
 
 }  // namespace

@@ -17,50 +17,50 @@ namespace cc::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kCompletionTimeout{1500};
-constexpr std::string_view kFiles = ":files";  // completed by the shell
+constexpr std::string_view kFilesDirective = ":files";  // completed by the shell
 
 // Of an item of any list, only what is completed. The whole records would enlarge config-center-agent.
 struct NamedItem {
-  std::string name, key;
+  std::string name, address;
 };
-contract::Record describe(contract::Of<NamedItem> of) {
-  return record(of, {}, contract::member<&NamedItem::name>("name").if_set(),
-                contract::member<&NamedItem::key>("key").if_set());
+contract::RecordDescriptor describe(contract::TypeTag<NamedItem> tag) {
+  return make_record(tag, {}, contract::member<&NamedItem::name>("name").omit_empty(),
+                contract::member<&NamedItem::address>("key").omit_empty());
 }
 template <class Request>
-using ListOfNames = contract::Operation<Request, Page<NamedItem>>;
+using NameListOperation = contract::Operation<Request, Page<NamedItem>>;
 
-constexpr ListOfNames<PageRequest> kEnvironmentNames{{.path = contract::kListEnvironments.path}};
-constexpr ListOfNames<PageRequest> kApplicationNames{{.path = contract::kListApplications.path}};
-constexpr ListOfNames<PageRequest> kUserNames{{.path = contract::kListUsers.path}};
-constexpr ListOfNames<contract::ConfigSearch> kConfigNames{{.path = contract::kListConfigs.path}};
+constexpr NameListOperation<PageRequest> kEnvironmentNames{{.path = contract::kListEnvironments.path}};
+constexpr NameListOperation<PageRequest> kApplicationNames{{.path = contract::kListApplications.path}};
+constexpr NameListOperation<PageRequest> kUserNames{{.path = contract::kListUsers.path}};
+constexpr NameListOperation<contract::ListConfigsRequest> kConfigNames{{.path = contract::kListConfigs.path}};
 
 // Sends requests to the server. Prints nothing if it does not answer.
-class QuietServer {
+class CompletionClient {
  public:
-  explicit QuietServer(Session& session) {
-    const auto url = session.server();
+  explicit CompletionClient(Session& session) {
+    const auto url = session.current_server_url();
     const auto token = session.token();
     const auto files = session.tls_files();
     if (!url || !token || !files) return;
-    auto client = http::Client::make({.url = *url,
-                                      .bearer = *token,
-                                      .ca_file = files->ca,
-                                      .cert_file = files->certificate,
-                                      .key_file = files->key,
+    auto client = http::Client::create({.url = *url,
+                                      .bearer_token = *token,
+                                      .ca_file = files->ca_file,
+                                      .cert_file = files->cert_file,
+                                      .key_file = files->key_file,
                                       .timeout = kCompletionTimeout});
     if (client) client_ = *std::move(client);
   }
 
   // The key or else the name of each item on the first page of a list.
   template <class Request>
-  std::vector<std::string> names(const ListOfNames<Request>& list, const Request& request) {
+  std::vector<std::string> list_names(const NameListOperation<Request>& list, const Request& request) {
     std::vector<std::string> out;
     if (!client_) return out;
     const auto page = client::call(*client_, list, request);
     if (!page) return out;
-    for (const NamedItem& each : page->items)
-      out.push_back(each.key.empty() ? each.name : each.key);
+    for (const NamedItem& item : page->items)
+      out.push_back(item.address.empty() ? item.name : item.address);
     return out;
   }
 
@@ -68,76 +68,76 @@ class QuietServer {
   std::optional<http::Client> client_;
 };
 
-std::vector<Candidate> config_keys(Session& session, std::string_view typed) {
-  QuietServer server(session);
-  const PageRequest all{.limit = PageRequest::kMaxItems};
-  if (typed.find('/') == std::string_view::npos) {
-    std::vector<std::string> environments = server.names(kEnvironmentNames, all);
-    for (std::string& each : environments)
-      each += '/';
-    return next_steps(typed, environments);
+std::vector<CompletionCandidate> complete_config_address(Session& session, std::string_view prefix) {
+  CompletionClient server(session);
+  const PageRequest max_page{.limit = PageRequest::kMaxItems};
+  if (prefix.find('/') == std::string_view::npos) {
+    std::vector<std::string> environments = server.list_names(kEnvironmentNames, max_page);
+    for (std::string& environment : environments)
+      environment += '/';
+    return complete_path_segment(prefix, environments);
   }
   // The server filters by complete segments. The incomplete last segment is compared here.
-  const auto where = parse_where(typed.substr(0, typed.rfind('/') + 1));
-  if (!where) return {};
-  return next_steps(typed, server.names(kConfigNames, {.where = *where, .page = all}));
+  const auto filter = parse_address_filter(prefix.substr(0, prefix.rfind('/') + 1));
+  if (!filter) return {};
+  return complete_path_segment(prefix, server.list_names(kConfigNames, {.filter = *filter, .page = max_page}));
 }
 
-std::vector<Candidate> starting_with(std::string_view typed, const std::vector<std::string>& names) {
-  std::vector<Candidate> out;
-  for (const std::string& each : names)
-    if (each.starts_with(typed)) out.push_back({each, ""});
+std::vector<CompletionCandidate> filter_by_prefix(std::string_view prefix, const std::vector<std::string>& names) {
+  std::vector<CompletionCandidate> out;
+  for (const std::string& name : names)
+    if (name.starts_with(prefix)) out.push_back({name, ""});
   return out;
 }
 
 }  // namespace
 
-int print_candidates(const CLI::App& root, Session& session, const std::vector<std::string>& words) {
-  Completion completion = complete(root, words);
+int print_completions(const CLI::App& root, Session& session, const std::vector<std::string>& words) {
+  CompletionResult completion = complete(root, words);
   session.server_option = completion.server;
   session.tls_option = completion.tls;
-  const std::string_view typed = completion.typed;
-  const PageRequest all{.limit = PageRequest::kMaxItems};
-  std::vector<Candidate> found;
-  switch (completion.ask) {
-    case Completion::Ask::nothing:
+  const std::string_view prefix = completion.partial_word;
+  const PageRequest max_page{.limit = PageRequest::kMaxItems};
+  std::vector<CompletionCandidate> found;
+  switch (completion.source) {
+    case CompletionResult::Source::none:
       break;
-    case Completion::Ask::files:
-      found = {{std::string(kFiles), ""}};
+    case CompletionResult::Source::files:
+      found = {{std::string(kFilesDirective), ""}};
       break;
-    case Completion::Ask::config_keys:
-      found = config_keys(session, typed);
+    case CompletionResult::Source::config_addresses:
+      found = complete_config_address(session, prefix);
       break;
-    case Completion::Ask::environments:
-      found = starting_with(typed, QuietServer(session).names(kEnvironmentNames, all));
+    case CompletionResult::Source::environments:
+      found = filter_by_prefix(prefix, CompletionClient(session).list_names(kEnvironmentNames, max_page));
       break;
-    case Completion::Ask::applications:
-      found = starting_with(typed, QuietServer(session).names(kApplicationNames, all));
+    case CompletionResult::Source::applications:
+      found = filter_by_prefix(prefix, CompletionClient(session).list_names(kApplicationNames, max_page));
       break;
-    case Completion::Ask::users:
-      found = starting_with(typed, QuietServer(session).names(kUserNames, all));
+    case CompletionResult::Source::users:
+      found = filter_by_prefix(prefix, CompletionClient(session).list_names(kUserNames, max_page));
       break;
   }
   found.insert(found.begin(), completion.candidates.begin(), completion.candidates.end());
   std::string out;
-  for (const Candidate& each : found) {
-    const std::string text = (each.text == kFiles ? "" : completion.before) + each.text;
-    out += each.description.empty() ? text + "\n" : text + "\t" + each.description + "\n";
+  for (const CompletionCandidate& candidate : found) {
+    const std::string text = (candidate.text == kFilesDirective ? "" : completion.option_prefix) + candidate.text;
+    out += candidate.description.empty() ? text + "\n" : text + "\t" + candidate.description + "\n";
   }
-  return write_output(out) ? 0 : 1;
+  return write_stdout(out) ? 0 : 1;
 }
 
-void add_completion(CLI::App& root, Session& session) {
+void add_completion_command(CLI::App& root, Session& session) {
   auto shell = std::make_shared<std::string>();
   CLI::App* command = add_command(root, "completion", "Print a shell completion script");
   command->add_option("shell", *shell, "bash or zsh")->required()->check(one_of({"bash", "zsh"}))->type_name("SHELL");
-  command->footer(examples({
+  command->footer(format_examples({
       "source <(config-center completion bash)                                     this shell",
       "config-center completion bash > /etc/bash_completion.d/config-center       all bash sessions",
       "config-center completion zsh > /usr/local/share/zsh/site-functions/_config-center",
   }));
-  on_run(*command, session,
-         [shell]() -> Result<> { return write_output(*shell == "bash" ? bash_completion() : zsh_completion()); });
+  set_handler(*command, session,
+         [shell]() -> Result<> { return write_stdout(*shell == "bash" ? bash_completion_script() : zsh_completion_script()); });
 }
 
 }  // namespace cc::cli

@@ -14,6 +14,6 @@ class Session;
 
 // Prints one candidate on each line, with a tab before its description. ":files" makes the shell complete file names.
 // Prints no errors: if the server does not answer, its candidates are missing.
-int print_candidates(const CLI::App& root, Session& session, const std::vector<std::string>& words);
+int print_completions(const CLI::App& root, Session& session, const std::vector<std::string>& words);
 
 }  // namespace cc::cli

@@ -12,77 +12,77 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::size_t kColumns = 110;
-constexpr std::size_t kFirstColumn = 34;
-constexpr std::size_t kNameColumn = 12;  // of a command in the help of the program
+constexpr std::size_t kHelpWidth = 110;
+constexpr std::size_t kFirstColumnWidth = 34;
+constexpr std::size_t kNameColumnWidth = 12;  // of a command in the help of the program
 
 // Translates the heading in the output of CLI11.
-std::string with_heading(std::string text, const std::string& heading) {
-  const std::size_t at = text.find(heading);
-  return at == std::string::npos ? text : text.replace(at, heading.size(), translation_of(heading));
+std::string translate_heading(std::string text, const std::string& heading) {
+  const std::size_t pos = text.find(heading);
+  return pos == std::string::npos ? text : text.replace(pos, heading.size(), translate(heading));
 }
 
 // A line below the options. In an example only the comment is translated, which begins after at least three blanks.
-std::string translated_line(const std::string& line) {
-  if (!line.starts_with("  ")) return translation_of(line);
-  const std::size_t blanks = line.find("   ", 2);
-  const std::size_t comment = blanks == std::string::npos ? blanks : line.find_first_not_of(' ', blanks);
-  return comment == std::string::npos ? line : line.substr(0, comment) + translation_of(line.substr(comment));
+std::string translate_help_line(const std::string& line) {
+  if (!line.starts_with("  ")) return translate(line);
+  const std::size_t gap = line.find("   ", 2);
+  const std::size_t comment = gap == std::string::npos ? gap : line.find_first_not_of(' ', gap);
+  return comment == std::string::npos ? line : line.substr(0, comment) + translate(line.substr(comment));
 }
 
 // Divides a word where a line can be broken: next to Chinese characters, but not before closing or after opening
 // punctuation.
-std::vector<std::string_view> parts_of(std::string_view word) {
+std::vector<std::string_view> split_at_break_points(std::string_view word) {
   constexpr std::string_view kClosing = "，。；：、？！）”》", kOpening = "（“《";
   std::vector<std::string_view> parts;
-  bool breaks = false;  // whether a line can be broken here
+  bool can_break = false;  // whether a line can be broken here
   std::size_t begin = 0;
-  for (std::size_t at = 0; at < word.size();) {
-    const std::string_view character = word.substr(at, first_character(word.substr(at)).step());
+  for (std::size_t pos = 0; pos < word.size();) {
+    const std::string_view character = word.substr(pos, decode_first_char(word.substr(pos)).bytes_to_advance());
     const bool wide = display_width(character) == 2;
-    if (at > begin && (wide || breaks) && !(wide && kClosing.contains(character)) &&
-        !(begin < at && kOpening.contains(word.substr(begin, at - begin)))) {
-      parts.push_back(word.substr(begin, at - begin));
-      begin = at;
+    if (pos > begin && (wide || can_break) && !(wide && kClosing.contains(character)) &&
+        !(begin < pos && kOpening.contains(word.substr(begin, pos - begin)))) {
+      parts.push_back(word.substr(begin, pos - begin));
+      begin = pos;
     }
-    breaks = wide;
-    at += character.size();
+    can_break = wide;
+    pos += character.size();
   }
   parts.push_back(word.substr(begin));
   return parts;
 }
 
-std::string translated_lines(std::string_view text) {
+std::string translate_help_lines(std::string_view text) {
   std::string out;
   for (const std::string_view line : split(trim(text), '\n'))
-    out += translated_line(std::string(line)) + "\n";
+    out += translate_help_line(std::string(line)) + "\n";
   return out;
 }
 
-std::string filled(std::string text, std::size_t width) {
+std::string pad_to_width(std::string text, std::size_t width) {
   return text.append(width - std::min(width - 1, display_width(text)), ' ');
 }
 
-std::string commands_in_two_columns(const CommandGroup& group) {
+std::string format_command_group(const CommandGroup& group) {
   const auto entry = [&](std::size_t index) {
-    const Command& command = group.commands[index];
-    return "  " + filled(std::string(command.name), kNameColumn) + translation_of(std::string(command.summary));
+    const CommandSpec& command = group.commands[index];
+    return "  " + pad_to_width(std::string(command.name), kNameColumnWidth) + translate(std::string(command.summary));
   };
-  std::string out = translation_of(std::string(group.heading) + ":") + "\n";
+  std::string out = translate(std::string(group.heading) + ":") + "\n";
   const std::size_t rows = (group.commands.size() + 1) / 2;
   for (std::size_t row = 0; row < rows; ++row)
     out +=
-        (rows + row < group.commands.size() ? filled(entry(row), kColumns / 2) + entry(rows + row) : entry(row)) + "\n";
+        (rows + row < group.commands.size() ? pad_to_width(entry(row), kHelpWidth / 2) + entry(rows + row) : entry(row)) + "\n";
   return out;
 }
 
-class HelpFormat final : public CLI::Formatter {
+class HelpFormatter final : public CLI::Formatter {
  public:
-  explicit HelpFormat(const Program* program) : program_(program) {
-    column_width(kFirstColumn);
-    label("OPTIONS", translated("OPTIONS"));
+  explicit HelpFormatter(const ProgramSpec* program) : program_(program) {
+    column_width(kFirstColumnWidth);
+    label("OPTIONS", tr("OPTIONS"));
     label("Positionals", "Arguments");
-    label("SUBCOMMAND", translated("COMMAND"));
+    label("SUBCOMMAND", tr("COMMAND"));
   }
 
   std::string make_help(const CLI::App* command, std::string name, CLI::AppFormatMode mode) const override {
@@ -90,111 +90,111 @@ class HelpFormat final : public CLI::Formatter {
       return CLI::Formatter::make_help(command, std::move(name), mode);
     if (mode == CLI::AppFormatMode::All) return make_groups(command, mode).substr(1) + "\n" + make_footer(command);
     std::string out = make_description(command) + make_usage(command, std::move(name)) + "\n" +
-                      translated_lines(program_->start) + "\n";
+                      translate_help_lines(program_->quick_start) + "\n";
     for (const CommandGroup& group : program_->groups)
-      out += commands_in_two_columns(group);
+      out += format_command_group(group);
     return out + "\n" +
-           translated_lines("More help: config-center COMMAND --help, config-center help options\n" + program_->end);
+           translate_help_lines("More help: config-center COMMAND --help, config-center help options\n" + program_->help_footer);
   }
 
   std::string make_description(const CLI::App* command) const override {
-    const std::string description = translation_of(command->get_description());
+    const std::string description = translate(command->get_description());
     return description.empty() ? "" : description + "\n";
   }
 
   std::string make_group(std::string group, bool is_positional,
                          std::vector<const CLI::Option*> options) const override {
-    std::string out = with_heading(CLI::Formatter::make_group(group, is_positional, std::move(options)), group + ":");
+    std::string out = translate_heading(CLI::Formatter::make_group(group, is_positional, std::move(options)), group + ":");
     while (out.ends_with("\n\n"))
       out.pop_back();
     return out;
   }
 
-  std::string make_footer(const CLI::App* command) const override { return translated_lines(command->get_footer()); }
+  std::string make_footer(const CLI::App* command) const override { return translate_help_lines(command->get_footer()); }
 
   std::string make_option_name(const CLI::Option* option, bool is_positional) const override {
-    return is_positional ? value_name(*option) : CLI::Formatter::make_option_name(option, false);
+    return is_positional ? option_value_name(*option) : CLI::Formatter::make_option_name(option, false);
   }
 
   std::string make_option_opts(const CLI::Option* option) const override {
     if (option->get_positional() || option->get_items_expected_max() == 0) return "";
-    const std::string before = option->get_default_str();
-    return " " + value_name(*option) + (before.empty() ? "" : " [" + before + "]");
+    const std::string default_value = option->get_default_str();
+    return " " + option_value_name(*option) + (default_value.empty() ? "" : " [" + default_value + "]");
   }
 
   std::string make_option_desc(const CLI::Option* option) const override {
-    return wrap(translation_of(option->get_description()), kColumns - kFirstColumn);
+    return wrap_text(translate(option->get_description()), kHelpWidth - kFirstColumnWidth);
   }
 
   std::string make_subcommand(const CLI::App* command) const override {
     std::stringstream out;
-    const std::string description = translation_of(command->get_description());
-    CLI::detail::format_help(out, command->get_name(), wrap(description, kColumns - kFirstColumn), kFirstColumn);
+    const std::string description = translate(command->get_description());
+    CLI::detail::format_help(out, command->get_name(), wrap_text(description, kHelpWidth - kFirstColumnWidth), kFirstColumnWidth);
     return out.str();
   }
 
   std::string make_usage(const CLI::App* command, std::string name) const override {
-    return with_heading(CLI::Formatter::make_usage(command, std::move(name)), "Usage: ");
+    return translate_heading(CLI::Formatter::make_usage(command, std::move(name)), "Usage: ");
   }
 
   std::string make_subcommands(const CLI::App* command, CLI::AppFormatMode) const override {
     std::string out, heading;
-    for (const CLI::App* each : command->get_subcommands([](const CLI::App*) { return true; })) {
-      if (each->get_group() != heading) out += "\n" + translation_of(each->get_group() + ":") + "\n";
-      heading = each->get_group();
-      out += make_subcommand(each);
+    for (const CLI::App* subcommand : command->get_subcommands([](const CLI::App*) { return true; })) {
+      if (subcommand->get_group() != heading) out += "\n" + translate(subcommand->get_group() + ":") + "\n";
+      heading = subcommand->get_group();
+      out += make_subcommand(subcommand);
     }
     return out;
   }
 
  private:
-  const Program* program_;
+  const ProgramSpec* program_;
 };
 
-void add_help_of(const CLI::App& command) {
+void render_help_recursively(const CLI::App& command) {
   static_cast<void>(command.help());
-  for (const CLI::App* each : command.get_subcommands([](const CLI::App*) { return true; }))
-    add_help_of(*each);
+  for (const CLI::App* subcommand : command.get_subcommands([](const CLI::App*) { return true; }))
+    render_help_recursively(*subcommand);
 }
 
 }  // namespace
 
-std::shared_ptr<CLI::FormatterBase> help_format(const Program* program) {
-  return std::make_shared<HelpFormat>(program);
+std::shared_ptr<CLI::FormatterBase> make_help_formatter(const ProgramSpec* program) {
+  return std::make_shared<HelpFormatter>(program);
 }
 
-std::string options_help(const CLI::App& root) {
+std::string format_options_help(const CLI::App& root) {
   return root.help("", CLI::AppFormatMode::All);
 }
 
-std::string value_name(const CLI::Option& option) {
+std::string option_value_name(const CLI::Option& option) {
   // CLI11 appends descriptions of its checks: "FORMAT:{yaml,json}". A default value may also contain a colon.
   const std::string type = option.get_type_name();
   return type.starts_with('[') ? type : type.substr(0, type.find(':'));
 }
 
-std::vector<std::string> help_texts(const CLI::App& root) {
+std::vector<std::string> collect_help_texts(const CLI::App& root) {
   std::vector<std::string> texts;
-  use_catalog({.find = [&](const CatalogKey& key) -> const char* {
+  set_catalog({.find = [&](const CatalogKey& key) -> const char* {
     if (std::ranges::find(texts, key.text) == texts.end()) texts.emplace_back(key.text);
     return nullptr;
   }});
-  add_help_of(root);
-  static_cast<void>(options_help(root));
-  use_catalog({});
+  render_help_recursively(root);
+  static_cast<void>(format_options_help(root));
+  set_catalog({});
   return texts;
 }
 
-std::string wrap(const std::string& text, std::size_t width) {
+std::string wrap_text(const std::string& text, std::size_t width) {
   std::string out, line;
   for (const std::string_view word : split(text, ' ')) {
     bool first = true;  // with a blank before it
-    for (const std::string_view part : parts_of(word)) {
-      const bool blank = first && !line.empty();
-      if (!line.empty() && display_width(line) + (blank ? 1 : 0) + display_width(part) > width) {
+    for (const std::string_view part : split_at_break_points(word)) {
+      const bool needs_space = first && !line.empty();
+      if (!line.empty() && display_width(line) + (needs_space ? 1 : 0) + display_width(part) > width) {
         out += line + "\n";
         line.clear();
-      } else if (blank) {
+      } else if (needs_space) {
         line += ' ';
       }
       line += part;

@@ -20,19 +20,19 @@ namespace cc::cli {
 //
 // The help of the program itself fits one screen: it has the start and the commands of `program`, in two columns, and
 // no options. `program` must outlive the format.
-std::shared_ptr<CLI::FormatterBase> help_format(const Program* program = nullptr);
+std::shared_ptr<CLI::FormatterBase> make_help_formatter(const ProgramSpec* program = nullptr);
 
 // For `help options`: the options and the footer of the program itself.
-std::string options_help(const CLI::App& root);
+std::string format_options_help(const CLI::App& root);
 
 // The name of an option's or argument's value: "FILE", "CONFIG".
-std::string value_name(const CLI::Option& option);
+std::string option_value_name(const CLI::Option& option);
 
 // All translatable texts in the help of a command and its subcommands, without line ends and duplicates.
-std::vector<std::string> help_texts(const CLI::App& root);
+std::vector<std::string> collect_help_texts(const CLI::App& root);
 
 // Wraps text to lines of at most `width` columns. A longer word gets its own line. Chinese text can be broken between
 // characters.
-std::string wrap(const std::string& text, std::size_t width);
+std::string wrap_text(const std::string& text, std::size_t width);
 
 }  // namespace cc::cli

@@ -19,66 +19,66 @@ namespace {
 using boost::locale::message_format;
 using boost::locale::gnu_gettext::messages_info;
 
-constexpr std::string_view kForm = ".mo";
+constexpr std::string_view kCatalogExtension = ".mo";
 
 // "zh_CN.UTF-8@pinyin" becomes "zh_CN".
-std::string_view without_characters(std::string_view locale) {
+std::string_view strip_encoding(std::string_view locale) {
   return locale.substr(0, locale.find_first_of(".@"));
 }
 
 bool is_utf8(std::string_view locale) {
   const std::size_t dot = locale.find('.');
   if (dot == std::string_view::npos) return true;
-  const std::string_view characters = locale.substr(dot + 1, locale.find('@') - dot - 1);
-  return characters == "UTF-8" || characters == "utf8" || characters == "utf-8" || characters == "UTF8";
+  const std::string_view encoding = locale.substr(dot + 1, locale.find('@') - dot - 1);
+  return encoding == "UTF-8" || encoding == "utf8" || encoding == "utf-8" || encoding == "UTF8";
 }
 
 // Returns "zh_CN" for "zh_CN" and "zh"; "" if there is no catalog.
-std::string catalog_of(std::string_view name) {
+std::string find_catalog_name(std::string_view name) {
   for (const auto& [file, content] : embedded::translations) {
-    const std::string_view catalog = file.substr(0, file.size() - kForm.size());
+    const std::string_view catalog = file.substr(0, file.size() - kCatalogExtension.size());
     if (name == catalog || name == catalog.substr(0, catalog.find('_'))) return std::string(catalog);
   }
   return "";
 }
 
-std::string_view content_of(const std::string& language) {
+std::string_view catalog_content(const std::string& language) {
   for (const auto& [file, content] : embedded::translations)
-    if (file == language + std::string(kForm)) return content;
+    if (file == language + std::string(kCatalogExtension)) return content;
   return "";
 }
 
 // For gettext's plural forms, only the last digits of a large number matter.
 int plural_number(std::uint64_t count) {
-  constexpr std::uint64_t kLargest = 1'000'000;
-  return static_cast<int>(count < kLargest ? count : kLargest + count % kLargest);
+  constexpr std::uint64_t kModulus = 1'000'000;
+  return static_cast<int>(count < kModulus ? count : kModulus + count % kModulus);
 }
 
-std::string variable_or_empty(const char* name) {
+std::string getenv_or_empty(const char* name) {
   const char* const value = std::getenv(name);
   return value != nullptr ? value : "";
 }
 
 }  // namespace
 
-std::string language_of(const LocaleVariables& variables) {
+std::string detect_language(const LocaleVariables& variables) {
   const std::string& locale = !variables.lc_all.empty()        ? variables.lc_all
                               : !variables.lc_messages.empty() ? variables.lc_messages
                                                                : variables.lang;
-  const std::string_view name = without_characters(locale);
+  const std::string_view name = strip_encoding(locale);
   if (name.empty() || name == "C" || name == "POSIX" || !is_utf8(locale)) return "";
-  if (variables.language.empty()) return catalog_of(name);
-  for (const std::string_view each : split(variables.language, ':')) {
-    const std::string_view wanted = without_characters(each);
-    if (wanted == "en" || wanted.starts_with("en_")) return "";
-    if (std::string catalog = catalog_of(wanted); !catalog.empty()) return catalog;
+  if (variables.language.empty()) return find_catalog_name(name);
+  for (const std::string_view entry : split(variables.language, ':')) {
+    const std::string_view preferred = strip_encoding(entry);
+    if (preferred == "en" || preferred.starts_with("en_")) return "";
+    if (std::string catalog = find_catalog_name(preferred); !catalog.empty()) return catalog;
   }
   return "";
 }
 
-void use_language(const std::string& language) {
-  const std::string_view content = content_of(language);
-  if (content.empty()) return use_catalog({});
+void set_language(const std::string& language) {
+  const std::string_view content = catalog_content(language);
+  if (content.empty()) return set_catalog({});
   messages_info info;
   info.language = language.substr(0, language.find('_'));
   info.country = language.substr(language.find('_') + 1);
@@ -94,14 +94,14 @@ void use_language(const std::string& language) {
     return key.count ? messages.get(0, key.context, key.text, plural_number(*key.count))
                      : messages.get(0, key.context, key.text);
   };
-  use_catalog({.find = find});
+  set_catalog({.find = find});
 }
 
-void use_language_of_environment() {
-  use_language(language_of({.language = variable_or_empty("LANGUAGE"),
-                            .lc_all = variable_or_empty("LC_ALL"),
-                            .lc_messages = variable_or_empty("LC_MESSAGES"),
-                            .lang = variable_or_empty("LANG")}));
+void set_language_from_env() {
+  set_language(detect_language({.language = getenv_or_empty("LANGUAGE"),
+                            .lc_all = getenv_or_empty("LC_ALL"),
+                            .lc_messages = getenv_or_empty("LC_MESSAGES"),
+                            .lang = getenv_or_empty("LANG")}));
 }
 
 }  // namespace cc::cli

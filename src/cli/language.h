@@ -12,11 +12,11 @@ struct LocaleVariables {
 
 // Returns the name of a catalog, "zh_CN", or "" for English. Uses the variables like gettext. The locale need not be
 // installed, so this also works in containers. Locales with another encoding than UTF-8 get English.
-std::string language_of(const LocaleVariables& variables);
+std::string detect_language(const LocaleVariables& variables);
 
-// Selects the language of translated(): "zh_CN", or "" for English.
-void use_language(const std::string& language);
+// Selects the language of tr(): "zh_CN", or "" for English.
+void set_language(const std::string& language);
 
-void use_language_of_environment();
+void set_language_from_env();
 
 }  // namespace cc::cli

@@ -12,69 +12,69 @@ namespace {
 
 class Chinese : public testing::Test {
  protected:
-  Chinese() { use_language("zh_CN"); }
-  ~Chinese() override { use_language(""); }
+  Chinese() { set_language("zh_CN"); }
+  ~Chinese() override { set_language(""); }
 };
 
 TEST(Language, ComesFromTheFirstVariableThatIsSet) {
-  EXPECT_EQ(language_of({.lang = "zh_CN.UTF-8"}), "zh_CN");
-  EXPECT_EQ(language_of({.lc_messages = "en_US.UTF-8", .lang = "zh_CN.UTF-8"}), "");
-  EXPECT_EQ(language_of({.lc_all = "zh_CN.UTF-8", .lc_messages = "en_US.UTF-8", .lang = "C"}), "zh_CN");
-  EXPECT_EQ(language_of({}), "");
+  EXPECT_EQ(detect_language({.lang = "zh_CN.UTF-8"}), "zh_CN");
+  EXPECT_EQ(detect_language({.lc_messages = "en_US.UTF-8", .lang = "zh_CN.UTF-8"}), "");
+  EXPECT_EQ(detect_language({.lc_all = "zh_CN.UTF-8", .lc_messages = "en_US.UTF-8", .lang = "C"}), "zh_CN");
+  EXPECT_EQ(detect_language({}), "");
 }
 
 TEST(Language, CanBeChosenFromAListUnlessTheLocaleIsC) {
-  EXPECT_EQ(language_of({.language = "de:zh_CN:en", .lang = "en_US.UTF-8"}), "zh_CN");
-  EXPECT_EQ(language_of({.language = "de:en:zh_CN", .lang = "zh_CN.UTF-8"}), "");
-  EXPECT_EQ(language_of({.language = "zh_CN", .lang = "C.UTF-8"}), "");
-  EXPECT_EQ(language_of({.language = "zh_CN", .lc_all = "POSIX"}), "");
+  EXPECT_EQ(detect_language({.language = "de:zh_CN:en", .lang = "en_US.UTF-8"}), "zh_CN");
+  EXPECT_EQ(detect_language({.language = "de:en:zh_CN", .lang = "zh_CN.UTF-8"}), "");
+  EXPECT_EQ(detect_language({.language = "zh_CN", .lang = "C.UTF-8"}), "");
+  EXPECT_EQ(detect_language({.language = "zh_CN", .lc_all = "POSIX"}), "");
 }
 
 TEST(Language, IsEnglishWithoutACatalog) {
-  EXPECT_EQ(language_of({.lang = "zh"}), "zh_CN");
-  EXPECT_EQ(language_of({.lang = "zh_CN.utf8@pinyin"}), "zh_CN");
-  EXPECT_EQ(language_of({.lang = "zh_TW.UTF-8"}), "");
-  EXPECT_EQ(language_of({.lang = "fr_FR.UTF-8"}), "");
-  EXPECT_EQ(language_of({.lang = "zh_CN.GB18030"}), "") << "texts are in UTF-8";
+  EXPECT_EQ(detect_language({.lang = "zh"}), "zh_CN");
+  EXPECT_EQ(detect_language({.lang = "zh_CN.utf8@pinyin"}), "zh_CN");
+  EXPECT_EQ(detect_language({.lang = "zh_TW.UTF-8"}), "");
+  EXPECT_EQ(detect_language({.lang = "fr_FR.UTF-8"}), "");
+  EXPECT_EQ(detect_language({.lang = "zh_CN.GB18030"}), "") << "texts are in UTF-8";
 }
 
 TEST_F(Chinese, InsertsValuesAtThePositionsOfTheTranslation) {
-  EXPECT_EQ(translated("add the application \"{}\"", "shop"), "添加应用“shop”");
-  EXPECT_EQ(translated("grant {} to {}", "developer", "lilei"), "授予 lilei 角色 developer");
-  EXPECT_EQ(list_text(std::vector<std::string>{"dev", "prod"}), "dev、prod");
+  EXPECT_EQ(tr("add the application \"{}\"", "shop"), "添加应用“shop”");
+  EXPECT_EQ(tr("grant {} to {}", "developer", "lilei"), "授予 lilei 角色 developer");
+  EXPECT_EQ(format_list(std::vector<std::string>{"dev", "prod"}), "dev、prod");
 }
 
 TEST_F(Chinese, UsesOnePluralForm) {
   for (const unsigned count : {0U, 1U, 9U, 4'000'000'000U})
-    EXPECT_EQ(translated_plural(count, "{} config", "{} configs", count), fmt::format("{} 个配置", count));
+    EXPECT_EQ(tr_plural(count, "{} config", "{} configs", count), fmt::format("{} 个配置", count));
 }
 
 TEST_F(Chinese, TranslatesAWordByItsContext) {
-  EXPECT_EQ(translated_word("status", "open"), "评审中");
-  EXPECT_EQ(translated_word("event", "open"), "提交");
-  EXPECT_EQ(translated_word("event", "unknown"), "unknown");
+  EXPECT_EQ(translate_term("status", "open"), "评审中");
+  EXPECT_EQ(translate_term("event", "open"), "提交");
+  EXPECT_EQ(translate_term("event", "unknown"), "unknown");
 }
 
 TEST_F(Chinese, SaysAnErrorByItsReasonWithTheWordsOfTheSystem) {
   const Error error = read_file("/no/such/file").error();
-  EXPECT_THAT(translated_error(error), testing::StartsWith("无法读取 /no/such/file："));
-  EXPECT_THAT(translated_error(error), testing::Not(testing::HasSubstr("No such file")));
-  EXPECT_EQ(translated_phrase(error), translated_error(error));
-  EXPECT_EQ(translated_error({Code::internal, "of a newer server"}), "of a newer server");
+  EXPECT_THAT(localize_error(error), testing::StartsWith("无法读取 /no/such/file："));
+  EXPECT_THAT(localize_error(error), testing::Not(testing::HasSubstr("No such file")));
+  EXPECT_EQ(localize_phrase(error), localize_error(error));
+  EXPECT_EQ(localize_error({Code::internal, "of a newer server"}), "of a newer server");
 }
 
 TEST_F(Chinese, KeepsUntranslatedTextsInEnglish) {
-  EXPECT_EQ(translation_of("nobody translates this"), "nobody translates this");
-  EXPECT_EQ(translation_of(""), "") << "gettext keeps the description of the catalog there";
-  EXPECT_THAT(columns({"NAME", "", "x"}), testing::ElementsAre("名称", "", "x"));
+  EXPECT_EQ(translate("nobody translates this"), "nobody translates this");
+  EXPECT_EQ(translate(""), "") << "gettext keeps the description of the catalog there";
+  EXPECT_THAT(translate_headers({"NAME", "", "x"}), testing::ElementsAre("名称", "", "x"));
 }
 
 TEST(English, NeedsNoCatalog) {
-  EXPECT_EQ(translated("add the application \"{}\"", "shop"), "add the application \"shop\"");
-  EXPECT_EQ(translated_plural(1, "{} config", "{} configs", 1), "1 config");
-  EXPECT_EQ(translated_plural(9, "{} config", "{} configs", 9), "9 configs");
-  EXPECT_EQ(translated_word("status", "open"), "open");
-  EXPECT_EQ(list_text(std::vector<std::string>{"dev", "prod"}), "dev, prod");
+  EXPECT_EQ(tr("add the application \"{}\"", "shop"), "add the application \"shop\"");
+  EXPECT_EQ(tr_plural(1, "{} config", "{} configs", 1), "1 config");
+  EXPECT_EQ(tr_plural(9, "{} config", "{} configs", 9), "9 configs");
+  EXPECT_EQ(translate_term("status", "open"), "open");
+  EXPECT_EQ(format_list(std::vector<std::string>{"dev", "prod"}), "dev, prod");
 }
 
 }  // namespace

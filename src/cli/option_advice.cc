@@ -14,11 +14,11 @@ namespace cc::cli {
 namespace {
 
 struct OptionAdvice {
-  Phrase advice;
+  LocalizedMessage advice;
   std::vector<std::string_view> reasons;  // as in the API: this layer may not include the server's headers
 };
 
-std::vector<OptionAdvice> all_option_advice() {
+std::vector<OptionAdvice> option_advice_table() {
   return {
       {errors::AddChangeRequestOption{}, {"change_request_required", "propose_instead_advice"}},
       {errors::AddEmergencyOption{},
@@ -38,29 +38,29 @@ std::vector<OptionAdvice> all_option_advice() {
 
 // The member "reason" of the advice with this reason; null if the error has no such advice.
 boost::json::value* find_advice(Error& error, std::string_view reason) {
-  boost::json::value* const all = error.values.if_contains("advice");
-  if (all == nullptr || !all->is_array()) return nullptr;
-  for (boost::json::value& advice : all->get_array()) {
-    boost::json::value* const own = advice.is_object() ? advice.get_object().if_contains("reason") : nullptr;
-    if (own != nullptr && *own == boost::json::string(reason)) return own;
+  boost::json::value* const advice_list = error.values.if_contains("advice");
+  if (advice_list == nullptr || !advice_list->is_array()) return nullptr;
+  for (boost::json::value& advice : advice_list->get_array()) {
+    boost::json::value* const advice_reason = advice.is_object() ? advice.get_object().if_contains("reason") : nullptr;
+    if (advice_reason != nullptr && *advice_reason == boost::json::string(reason)) return advice_reason;
   }
   return nullptr;
 }
 
 }  // namespace
 
-Error with_option_advice(Error error) {
+Error add_option_advice(Error error) {
   // This advice mentions a header, so it is replaced.
   if (boost::json::value* const reason = find_advice(error, errors::ChangeMayHaveBeenMade::kReason)) {
     *reason = errors::RepeatCommandWithKey::kReason;
-    error.message = sentence_of(error, ErrorLanguage::english);
+    error.message = format_message(error, ErrorLanguage::english);
   }
   const auto applies = [&](std::string_view reason) {
     return error.reason == reason || find_advice(error, reason) != nullptr;
   };
-  for (const OptionAdvice& each : all_option_advice()) {
-    if (std::ranges::any_of(each.reasons, applies) && !applies(each.advice.reason))
-      error = std::move(error).with_advice(each.advice);
+  for (const OptionAdvice& entry : option_advice_table()) {
+    if (std::ranges::any_of(entry.reasons, applies) && !applies(entry.advice.reason))
+      error = std::move(error).with_advice(entry.advice);
   }
   return error;
 }

@@ -8,25 +8,25 @@ namespace {
 TEST(WithOptionAdvice, FollowsTheReasonInBothLanguages) {
   const Error sent =
       restore_error(Code::permission_denied, "change_request_required", {{"environment", "prod"}, {"needed", 1}});
-  const Error shown = with_option_advice(sent);
+  const Error advised = add_option_advice(sent);
   for (const ErrorLanguage language : {ErrorLanguage::english, ErrorLanguage::chinese}) {
-    EXPECT_THAT(sentence_of(sent, language), testing::Not(testing::HasSubstr("--")));
-    EXPECT_THAT(sentence_of(shown, language), testing::ContainsRegex("--change-request TITLE.*--emergency TEXT"));
+    EXPECT_THAT(format_message(sent, language), testing::Not(testing::HasSubstr("--")));
+    EXPECT_THAT(format_message(advised, language), testing::ContainsRegex("--change-request TITLE.*--emergency TEXT"));
   }
 }
 
 TEST(WithOptionAdvice, FollowsTheAdviceOfTheServer) {
-  const Error sent = Error(Code::permission_denied, "no").with_advice(make_phrase("propose_instead_advice", {}));
-  EXPECT_THAT(with_option_advice(sent).message, testing::EndsWith("--change-request TITLE"));
+  const Error sent = Error(Code::permission_denied, "no").with_advice(make_localized_message("propose_instead_advice", {}));
+  EXPECT_THAT(add_option_advice(sent).message, testing::EndsWith("--change-request TITLE"));
 }
 
 TEST(WithOptionAdvice, IsAddedOnlyOnce) {
-  const Error sent = Error(Code::permission_denied, "no").with_advice(make_phrase("propose_instead_advice", {}));
-  EXPECT_EQ(with_option_advice(with_option_advice(sent)).message, with_option_advice(sent).message);
+  const Error sent = Error(Code::permission_denied, "no").with_advice(make_localized_message("propose_instead_advice", {}));
+  EXPECT_EQ(add_option_advice(add_option_advice(sent)).message, add_option_advice(sent).message);
 }
 
 TEST(WithOptionAdvice, LeavesOtherErrorsAlone) {
-  EXPECT_EQ(with_option_advice({Code::permission_denied, "no"}).message, "no");
+  EXPECT_EQ(add_option_advice({Code::permission_denied, "no"}).message, "no");
 }
 
 }  // namespace

@@ -14,60 +14,60 @@ namespace cc::cli {
 namespace {
 
 bool accepts_empty_value(const CLI::Option& option) {
-  const std::string type = value_name(option);
+  const std::string type = option_value_name(option);
   const bool is_setting = type.starts_with('[');  // of a node, which checks its settings
-  const bool is_word_of_command = type == "COMMAND" && option.get_positional();
+  const bool is_command_arg = type == "COMMAND" && option.get_positional();
   const bool is_first_page = type == "CURSOR";
-  return type == "TEXT" || is_setting || is_word_of_command || is_first_page ||
+  return type == "TEXT" || is_setting || is_command_arg || is_first_page ||
          option.get_description().contains("\"\"");
 }
 
 }  // namespace
 
-Check one_of(std::vector<std::string> allowed) {
+OptionValidator one_of(std::vector<std::string> allowed) {
   return [allowed = std::move(allowed)](const std::string& text) {
     if (std::ranges::find(allowed, text) != allowed.end()) return std::string();
-    return translated("\"{}\" is not one of {}", text, list_text(allowed)) + did_you_mean(near_miss(text, allowed));
+    return tr("\"{}\" is not one of {}", text, format_list(allowed)) + format_suggestion(suggest_name(text, allowed));
   };
 }
 
-Check between(std::uint64_t least, std::uint64_t max) {
-  return [least, max](const std::string& text) {
+OptionValidator in_range(std::uint64_t min, std::uint64_t max) {
+  return [min, max](const std::string& text) {
     const auto number = parse_uint(text, "");
-    if (number && *number >= least && *number <= max) return std::string();
+    if (number && *number >= min && *number <= max) return std::string();
     return max == std::numeric_limits<std::uint64_t>::max()
-               ? translated("\"{}\" is not a whole number of at least {}", text, least)
-               : translated("\"{}\" is not a whole number from {} to {}", text, least, max);
+               ? tr("\"{}\" is not a whole number of at least {}", text, min)
+               : tr("\"{}\" is not a whole number from {} to {}", text, min, max);
   };
 }
 
-Check positive() {
-  return between(1, std::numeric_limits<std::uint64_t>::max());
+OptionValidator positive_integer() {
+  return in_range(1, std::numeric_limits<std::uint64_t>::max());
 }
 
-Check whole_number() {
-  return between(0, std::numeric_limits<std::uint64_t>::max());
+OptionValidator non_negative_integer() {
+  return in_range(0, std::numeric_limits<std::uint64_t>::max());
 }
 
-void refuse_empty_values(CLI::App& command) {
+void reject_empty_values(CLI::App& command) {
   for (CLI::Option* option : command.get_options()) {
-    option->check(Check([option](const std::string& value) {
+    option->check(OptionValidator([option](const std::string& value) {
       if (!value.empty() || accepts_empty_value(*option)) return std::string();
-      return translated("the value is empty; if it is from a variable, check that the variable is set");
+      return tr("the value is empty; if it is from a variable, check that the variable is set");
     }));
   }
-  for (CLI::App* each : command.get_subcommands([](CLI::App*) { return true; }))
-    refuse_empty_values(*each);
+  for (CLI::App* subcommand : command.get_subcommands([](CLI::App*) { return true; }))
+    reject_empty_values(*subcommand);
 }
 
-std::vector<std::string> with_empty_values(const std::vector<std::string>& words) {
+std::vector<std::string> expand_empty_values(const std::vector<std::string>& args) {
   std::vector<std::string> out;
   bool options_end = false;
-  for (const std::string& word : words) {
-    options_end = options_end || word == "--";
+  for (const std::string& arg : args) {
+    options_end = options_end || arg == "--";
     const bool is_empty =
-        !options_end && word.size() > 3 && word.starts_with("--") && word.find('=') == word.size() - 1;
-    out.push_back(is_empty ? word.substr(0, word.size() - 1) : word);
+        !options_end && arg.size() > 3 && arg.starts_with("--") && arg.find('=') == arg.size() - 1;
+    out.push_back(is_empty ? arg.substr(0, arg.size() - 1) : arg);
     if (is_empty) out.emplace_back();
   }
   return out;

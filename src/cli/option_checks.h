@@ -13,21 +13,21 @@ class App;
 namespace cc::cli {
 
 // Returns "" if the value is valid.
-using Check = std::function<std::string(const std::string&)>;
+using OptionValidator = std::function<std::string(const std::string&)>;
 
-Check one_of(std::vector<std::string> allowed);
-Check between(std::uint64_t least, std::uint64_t max);
-Check positive();
-Check whole_number();  // not negative: CLI11 would convert -1 to a large number
+OptionValidator one_of(std::vector<std::string> allowed);
+OptionValidator in_range(std::uint64_t min, std::uint64_t max);
+OptionValidator positive_integer();
+OptionValidator non_negative_integer();  // not negative: CLI11 would convert -1 to a large number
 
 // Refuses empty values of all options and arguments of the command and its subcommands. In a script, an empty value is
 // usually an unset variable. It would have the same effect as no option, such as a role in all environments.
 //
 // Accepted are values that --help calls TEXT, such as messages, and options whose description explains "".
-void refuse_empty_values(CLI::App& command);
+void reject_empty_values(CLI::App& command);
 
 // CLI11 uses the next word as the value of "--environment=". Returns the words with an empty word after
 // "--environment".
-std::vector<std::string> with_empty_values(const std::vector<std::string>& words);
+std::vector<std::string> expand_empty_values(const std::vector<std::string>& args);
 
 }  // namespace cc::cli

@@ -10,19 +10,19 @@ namespace cc::cli {
 namespace {
 
 TEST(Check, NamesTheAllowedValues) {
-  const Check check = one_of({"table", "json"});
+  const OptionValidator check = one_of({"table", "json"});
   EXPECT_EQ(check("json"), "");
   EXPECT_EQ(check("xml"), "\"xml\" is not one of table, json");
 }
 
 TEST(Check, AcceptsIntegersWithinTheirLimits) {
-  const Check check = between(1, 64);
+  const OptionValidator check = in_range(1, 64);
   EXPECT_EQ(check("1"), "");
   EXPECT_EQ(check("64"), "");
   for (const char* text : {"0", "65", "-1", "1.5", "many", ""})
     EXPECT_NE(check(text), "") << text;
   EXPECT_EQ(check("65"), "\"65\" is not a whole number from 1 to 64");
-  EXPECT_EQ(positive()("0"), "\"0\" is not a whole number of at least 1");
+  EXPECT_EQ(positive_integer()("0"), "\"0\" is not a whole number of at least 1");
 }
 
 class EmptyValues : public testing::Test {
@@ -37,11 +37,11 @@ class EmptyValues : public testing::Test {
     grant->add_option("--revision", revision_)->type_name("REVISION");
     grant->add_option("--host", hosts_)->delimiter(',')->type_name("NAME");
     grant->add_option("-m,--message", message_)->type_name("TEXT");
-    refuse_empty_values(root_);
+    reject_empty_values(root_);
   }
   // The error; "" if the words are accepted.
   std::string parse(const std::vector<std::string>& words) {
-    std::vector<std::string> reversed = with_empty_values(words);
+    std::vector<std::string> reversed = expand_empty_values(words);
     std::ranges::reverse(reversed);
     try {
       root_.parse(reversed);
@@ -73,7 +73,7 @@ TEST_F(EmptyValues, AreAcceptedForTextsAndWhereTheyHaveAMeaning) {
 
 TEST_F(EmptyValues, AreNotReplacedByTheNextWord) {
   EXPECT_THAT(parse({"grant", "--environment=", "li"}), testing::StartsWith("--environment: "));
-  EXPECT_EQ(with_empty_values({"--a=", "--b=c", "d=", "--", "--e="}),
+  EXPECT_EQ(expand_empty_values({"--a=", "--b=c", "d=", "--", "--e="}),
             (std::vector<std::string>{"--a", "", "--b=c", "d=", "--", "--e="}));
 }
 

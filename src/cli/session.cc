@@ -36,112 +36,112 @@ using client::Failover;
 using std::chrono::milliseconds;
 
 constexpr std::string_view kDefaultServer = "http://127.0.0.1:8848";
-constexpr std::string_view kTokenOfGitHub = "github-actions";
-constexpr std::string_view kWrongUsage = R"({"usage":true})";
+constexpr std::string_view kGitHubActionsToken = "github-actions";
+constexpr std::string_view kUsageErrorDetails = R"({"usage":true})";
 // If a response takes longer than this, the server has already waited for the change, so it is not sent again.
-constexpr milliseconds kRetryWithin(2000);
-constexpr std::array kPauses = {milliseconds(100), milliseconds(300), milliseconds(900)};
+constexpr milliseconds kRetryWindow(2000);
+constexpr std::array kRetryDelays = {milliseconds(100), milliseconds(300), milliseconds(900)};
 // All nodes can be behind the leader while a large change is on its way to them.
-constexpr milliseconds kRetryAtNodesBehind(30'000);
-constexpr milliseconds kLongestRetryPause(10'000);  // a command fails instead of waiting for a longer Retry-After
+constexpr milliseconds kLaggingNodeRetryWindow(30'000);
+constexpr milliseconds kMaxRetryDelay(10'000);  // a command fails instead of waiting for a longer Retry-After
 constexpr milliseconds kTimeoutWithFallback(5000);
 
 // A node asks an issuer for new keys at least this often while it needs them.
-constexpr std::chrono::seconds kWaitForIssuer(8);
+constexpr std::chrono::seconds kIssuerKeysTimeout(8);
 
-bool waits_for_issuer(const Result<http::ClientResponse>& answer) {
-  return answer && answer->status == 503 && http::error_of(*answer).is<errors::IssuerKeysPending>();
+bool is_issuer_keys_pending(const Result<http::ClientResponse>& response) {
+  return response && response->status == 503 && http::parse_response_error(*response).is<errors::IssuerKeysPending>();
 }
 
-Failover::Kind failover_kind(const http::ClientRequest& request) {
+Failover::RequestKind failover_kind(const http::ClientRequest& request) {
   if (request.target.starts_with(contract::kWatch.path))
-    return request.wait.count() == 0 ? Failover::Kind::read : Failover::Kind::long_poll;
-  return request.method == "GET" || request.method == "HEAD" ? Failover::Kind::read : Failover::Kind::change;
+    return request.long_poll_timeout.count() == 0 ? Failover::RequestKind::read : Failover::RequestKind::long_poll;
+  return request.method == "GET" || request.method == "HEAD" ? Failover::RequestKind::read : Failover::RequestKind::write;
 }
 
-bool is_unreachable(const Failover::Answer& answer) {
-  return !answer && answer.error().code == Code::unavailable;
+bool is_unreachable(const Failover::ResponseResult& response) {
+  return !response && response.error().code == Code::unavailable;
 }
 
-bool is_server_unavailable(const Failover::Answer& answer) {
-  return is_unreachable(answer) || (answer && (answer->status == 502 || answer->status == 503));
+bool is_server_unavailable(const Failover::ResponseResult& response) {
+  return is_unreachable(response) || (response && (response->status == 502 || response->status == 503));
 }
 
-bool has_timed_out(const Failover::Answer& answer) {
-  return answer ? answer->status == 504 : answer.error().code == Code::timeout;
+bool has_timed_out(const Failover::ResponseResult& response) {
+  return response ? response->status == 504 : response.error().code == Code::timeout;
 }
 
-bool is_refused_by_node_behind(const Failover::Answer& answer) {
-  if (!answer || answer->status != 503) return false;
-  const Error error = http::error_of(*answer);
+bool is_rejected_by_lagging_node(const Failover::ResponseResult& response) {
+  if (!response || response->status != 503) return false;
+  const Error error = http::parse_response_error(*response);
   return error.is<errors::NodeMayBeBehind>() || error.is<errors::NodeLeftBehind>();
 }
 
-Result<http::ClientResponse> with_advice(Result<http::ClientResponse> answer) {
-  if (!answer && answer.error().code == Code::unavailable) {
-    return fail(std::move(answer).error().with_advice(
-        translated("\n"
+Result<http::ClientResponse> add_connection_advice(Result<http::ClientResponse> response) {
+  if (!response && response.error().code == Code::unavailable) {
+    return fail(std::move(response).error().with_advice(
+        tr("\n"
                    "To start a server: config-center serve. To use another server, or several: --server URL,URL, or "
                    "CONFIG_CENTER_SERVER")));
   }
-  return answer;
+  return response;
 }
 
-const char* variable(const char* name) {
+const char* getenv_non_empty(const char* name) {
   const char* value = std::getenv(name);
   return value != nullptr && *value != '\0' ? value : nullptr;
 }
 
 }  // namespace
 
-std::unexpected<Error> wrong_usage(std::string message) {
-  return fail(Code::invalid_argument, std::move(message), std::string(kWrongUsage));
+std::unexpected<Error> usage_error(std::string message) {
+  return fail(Code::invalid_argument, std::move(message), std::string(kUsageErrorDetails));
 }
 
-std::unexpected<Error> wrong_usage(Error error) {
+std::unexpected<Error> usage_error(Error error) {
   error.code = Code::invalid_argument;
-  return fail(std::move(error), std::string(kWrongUsage));
+  return fail(std::move(error), std::string(kUsageErrorDetails));
 }
 
-bool is_wrong_usage(const Error& error) {
-  return details_of(error).contains("usage");
+bool is_usage_error(const Error& error) {
+  return error_details(error).contains("usage");
 }
 
-Result<std::vector<std::string>> Session::servers() {
-  const char* from_variable = variable("CONFIG_CENTER_SERVER");
-  std::string urls = !server_option.empty() ? server_option : from_variable != nullptr ? from_variable : "";
+Result<std::vector<std::string>> Session::server_urls() {
+  const char* env_value = getenv_non_empty("CONFIG_CENTER_SERVER");
+  std::string urls = !server_option.empty() ? server_option : env_value != nullptr ? env_value : "";
   if (urls.empty()) {
-    TRY(const CredentialsContent kept, credentials_.load());
-    urls = kept.current.empty() ? kDefaultServer : kept.current;
+    TRY(const SavedCredentials saved, credentials_.load());
+    urls = saved.current_server.empty() ? kDefaultServer : saved.current_server;
   }
-  std::vector<std::string> all;
+  std::vector<std::string> normalized_urls;
   for (const std::string_view url : split(urls, ',')) {
-    auto normal = normal_url(trim(url));
-    if (!normal) return wrong_usage(std::move(normal).error());
-    all.push_back(*std::move(normal));
+    auto normalized = normalize_server_url(trim(url));
+    if (!normalized) return usage_error(std::move(normalized).error());
+    normalized_urls.push_back(*std::move(normalized));
   }
-  return all;
+  return normalized_urls;
 }
 
-Result<std::string> Session::server() {
-  TRY(const std::vector<std::string> all, servers());
-  return all[failover_.in_use(all.size())];
+Result<std::string> Session::current_server_url() {
+  TRY(const std::vector<std::string> urls, server_urls());
+  return urls[failover_.current_server(urls.size())];
 }
 
 Result<client::TokenSource> Session::token_source() {
-  TRY(std::vector<std::string> urls, servers());
-  if (const char* given = variable("CONFIG_CENTER_TOKEN")) {
-    if (given == kTokenOfGitHub) return client::token_of_github_actions(urls.front());
-    TRYV(client::check_token_is_for(given, urls));
-    return [token = std::string(given)] { return token; };
+  TRY(std::vector<std::string> urls, server_urls());
+  if (const char* env_token = getenv_non_empty("CONFIG_CENTER_TOKEN")) {
+    if (env_token == kGitHubActionsToken) return client::make_github_actions_token_source(urls.front());
+    TRYV(client::validate_token_audience(env_token, urls));
+    return [token = std::string(env_token)] { return token; };
   }
-  if (const char* file = variable("CONFIG_CENTER_TOKEN_FILE")) return client::token_in_file(file, std::move(urls));
-  std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(failover_.in_use(urls.size())));
+  if (const char* file = getenv_non_empty("CONFIG_CENTER_TOKEN_FILE")) return client::make_file_token_source(file, std::move(urls));
+  std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(failover_.current_server(urls.size())));
   return [credentials = credentials_, urls = std::move(urls)]() -> Result<std::string> {
-    TRY(const CredentialsContent kept, credentials.load());
+    TRY(const SavedCredentials saved, credentials.load());
     for (const std::string& url : urls) {
-      const auto found = kept.servers.find(url);
-      if (found != kept.servers.end() && !found->second.token.empty()) return found->second.token;
+      const auto found = saved.servers.find(url);
+      if (found != saved.servers.end() && !found->second.token.empty()) return found->second.token;
     }
     return std::string();
   };
@@ -153,217 +153,217 @@ Result<std::string> Session::token() {
 }
 
 Result<TlsFiles> Session::tls_files() {
-  TRY(const std::string url, server());
-  TRY(const CredentialsContent kept, credentials_.load());
-  const auto found = kept.servers.find(url);
-  const TlsFiles of_server = found == kept.servers.end() ? TlsFiles{} : found->second.tls;
-  const auto first = [](const std::string& option, const char* from_variable, const std::string& before) {
-    return !option.empty() ? option : from_variable != nullptr ? std::string(from_variable) : before;
+  TRY(const std::string url, current_server_url());
+  TRY(const SavedCredentials saved, credentials_.load());
+  const auto found = saved.servers.find(url);
+  const TlsFiles saved_files = found == saved.servers.end() ? TlsFiles{} : found->second.tls;
+  const auto first_non_empty = [](const std::string& option, const char* env_value, const std::string& fallback) {
+    return !option.empty() ? option : env_value != nullptr ? std::string(env_value) : fallback;
   };
   return TlsFiles{
-      .ca = first(tls_option.ca, variable("CONFIG_CENTER_CA_FILE"), of_server.ca),
-      .certificate = first(tls_option.certificate, variable("CONFIG_CENTER_CERT_FILE"), of_server.certificate),
-      .key = first(tls_option.key, variable("CONFIG_CENTER_CERT_KEY_FILE"), of_server.key)};
+      .ca_file = first_non_empty(tls_option.ca_file, getenv_non_empty("CONFIG_CENTER_CA_FILE"), saved_files.ca_file),
+      .cert_file = first_non_empty(tls_option.cert_file, getenv_non_empty("CONFIG_CENTER_CERT_FILE"), saved_files.cert_file),
+      .key_file = first_non_empty(tls_option.key_file, getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
 }
 
-Result<http::Client> Session::client_to(const std::string& url, client::TokenSource bearer,
-                                        http::ChooseBearer choose_bearer) {
+Result<http::Client> Session::make_client(const std::string& url, client::TokenSource bearer,
+                                        http::TokenSelector choose_bearer) {
   TRY(const TlsFiles files, tls_files());
-  auto made = http::Client::make({.url = url,
-                                  .choose_bearer = std::move(choose_bearer),
-                                  .current_bearer = std::move(bearer),
-                                  .ca_file = files.ca,
-                                  .cert_file = files.certificate,
-                                  .key_file = files.key,
+  auto http_client = http::Client::create({.url = url,
+                                  .token_selector = std::move(choose_bearer),
+                                  .token_provider = std::move(bearer),
+                                  .ca_file = files.ca_file,
+                                  .cert_file = files.cert_file,
+                                  .key_file = files.key_file,
                                   .headers = http::instance_headers()});
-  if (!made) return wrong_usage(std::move(made).error());
-  return made;
+  if (!http_client) return usage_error(std::move(http_client).error());
+  return http_client;
 }
 
 Result<http::Client*> Session::current_client() {
   if (!client_) {
-    TRY(const std::string url, server());
+    TRY(const std::string url, current_server_url());
     TRY(client::TokenSource source, token_source());
     TRY(const std::string bearer, source());
     if (bearer.empty()) {
-      TRY(http::ChooseBearer choose, login_of_cluster(url));
-      TRY(client_, client_to(url, nullptr, std::move(choose)));
+      TRY(http::TokenSelector choose, make_cluster_token_selector(url));
+      TRY(client_, make_client(url, nullptr, std::move(choose)));
     } else {
-      TRY(client_, client_to(url, std::move(source)));
+      TRY(client_, make_client(url, std::move(source)));
     }
   }
-  has_asked_ = true;
+  has_sent_request_ = true;
   return &*client_;
 }
 
-Result<http::ChooseBearer> Session::login_of_cluster(const std::string& url) {
-  TRY(const CredentialsContent kept, credentials_.load());
-  const auto last = kept.servers.find(kept.current);
-  if (last == kept.servers.end() || last->second.token.empty()) return http::ChooseBearer();
+Result<http::TokenSelector> Session::make_cluster_token_selector(const std::string& url) {
+  TRY(const SavedCredentials saved, credentials_.load());
+  const auto last = saved.servers.find(saved.current_server);
+  if (last == saved.servers.end() || last->second.token.empty()) return http::TokenSelector();
   // A login over TLS is not sent over plain HTTP.
-  if (kept.current.starts_with("https:") && !url.starts_with("https:")) return http::ChooseBearer();
-  return [token = last->second.token](const http::AskFirst& ask, const std::string& channel) -> std::string {
+  if (saved.current_server.starts_with("https:") && !url.starts_with("https:")) return http::TokenSelector();
+  return [token = last->second.token](const http::UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
     if (channel.empty()) return "";
     const std::string challenge = to_base64url(random_bytes(18));
-    const auto answer =
-        ask(client::request_of(contract::kProveGroup, {std::string(identity::claims_of(token)), challenge}));
-    if (!answer) return "";
-    const auto given = client::response_of(contract::kProveGroup, *answer);
+    const auto response =
+        send_request(client::make_request(contract::kProveClusterIdentity, {std::string(identity::strip_signature(token)), challenge}));
+    if (!response) return "";
+    const auto proof_response = client::parse_response(contract::kProveClusterIdentity, *response);
     const bool proved =
-        given && equal_in_constant_time(given->proof, identity::expected_proof(token, challenge + "\n" + channel));
+        proof_response && constant_time_equals(proof_response->proof, identity::expected_secret_proof(token, challenge + "\n" + channel));
     return proved ? token : "";
   };
 }
 
-void Session::tell_of_staleness(bool all_stale) {
+void Session::report_staleness(bool all_stale) {
   fmt::print(stderr, "{}\n",
-             all_stale ? translated("warning: all servers that respond are stale, so their data may be out of date; "
+             all_stale ? tr("warning: all servers that respond are stale, so their data may be out of date; "
                                     "to see why: config-center cluster status")
-                       : translated("a server is up to date again"));
+                       : tr("a server is up to date again"));
 }
 
-Session::Answer Session::send_to_any(Failover::Kind kind, const std::function<Answer(http::Client&)>& ask,
-                                     const std::function<bool(const Answer&)>& has_failed) {
-  TRY(const std::vector<std::string> all, servers());
-  const auto send_once = [&](bool has_fallback) -> Answer {
-    TRY(http::Client * to, current_client());
-    to->set_timeout(has_fallback ? kTimeoutWithFallback : http::ClientOptions().timeout);
-    auto answer = ask(*to);
-    for (const Mono until = mono_now() + kWaitForIssuer; waits_for_issuer(answer) && mono_now() < until;) {
-      std::this_thread::sleep_for(kPauses.at(1));
-      answer = ask(*to);
+Session::SendResult Session::send_with_failover(Failover::RequestKind kind, const std::function<SendResult(http::Client&)>& send_request,
+                                     const std::function<bool(const SendResult&)>& has_failed) {
+  TRY(const std::vector<std::string> urls, server_urls());
+  const auto send_once = [&](bool has_fallback) -> SendResult {
+    TRY(http::Client * http_client, current_client());
+    http_client->set_timeout(has_fallback ? kTimeoutWithFallback : http::ClientOptions().timeout);
+    auto response = send_request(*http_client);
+    for (const SteadyTime deadline = steady_now() + kIssuerKeysTimeout; is_issuer_keys_pending(response) && steady_now() < deadline;) {
+      std::this_thread::sleep_for(kRetryDelays.at(1));
+      response = send_request(*http_client);
     }
-    return answer;
+    return response;
   };
-  return with_advice(failover_.ask(
-      kind, all.size(), {.send = send_once, .close = [this] { client_.reset(); }, .has_failed = has_failed}));
+  return add_connection_advice(failover_.send(
+      kind, urls.size(), {.send = send_once, .close = [this] { client_.reset(); }, .should_fail_over = has_failed}));
 }
 
-Result<http::ClientResponse> Session::send_as(const std::string& bearer, const http::ClientRequest& request) {
-  const auto ask = [&](http::Client&) -> Result<http::ClientResponse> {
-    TRY(const std::string url, server());
-    TRY(http::Client once, client_to(url, [&] { return bearer; }));
-    return once.send(request);
+Result<http::ClientResponse> Session::send_with_token(const std::string& bearer, const http::ClientRequest& request) {
+  const auto send_request = [&](http::Client&) -> Result<http::ClientResponse> {
+    TRY(const std::string url, current_server_url());
+    TRY(http::Client http_client, make_client(url, [&] { return bearer; }));
+    return http_client.send(request);
   };
   // For a health check, status 503 is the answer.
-  const bool change = failover_kind(request) == Failover::Kind::change;
-  return send_to_any(Failover::Kind::change, ask, change ? is_server_unavailable : is_unreachable);
+  const bool is_write = failover_kind(request) == Failover::RequestKind::write;
+  return send_with_failover(Failover::RequestKind::write, send_request, is_write ? is_server_unavailable : is_unreachable);
 }
 
 Result<http::ClientResponse> Session::send_to(const std::string& url, const http::ClientRequest& request) {
   TRY(client::TokenSource source, token_source());
-  TRY(http::Client once, client_to(url, std::move(source)));
-  return once.send(request);
+  TRY(http::Client http_client, make_client(url, std::move(source)));
+  return http_client.send(request);
 }
 
 // A command may make several changes, but always in the same order.
 std::string Session::next_idempotency_key() {
-  ++changes_;
+  ++change_count_;
   if (idempotency_key.empty()) return random_id();
-  return changes_ == 1 ? idempotency_key : fmt::format("{}-{}", idempotency_key, changes_);
+  return change_count_ == 1 ? idempotency_key : fmt::format("{}-{}", idempotency_key, change_count_);
 }
 
 Result<http::ClientResponse> Session::send(http::ClientRequest request) {
-  const Failover::Kind kind = failover_kind(request);
-  const bool change = kind == Failover::Kind::change;
+  const Failover::RequestKind kind = failover_kind(request);
+  const bool is_write = kind == Failover::RequestKind::write;
   // A dry run first checks the content. The check needs no key, so that the dry run has the key of the change.
-  if (change && request.target != contract::kCheckConfig.path)
+  if (is_write && request.target != contract::kCheckConfig.path)
     request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
-  if (change && !emergency.empty()) request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency));
-  if (change && !pipeline.empty()) request.headers.emplace_back(kPipelineHeader, pipeline);
-  const Mono began = mono_now();
-  const auto has_failed = [&](const Answer& answer) {
-    return is_server_unavailable(answer) || (has_timed_out(answer) && (!change || mono_now() - began < kRetryWithin));
+  if (is_write && !emergency_reason.empty()) request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency_reason));
+  if (is_write && !pipeline_header.empty()) request.headers.emplace_back(kPipelineHeader, pipeline_header);
+  const SteadyTime started_at = steady_now();
+  const auto has_failed = [&](const SendResult& response) {
+    return is_server_unavailable(response) || (has_timed_out(response) && (!is_write || steady_now() - started_at < kRetryWindow));
   };
-  for (std::size_t pauses = 0;;) {
-    auto answer = send_to_any(kind, [&](http::Client& to) { return to.send(request); }, has_failed);
-    const bool late = mono_now() - began >= (is_refused_by_node_behind(answer) ? kRetryAtNodesBehind : kRetryWithin);
-    milliseconds pause = retry_after();
-    if (pause.count() == 0 && change && has_failed(answer) && pauses < kPauses.size()) pause = kPauses.at(pauses++);
-    if (kind == Failover::Kind::long_poll || late || pause.count() == 0 || pause > kLongestRetryPause) return answer;
-    std::this_thread::sleep_for(pause);
+  for (std::size_t retries = 0;;) {
+    auto response = send_with_failover(kind, [&](http::Client& http_client) { return http_client.send(request); }, has_failed);
+    const bool expired = steady_now() - started_at >= (is_rejected_by_lagging_node(response) ? kLaggingNodeRetryWindow : kRetryWindow);
+    milliseconds delay = retry_after();
+    if (delay.count() == 0 && is_write && has_failed(response) && retries < kRetryDelays.size()) delay = kRetryDelays.at(retries++);
+    if (kind == Failover::RequestKind::long_poll || expired || delay.count() == 0 || delay > kMaxRetryDelay) return response;
+    std::this_thread::sleep_for(delay);
   }
 }
 
 Result<http::ClientResponse> Session::stream(http::ClientRequest request,
                                              const std::function<bool(std::string_view)>& on_bytes) {
   // Bytes that were passed on cannot be taken back, so a small read chooses the server.
-  TRYV(send(client::request_of(contract::kWhoAmI, {})));
-  bool begun = false;
-  const auto note = [&](std::string_view bytes) {
-    begun = true;
+  TRYV(send(client::make_request(contract::kWhoAmI, {})));
+  bool started = false;
+  const auto forward = [&](std::string_view bytes) {
+    started = true;
     return on_bytes(bytes);
   };
-  return send_to_any(
-      Failover::Kind::change, [&](http::Client& to) { return to.stream(request, note); },
-      [&](const Answer& answer) { return !begun && is_server_unavailable(answer); });
+  return send_with_failover(
+      Failover::RequestKind::write, [&](http::Client& http_client) { return http_client.stream(request, forward); },
+      [&](const SendResult& response) { return !started && is_server_unavailable(response); });
 }
 
-Error Session::error_of_answer(const http::ClientResponse& answer) {
-  Error error = with_option_advice(http::error_of(answer));
-  const bool is_of_workload = error.is<errors::WorkloadTokenRefused>() || error.is<errors::WorkloadWithoutKey>();
-  if (error.code == Code::unauthenticated && !is_of_workload) {
-    const std::string url = server().value_or(std::string(kDefaultServer));
-    const std::string how = "config-center login" + (url == kDefaultServer ? "" : " --server " + url);
+Error Session::to_error(const http::ClientResponse& response) {
+  Error error = add_option_advice(http::parse_response_error(response));
+  const bool is_workload_error = error.is<errors::WorkloadTokenRefused>() || error.is<errors::WorkloadWithoutKey>();
+  if (error.code == Code::unauthenticated && !is_workload_error) {
+    const std::string url = current_server_url().value_or(std::string(kDefaultServer));
+    const std::string login_command = "config-center login" + (url == kDefaultServer ? "" : " --server " + url);
     error = std::move(error).with_advice(
-        variable("CONFIG_CENTER_TOKEN") != nullptr
-            ? translated(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one from: {}", how)
-            : translated(". To log in: {}", how));
-  } else if (error.code == Code::permission_denied && !details_of(error).contains("rule")) {
-    error = std::move(error).with_advice(translated(". To see your user and permissions: config-center user whoami"));
+        getenv_non_empty("CONFIG_CENTER_TOKEN") != nullptr
+            ? tr(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one from: {}", login_command)
+            : tr(". To log in: {}", login_command));
+  } else if (error.code == Code::permission_denied && !error_details(error).contains("rule")) {
+    error = std::move(error).with_advice(tr(". To see your user and permissions: config-center user whoami"));
   }
   return error;
 }
 
 Result<http::ClientResponse> Session::call(http::ClientRequest request) {
-  TRY(http::ClientResponse answer, send(std::move(request)));
-  if (answer.status >= 400) return fail(error_of_answer(answer));
-  if (const std::string names(answer.header(contract::kAbandonedHeader)); !names.empty()) {
+  TRY(http::ClientResponse response, send(std::move(request)));
+  if (response.status >= 400) return fail(to_error(response));
+  if (const std::string names(response.header(contract::kAbandonedHeader)); !names.empty()) {
     for (const std::string_view name : split(names, ','))
-      add_notice(translated("abandoned the gray release {}", trim(name)));
+      add_notice(tr("abandoned the gray release {}", trim(name)));
   }
-  return answer;
+  return response;
 }
 
-void Session::warn_of_overridden_login() {
+void Session::warn_if_login_overridden() {
   const auto warn = [&](const char* name) {
-    add_notice(translated("warning: commands use {0} instead of this login; to change that: unset {0}", name));
+    add_notice(tr("warning: commands use {0} instead of this login; to change that: unset {0}", name));
   };
-  const char* const other = variable("CONFIG_CENTER_SERVER");
-  if (other != nullptr && !server_option.empty() && server_option != other) warn("CONFIG_CENTER_SERVER");
+  const char* const env_server = getenv_non_empty("CONFIG_CENTER_SERVER");
+  if (env_server != nullptr && !server_option.empty() && server_option != env_server) warn("CONFIG_CENTER_SERVER");
   for (const char* name : {"CONFIG_CENTER_TOKEN", "CONFIG_CENTER_TOKEN_FILE"})
-    if (variable(name) != nullptr) warn(name);
+    if (getenv_non_empty(name) != nullptr) warn(name);
 }
 
-void Session::warn_of_gray_release(const std::string& key, const std::string& name) {
+void Session::warn_about_gray_release(const std::string& address, const std::string& gray_name) {
   add_notice(
-      translated("warning: instances with the gray release {} of {} do not get this change; to end it: config-center "
+      tr("warning: instances with the gray release {} of {} do not get this change; to end it: config-center "
                  "gray abandon {} {}",
-                 name, key, key, name));
+                 gray_name, address, address, gray_name));
 }
 
-Result<> Session::check_change(http::ClientRequest request) {
+Result<> Session::send_dry_run(http::ClientRequest request) {
   request.target += request.target.contains('?') ? "&dry_run=true" : "?dry_run=true";
-  TRY(const http::ClientResponse answer, call(std::move(request)));
-  if (!answer.header(contract::kRolloutHeader).empty())
-    add_notice(translated("the environment requires steps: this change would be rolled out"));
+  TRY(const http::ClientResponse response, call(std::move(request)));
+  if (!response.header(contract::kRolloutHeader).empty())
+    add_notice(tr("the environment requires steps: this change would be rolled out"));
   constexpr std::string_view kGray = "?gray=";
-  for (const std::string_view each : split(answer.header("X-Config-Gray-Releases"), ',')) {
-    const std::size_t at = each.find(kGray);
-    if (at == std::string_view::npos) continue;
-    TRY(const std::string key, percent_decode(trim(each.substr(0, at))));
-    warn_of_gray_release(key, std::string(each.substr(at + kGray.size())));
+  for (const std::string_view entry : split(response.header("X-Config-Gray-Releases"), ',')) {
+    const std::size_t pos = entry.find(kGray);
+    if (pos == std::string_view::npos) continue;
+    TRY(const std::string address, percent_decode(trim(entry.substr(0, pos))));
+    warn_about_gray_release(address, std::string(entry.substr(pos + kGray.size())));
   }
   return {};
 }
 
-Result<json::value> Session::json_of(const http::ClientResponse& answer) {
-  if (answer.body.empty()) return json::value();
+Result<json::value> Session::parse_json_body(const http::ClientResponse& response) {
+  if (response.body.empty()) return json::value();
   boost::system::error_code error;
-  json::value body = json::parse(answer.body, error);
+  json::value body = json::parse(response.body, error);
   if (error) {
-    TRY(const std::string url, server());
-    return fail(Code::corruption, translated("the response from {} is not JSON; is it a config-center server?", url));
+    TRY(const std::string url, current_server_url());
+    return fail(Code::corruption, tr("the response from {} is not JSON; is it a config-center server?", url));
   }
   return body;
 }
@@ -372,79 +372,79 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency) {
   json::array items;
-  ProgressByRest progress(translated("searching"));
+  CountdownProgressBar progress(tr("searching"));
   for (page.cursor = options.cursor;;) {
     page.limit = std::min(PageRequest::kMaxItems, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
-    auto response = call(client::consistent(client::make_request(operation, request), consistency));
+    auto response = call(client::with_consistency(client::encode_request(operation, request), consistency));
     // Only the server can check a cursor, so its error is a usage error here.
     if (!response && response.error().code == Code::invalid_argument && !page.cursor.empty() &&
         page.cursor == options.cursor)
-      return wrong_usage(std::move(response).error());
+      return usage_error(std::move(response).error());
     if (!response) return fail(std::move(response).error());
-    TRY(json::value body, json_of(*response));
-    json::value* const got = body.is_object() ? body.get_object().if_contains("items") : nullptr;
-    if (got == nullptr || !got->is_array())
+    TRY(json::value body, parse_json_body(*response));
+    json::value* const page_items = body.is_object() ? body.get_object().if_contains("items") : nullptr;
+    if (page_items == nullptr || !page_items->is_array())
       return fail(Code::corruption,
-                  translated("the response from {} is not a list; is it a config-center server?", operation.path));
-    for (json::value& each : got->get_array())
-      items.push_back(std::move(each));
+                  tr("the response from {} is not a list; is it a config-center server?", operation.path));
+    for (json::value& entry : page_items->get_array())
+      items.push_back(std::move(entry));
     const json::value* const next = body.get_object().if_contains("next");
-    const json::value* const rest = body.get_object().if_contains("remaining");
+    const json::value* const remaining = body.get_object().if_contains("remaining");
     if (next == nullptr || !next->is_string() || next->get_string().empty()) {
       if (body.get_object().contains("skips_secrets"))
         add_notice(
-            translated("the contents of secret configs were not searched; to include them, specify an application"));
+            tr("the contents of secret configs were not searched; to include them, specify an application"));
       return items;
     }
     page.cursor = next->get_string();
-    if (rest != nullptr && rest->is_int64()) progress.set_rest(static_cast<std::uint64_t>(rest->get_int64()));
+    if (remaining != nullptr && remaining->is_int64()) progress.set_remaining(static_cast<std::uint64_t>(remaining->get_int64()));
     if (options.limit != 0 && items.size() >= options.limit) {
-      notice = translated("more results available; to continue: --cursor {}", page.cursor);
+      notices = tr("more results available; to continue: --cursor {}", page.cursor);
       return items;
     }
   }
 }
 
-Result<> Session::print_table(const json::value& items, const Table& table, std::string_view when_empty) {
-  return print(items, [&] { return items.as_array().empty() ? std::string(when_empty) + "\n" : table_text(table); });
+Result<> Session::print_table(const json::value& items, const Table& table, std::string_view empty_message) {
+  return print(items, [&] { return items.as_array().empty() ? std::string(empty_message) + "\n" : render_table(table); });
 }
 
-Result<> Session::print(const json::value& value, const std::function<std::string()>& as_text) {
-  if (value.is_array() && value.get_array().empty()) TRYV(check_places());
-  switch (output) {
-    case Output::json:
-      return write_output(to_pretty_json(value));
-    case Output::yaml:
-      return write_output(to_yaml(value));
-    case Output::table:
+Result<> Session::print(const json::value& value, const std::function<std::string()>& format_text) {
+  if (value.is_array() && value.get_array().empty()) TRYV(validate_scopes());
+  switch (output_format) {
+    case OutputFormat::json:
+      return write_stdout(to_pretty_json(value));
+    case OutputFormat::yaml:
+      return write_stdout(to_yaml(value));
+    case OutputFormat::table:
       break;
   }
-  return write_output(as_text());
+  return write_stdout(format_text());
 }
 
-Result<> Session::confirm(std::string_view what) {
-  if (yes || dry_run) return {};
-  if (!input_is_terminal()) {
-    return wrong_usage(translated("confirmation is needed to {}; add --yes", what));
+Result<> Session::confirm(std::string_view action) {
+  if (assume_yes || dry_run) return {};
+  if (!is_stdin_tty()) {
+    return usage_error(tr("confirmation is needed to {}; add --yes", action));
   }
-  TRY(const std::string answer, ask(translated("Really {}? [y/N] ", what), false));
-  std::string lower(trim(answer));
+  TRY(const std::string reply, prompt_line(tr("Really {}? [y/N] ", action), false));
+  std::string lower(trim(reply));
   std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   if (lower == "y" || lower == "yes") return {};
-  return fail(Code::conflict, translated("nothing was changed"));
+  return fail(Code::conflict, tr("nothing was changed"));
 }
 
-Result<> Session::print_dry_run(std::string_view what) {
-  return print({{"dry_run", true}, {"would", what}},
-               [&] { return translated("would {}; nothing was changed\n", what); });
+Result<> Session::print_dry_run(std::string_view action) {
+  return print({{"dry_run", true}, {"would", action}},
+               [&] { return tr("would {}; nothing was changed\n", action); });
 }
 
-Result<> Session::print_checked(http::ClientRequest request, std::string_view what) {
-  TRYV(check_change(std::move(request)));
-  return print_dry_run(what);
+Result<> Session::validate_and_print_dry_run(http::ClientRequest request, std::string_view action) {
+  TRYV(send_dry_run(std::move(request)));
+  return print_dry_run(action);
 }
 
-void add_shared_options(CLI::App& root, Session& session) {
+void add_global_options(CLI::App& root, Session& session) {
   const std::string group = "Global options";
   root.add_option("--server", session.server_option,
                   "Server URL: http://127.0.0.1:8848 (or CONFIG_CENTER_SERVER; default: the server of the last login). "
@@ -454,7 +454,7 @@ void add_shared_options(CLI::App& root, Session& session) {
   root.add_option_function<std::string>(
           "-o,--output",
           [&session](const std::string& text) {
-            session.output = text == "json" ? Output::json : text == "yaml" ? Output::yaml : Output::table;
+            session.output_format = text == "json" ? OutputFormat::json : text == "yaml" ? OutputFormat::yaml : OutputFormat::table;
           },
           "Output format: table, json or yaml")
       ->check(one_of({"table", "json", "yaml"}))
@@ -464,42 +464,42 @@ void add_shared_options(CLI::App& root, Session& session) {
                   "Retry a change whose outcome is unknown, using the ID from the error message")
       ->type_name("ID")
       ->group(group);
-  root.add_option("--ca-file", session.tls_option.ca,
+  root.add_option("--ca-file", session.tls_option.ca_file,
                   "PEM file with CA certificates for the server (https; or CONFIG_CENTER_CA_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
-  root.add_option("--cert-file", session.tls_option.certificate,
+  root.add_option("--cert-file", session.tls_option.cert_file,
                   "PEM file with a client certificate (or CONFIG_CENTER_CERT_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
-  root.add_option("--cert-key-file", session.tls_option.key,
+  root.add_option("--cert-key-file", session.tls_option.key_file,
                   "PEM file with the client certificate's private key (or CONFIG_CENTER_CERT_KEY_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
 }
 
-void add_emergency(CLI::App& command, Session& session) {
+void add_emergency_option(CLI::App& command, Session& session) {
   command
-      .add_option("--emergency", session.emergency,
+      .add_option("--emergency", session.emergency_reason,
                   "Bypass approvals, steps and freeze times; the reason is recorded in the history")
-      ->check(Check([](const std::string& text) {
-        return trim(text).empty() ? translated("give a reason for the emergency") : "";
+      ->check(OptionValidator([](const std::string& text) {
+        return trim(text).empty() ? tr("give a reason for the emergency") : "";
       }))
       ->type_name("TEXT");
 }
 
-void add_yes(CLI::App& command, Session& session) {
-  command.add_flag("-y,--yes", session.yes, "Do not ask for confirmation");
+void add_yes_flag(CLI::App& command, Session& session) {
+  command.add_flag("-y,--yes", session.assume_yes, "Do not ask for confirmation");
 }
 
-void add_dry_run(CLI::App& command, Session& session) {
+void add_dry_run_flag(CLI::App& command, Session& session) {
   command.add_flag("--dry-run", session.dry_run, "Show the changes without making them");
 }
 
 void add_page_options(CLI::App& command, ListOptions& page) {
   command.add_option("--limit", page.limit, "Maximum number of items; 0: all")
       ->capture_default_str()
-      ->check(whole_number())
+      ->check(non_negative_integer())
       ->type_name("N");
   command.add_option("--cursor", page.cursor, "Continue where a previous list left off")->type_name("CURSOR");
 }
@@ -512,23 +512,23 @@ void add_consistency_options(CLI::App& command, ReadConsistency& read_consistenc
       ->type_name("HOW");
   command
       .add_option("--min-revision", read_consistency.min_revision, "Wait up to 10s for the node to reach this revision")
-      ->check(whole_number())
+      ->check(non_negative_integer())
       ->type_name("REVISION");
 }
 
-void add_if_match(CLI::App& command, std::optional<std::uint64_t>& revision, const std::string& meaning) {
-  command.add_option("--if-match", revision, meaning)->check(whole_number())->type_name("REVISION");
+void add_if_match_option(CLI::App& command, std::optional<std::uint64_t>& revision, const std::string& description) {
+  command.add_option("--if-match", revision, description)->check(non_negative_integer())->type_name("REVISION");
 }
 
-CLI::App* add_command(CLI::App& parent, const std::string& name, const std::string& meaning) {
-  return parent.add_subcommand(name, meaning);
+CLI::App* add_command(CLI::App& parent, const std::string& name, const std::string& description) {
+  return parent.add_subcommand(name, description);
 }
 
-void on_run(CLI::App& command, Session& session, std::function<Result<int>()> run) {
-  command.callback([&session, run = std::move(run)] { session.chosen = run; });
+void set_handler(CLI::App& command, Session& session, std::function<Result<int>()> handler) {
+  command.callback([&session, handler = std::move(handler)] { session.command_handler = handler; });
 }
 
-std::string examples(std::initializer_list<std::string_view> lines) {
+std::string format_examples(std::initializer_list<std::string_view> lines) {
   std::string out = "\nExamples:\n";
   for (const std::string_view line : lines)
     out += fmt::format("  {}\n", line);

@@ -21,16 +21,16 @@ class DeferredSignals {
   DeferredSignals& operator=(const DeferredSignals&) = delete;
 
   // Returns the recorded signal, or 0. Can be called from any thread, also when no instance exists.
-  static int noted() noexcept;
-  int readable_when_noted() const { return pipe_[0]; }  // a file descriptor
-  void forget();  // clears the recorded signal, which was meant for an operation that has ended
+  static int pending_signal() noexcept;
+  int wakeup_fd() const { return pipe_[0]; }  // a file descriptor
+  void clear();  // clears the recorded signal, which was meant for an operation that has ended
   // Forwards signals to `child` if they were sent only to this process; 0: stops that. A terminal sends its signals to
   // both processes.
   void forward_to(pid_t child);
 
  private:
   int pipe_[2];
-  std::vector<std::pair<int, struct sigaction>> before_;
+  std::vector<std::pair<int, struct sigaction>> previous_actions_;
 };
 
 }  // namespace cc::cli

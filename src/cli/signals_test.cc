@@ -11,7 +11,7 @@ namespace {
 
 // Returns how a process that runs `body` ends.
 template <class Body>
-int end_of(Body body) {
+int run_in_child(Body body) {
   const pid_t child = ::fork();
   if (child == 0) {
     body();
@@ -25,11 +25,11 @@ int end_of(Body body) {
 TEST(DeferredSignals, AreDeliveredAfterTheProtectedSection) {
   int done[2];
   ASSERT_EQ(::pipe(done), 0);
-  const int status = end_of([&] {
+  const int status = run_in_child([&] {
     const DeferredSignals held;
     ::raise(SIGTERM);
-    if (DeferredSignals::noted() != SIGTERM) ::_exit(3);
-    pollfd readable{.fd = held.readable_when_noted(), .events = POLLIN, .revents = 0};
+    if (DeferredSignals::pending_signal() != SIGTERM) ::_exit(3);
+    pollfd readable{.fd = held.wakeup_fd(), .events = POLLIN, .revents = 0};
     if (::poll(&readable, 1, 0) != 1) ::_exit(4);
     if (::write(done[1], "x", 1) != 1) ::_exit(5);
   });
@@ -42,7 +42,7 @@ TEST(DeferredSignals, AreDeliveredAfterTheProtectedSection) {
 }
 
 TEST(DeferredSignals, EndTheProcessImmediatelyTheSecondTime) {
-  const int status = end_of([] {
+  const int status = run_in_child([] {
     const DeferredSignals held;
     ::raise(SIGINT);
     ::raise(SIGINT);
@@ -53,28 +53,28 @@ TEST(DeferredSignals, EndTheProcessImmediatelyTheSecondTime) {
 }
 
 TEST(DeferredSignals, DoNotEndTheProcessIfAReloadIsRequestedTwice) {
-  const int status = end_of([] {
+  const int status = run_in_child([] {
     DeferredSignals held;
     ::raise(SIGHUP);
     ::raise(SIGHUP);
-    if (DeferredSignals::noted() != SIGHUP) ::_exit(3);
-    held.forget();
+    if (DeferredSignals::pending_signal() != SIGHUP) ::_exit(3);
+    held.clear();
   });
   EXPECT_EQ(status, 0);
 }
 
 TEST(DeferredSignals, StayIgnoredIfTheyWereIgnored) {
-  const int status = end_of([] {
+  const int status = run_in_child([] {
     std::signal(SIGHUP, SIG_IGN);
     const DeferredSignals held;
     ::raise(SIGHUP);
-    if (DeferredSignals::noted() != 0) ::_exit(3);
+    if (DeferredSignals::pending_signal() != 0) ::_exit(3);
   });
   EXPECT_EQ(status, 0);
 }
 
 TEST(DeferredSignals, AreForwardedToAChildAlsoIfReceivedEarlier) {
-  const int status = end_of([] {
+  const int status = run_in_child([] {
     DeferredSignals held;
     ::kill(::getpid(), SIGTERM);
     const pid_t child = ::fork();
@@ -84,11 +84,11 @@ TEST(DeferredSignals, AreForwardedToAChildAlsoIfReceivedEarlier) {
       ::_exit(0);
     }
     held.forward_to(child);
-    int how = 0;
-    while (::waitpid(child, &how, 0) < 0) {
+    int wait_status = 0;
+    while (::waitpid(child, &wait_status, 0) < 0) {
     }
     held.forward_to(0);
-    ::_exit(WIFSIGNALED(how) && WTERMSIG(how) == SIGTERM ? 7 : 8);
+    ::_exit(WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGTERM ? 7 : 8);
   });
   ASSERT_TRUE(WIFEXITED(status));
   EXPECT_EQ(WEXITSTATUS(status), 7);

@@ -19,16 +19,16 @@ std::size_t terminal_width() {
   return ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
 }
 
-std::string table_text(const Table& table) {
-  if (!output_is_terminal()) return table.to_text();
+std::string render_table(const Table& table) {
+  if (!is_stdout_tty()) return table.render();
   // The columns that are omitted first on a narrow terminal. -o json contains all.
-  const std::vector<std::string> may_go = columns({"MD5", "SIZE", "FORMAT", "ADDRESS", "REVISION"});
-  return table.to_text(terminal_width(), {may_go.begin(), may_go.end()});
+  const std::vector<std::string> optional_columns = translate_headers({"MD5", "SIZE", "FORMAT", "ADDRESS", "REVISION"});
+  return table.render(terminal_width(), {optional_columns.begin(), optional_columns.end()});
 }
 
-std::string time_text(const std::string& utc) {
+std::string format_display_time(const std::string& utc) {
   const auto time = parse_time(utc);
-  if (!time || !output_is_terminal()) return utc;
+  if (!time || !is_stdout_tty()) return utc;
   const std::time_t seconds = std::chrono::system_clock::to_time_t(*time);
   std::tm local{};
   if (::localtime_r(&seconds, &local) == nullptr) return utc;
@@ -38,16 +38,16 @@ std::string time_text(const std::string& utc) {
                      minutes / 60, minutes % 60);
 }
 
-std::string time_text(Wall time) {
-  return time_text(format_time(time));
+std::string format_display_time(Timestamp time) {
+  return format_display_time(format_time(time));
 }
 
-std::string cell(Wall time) {
-  return time == Wall{} ? std::string() : time_text(time);
+std::string to_cell(Timestamp time) {
+  return time == Timestamp{} ? std::string() : format_display_time(time);
 }
 
-std::string flag_cell(bool flag) {
-  return flag ? translated("yes") : std::string();
+std::string bool_to_cell(bool flag) {
+  return flag ? tr("yes") : std::string();
 }
 
 }  // namespace cc::cli

@@ -14,40 +14,40 @@ namespace cc::cli {
 
 std::size_t terminal_width();  // of standard output
 
-std::string table_text(const Table& table);
+std::string render_table(const Table& table);
 
 // Formats a time of the API, "2026-01-02T03:04:05.678Z". On a terminal it is local time with its offset:
 // "2026-01-02 04:04:05+01:00" in Berlin. Options accept both forms.
-std::string time_text(const std::string& utc);
+std::string format_display_time(const std::string& utc);
 
-std::string time_text(Wall time);
+std::string format_display_time(Timestamp time);
 
 // A value in a table. false, nullopt and the time 0 are empty.
-inline std::string cell(std::string_view text) {
+inline std::string to_cell(std::string_view text) {
   return std::string(text);
 }
-std::string cell(Wall time);
-std::string flag_cell(bool flag);
+std::string to_cell(Timestamp time);
+std::string bool_to_cell(bool flag);
 template <std::integral Number>
-std::string cell(Number number) {
+std::string to_cell(Number number) {
   if constexpr (std::same_as<Number, bool>) {
-    return flag_cell(number);
+    return bool_to_cell(number);
   } else {
     return std::to_string(number);
   }
 }
 template <class T>
-std::string cell(const std::optional<T>& value) {
-  return value ? cell(*value) : std::string();
+std::string to_cell(const std::optional<T>& value) {
+  return value ? to_cell(*value) : std::string();
 }
 // The same, but 0 is empty as well.
-inline std::string cell_if_set(std::uint64_t number) {
-  return number == 0 ? std::string() : cell(number);
+inline std::string to_cell_if_nonzero(std::uint64_t number) {
+  return number == 0 ? std::string() : to_cell(number);
 }
 
 template <class... Values>
-std::vector<std::string> cells(const Values&... values) {
-  return {cell(values)...};
+std::vector<std::string> make_row(const Values&... values) {
+  return {to_cell(values)...};
 }
 
 }  // namespace cc::cli

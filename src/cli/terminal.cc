@@ -25,16 +25,16 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::string_view kOutputClosed = R"({"reader_gone":true})";
-constexpr std::chrono::seconds kBetweenLines{5};
+constexpr std::string_view kBrokenPipeDetails = R"({"reader_gone":true})";
+constexpr std::chrono::seconds kProgressLineInterval{5};
 
-// The controlling terminal of the process, for any standard streams. Does not echo while `secret` is set.
+// The controlling terminal of the process, for any standard streams. Does not echo while `hide_input` is set.
 class ControllingTerminal {
  public:
   ControllingTerminal() : fd_(::open("/dev/tty", O_RDWR | O_CLOEXEC)) {}
   ~ControllingTerminal() {
-    if (silent_) {
-      ::tcsetattr(fd_, TCSADRAIN, &before_);
+    if (echo_disabled_) {
+      ::tcsetattr(fd_, TCSADRAIN, &saved_attributes_);
       print("\n");
     }
     if (fd_ >= 0) ::close(fd_);
@@ -50,21 +50,21 @@ class ControllingTerminal {
       text.remove_prefix(static_cast<std::size_t>(written));
     }
   }
-  void silence() {
-    if (::tcgetattr(fd_, &before_) != 0) return;
-    termios now = before_;
-    now.c_lflag &= ~static_cast<tcflag_t>(ECHO);
-    silent_ = ::tcsetattr(fd_, TCSADRAIN, &now) == 0;
+  void disable_echo() {
+    if (::tcgetattr(fd_, &saved_attributes_) != 0) return;
+    termios attributes = saved_attributes_;
+    attributes.c_lflag &= ~static_cast<tcflag_t>(ECHO);
+    echo_disabled_ = ::tcsetattr(fd_, TCSADRAIN, &attributes) == 0;
   }
   // Returns nullopt at the end of input, or after a signal.
-  std::optional<std::string> line(const DeferredSignals& signals) const {
+  std::optional<std::string> read_line(const DeferredSignals& signals) const {
     std::string out;
     for (char c = 0;;) {
-      std::array<pollfd, 2> either{pollfd{.fd = fd_, .events = POLLIN, .revents = 0},
-                                   pollfd{.fd = signals.readable_when_noted(), .events = POLLIN, .revents = 0}};
-      if (::poll(either.data(), either.size(), -1) < 0 && errno != EINTR) return std::nullopt;
-      if (DeferredSignals::noted() != 0) return std::nullopt;
-      if (either[0].revents == 0) continue;
+      std::array<pollfd, 2> fds{pollfd{.fd = fd_, .events = POLLIN, .revents = 0},
+                                   pollfd{.fd = signals.wakeup_fd(), .events = POLLIN, .revents = 0}};
+      if (::poll(fds.data(), fds.size(), -1) < 0 && errno != EINTR) return std::nullopt;
+      if (DeferredSignals::pending_signal() != 0) return std::nullopt;
+      if (fds[0].revents == 0) continue;
       if (::read(fd_, &c, 1) != 1) return std::nullopt;
       if (c == '\n') return out;
       out.push_back(c);
@@ -73,74 +73,74 @@ class ControllingTerminal {
 
  private:
   int fd_;
-  bool silent_ = false;
-  termios before_{};
+  bool echo_disabled_ = false;
+  termios saved_attributes_{};
 };
 
 }  // namespace
 
-void hold_standard_streams() {
+void ensure_standard_fds_open() {
   for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     if (::fcntl(fd, F_GETFD) >= 0) continue;
     // Opened with the wrong access mode, so that using the stream fails as if it were closed.
-    const int held = ::open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY);
-    if (held >= 0 && held != fd) ::close(held);
+    const int null_fd = ::open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY);
+    if (null_fd >= 0 && null_fd != fd) ::close(null_fd);
   }
 }
 
-bool input_is_terminal() {
+bool is_stdin_tty() {
   return ::isatty(STDIN_FILENO) == 1;
 }
 
-bool output_is_terminal() {
+bool is_stdout_tty() {
   return ::isatty(STDOUT_FILENO) == 1;
 }
 
-bool errors_are_terminal() {
+bool is_stderr_tty() {
   return ::isatty(STDERR_FILENO) == 1;
 }
 
-bool has_colour() {
-  const char* no = std::getenv("NO_COLOR");
-  return output_is_terminal() && (no == nullptr || *no == '\0');
+bool is_color_enabled() {
+  const char* no_color = std::getenv("NO_COLOR");
+  return is_stdout_tty() && (no_color == nullptr || *no_color == '\0');
 }
 
-Result<std::string> ask(std::string_view question, bool secret) {
+Result<std::string> prompt_line(std::string_view prompt, bool hide_input) {
   for (;;) {
     bool was_stopped = false;
     {
       // Destroyed after the terminal: a recorded signal takes effect when echo is on again.
       const DeferredSignals signals({SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGTSTP});
       ControllingTerminal terminal;
-      if (!terminal.is_open()) return fail(Code::unavailable, translated("no terminal to prompt on"));
-      if (secret) terminal.silence();  // first, because users may type before they see the question
-      terminal.print(question);
-      if (auto line = terminal.line(signals)) return *std::move(line);
-      was_stopped = DeferredSignals::noted() == SIGTSTP;
+      if (!terminal.is_open()) return fail(Code::unavailable, tr("no terminal to prompt on"));
+      if (hide_input) terminal.disable_echo();  // first, because users may type before they see the question
+      terminal.print(prompt);
+      if (auto line = terminal.read_line(signals)) return *std::move(line);
+      was_stopped = DeferredSignals::pending_signal() == SIGTSTP;
     }
-    if (!was_stopped) return fail(Code::unavailable, translated("nothing was entered"));
+    if (!was_stopped) return fail(Code::unavailable, tr("nothing was entered"));
   }
 }
 
-Result<std::string> read_input() {
+Result<std::string> read_stdin() {
   std::string out;
-  std::array<char, 64 * 1024> piece;
+  std::array<char, 64 * 1024> chunk;
   for (;;) {
-    const ssize_t count = ::read(STDIN_FILENO, piece.data(), piece.size());
+    const ssize_t count = ::read(STDIN_FILENO, chunk.data(), chunk.size());
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) {
-      return fail(Code::internal, translated("standard input: {}", std::system_category().message(errno)));
+      return fail(Code::internal, tr("standard input: {}", std::system_category().message(errno)));
     }
     if (count == 0) return out;
-    out.append(piece.data(), static_cast<std::size_t>(count));
+    out.append(chunk.data(), static_cast<std::size_t>(count));
   }
 }
 
-Result<std::string> read_file_or_input(const std::string& name) {
-  return name == "-" ? read_input() : read_file(name);
+Result<std::string> read_file_or_stdin(const std::string& path) {
+  return path == "-" ? read_stdin() : read_file(path);
 }
 
-Result<> write_output(std::string_view bytes) {
+Result<> write_stdout(std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t count = ::write(STDOUT_FILENO, bytes.data(), bytes.size());
     if (count < 0 && errno == EINTR) continue;
@@ -150,84 +150,84 @@ Result<> write_output(std::string_view bytes) {
       continue;
     }
     if (count < 0) {
-      return fail(Code::internal, translated("standard output: {}", std::system_category().message(errno)),
-                  errno == EPIPE ? std::string(kOutputClosed) : "");
+      return fail(Code::internal, tr("standard output: {}", std::system_category().message(errno)),
+                  errno == EPIPE ? std::string(kBrokenPipeDetails) : "");
     }
     bytes.remove_prefix(static_cast<std::size_t>(count));
   }
   return {};
 }
 
-bool is_output_closed(const Error& error) {
-  return details_of(error).contains("reader_gone");
+bool is_broken_pipe(const Error& error) {
+  return error_details(error).contains("reader_gone");
 }
 
-Result<> write_file_or_output(const std::string& name, std::string_view content, unsigned mode) {
-  return name == "-" ? write_output(content) : write_output_file(name, content, mode);
+Result<> write_file_or_stdout(const std::string& path, std::string_view content, unsigned mode) {
+  return path == "-" ? write_stdout(content) : write_output_file(path, content, mode);
 }
 
-std::string for_output(std::string content) {
-  return output_is_terminal() ? escape_lines_for_terminal(content) : std::move(content);
+std::string escape_if_tty(std::string content) {
+  return is_stdout_tty() ? escape_lines_for_terminal(content) : std::move(content);
 }
 
-Progress::Progress(std::string label, std::uint64_t total)
-    : label_(std::move(label)), total_(total), drawn_(std::chrono::steady_clock::now()), bar_(errors_are_terminal()) {
-  if (bar_ && total_ > 0) draw();
+ProgressBar::ProgressBar(std::string label, std::uint64_t total)
+    : label_(std::move(label)), total_(total), last_drawn_at_(std::chrono::steady_clock::now()), is_tty_(is_stderr_tty()) {
+  if (is_tty_ && total_ > 0) draw();
 }
 
-Progress::~Progress() {
-  if (bar_ && total_ > 0) fmt::print(stderr, "\r\033[K");
+ProgressBar::~ProgressBar() {
+  if (is_tty_ && total_ > 0) fmt::print(stderr, "\r\033[K");
 }
 
-void Progress::advance(std::uint64_t by) {
-  done_ = std::min(done_ + by, total_);
+void ProgressBar::advance(std::uint64_t count) {
+  completed_ = std::min(completed_ + count, total_);
   const auto now = std::chrono::steady_clock::now();
-  const bool soon =
-      bar_ ? done_ < total_ && now - drawn_ < std::chrono::milliseconds(50) : now - drawn_ < kBetweenLines;
-  if (soon) return;
-  drawn_ = now;
+  const bool throttled =
+      is_tty_ ? completed_ < total_ && now - last_drawn_at_ < std::chrono::milliseconds(50) : now - last_drawn_at_ < kProgressLineInterval;
+  if (throttled) return;
+  last_drawn_at_ = now;
   draw();
 }
 
-void Progress::draw() {
-  if (!bar_) return fmt::print(stderr, "{} {}/{}\n", label_, done_, total_);
+void ProgressBar::draw() {
+  if (!is_tty_) return fmt::print(stderr, "{} {}/{}\n", label_, completed_, total_);
   constexpr std::uint64_t kWidth = 30;
-  const std::uint64_t filled = done_ * kWidth / total_;
+  const std::uint64_t filled = completed_ * kWidth / total_;
   std::string bar;
   for (std::uint64_t i = 0; i < kWidth; ++i)
     bar += i < filled ? "█" : "░";
-  fmt::print(stderr, "\r\033[K{} {} {}/{}", label_, bar, done_, total_);
+  fmt::print(stderr, "\r\033[K{} {} {}/{}", label_, bar, completed_, total_);
 }
 
-void ProgressByRest::set_rest(std::uint64_t rest) {
-  if (rest == 0) return;
+void CountdownProgressBar::set_remaining(std::uint64_t remaining) {
+  if (remaining == 0) return;
   if (!progress_) {
-    progress_.emplace(label_, rest);
-    rest_ = rest;
+    progress_.emplace(label_, remaining);
+    remaining_ = remaining;
   }
-  if (rest < rest_) progress_->advance(std::exchange(rest_, rest) - rest);
+  if (remaining < remaining_) progress_->advance(std::exchange(remaining_, remaining) - remaining);
 }
 
-Waiting::Waiting(std::string label) : label_(std::move(label)), line_(errors_are_terminal()) {
+WaitIndicator::WaitIndicator(std::string label) : label_(std::move(label)), is_tty_(is_stderr_tty()) {
   thread_ = std::jthread([this](const std::stop_token& stop) {
-    const std::chrono::seconds each = line_ ? std::chrono::seconds(1) : kBetweenLines;
+    const std::chrono::seconds interval = is_tty_ ? std::chrono::seconds(1) : kProgressLineInterval;
     std::unique_lock lock(mutex_);
-    for (std::chrono::seconds elapsed{0};; elapsed += each) {
-      if (line_ || elapsed.count() > 0) tell(elapsed);
-      ended_.wait_for(lock, stop, each, [] { return false; });
+    for (std::chrono::seconds elapsed{0};; elapsed += interval) {
+      if (is_tty_ || elapsed.count() > 0) draw(elapsed);
+      stop_cv_.wait_for(lock, stop, interval, [] { return false; });
       if (stop.stop_requested()) return;
     }
   });
 }
 
-Waiting::~Waiting() {
+WaitIndicator::~WaitIndicator() {
   thread_.request_stop();
   thread_.join();
-  if (line_) fmt::print(stderr, "\r\033[K");
+  if (is_tty_) fmt::print(stderr, "\r\033[K");
 }
 
-void Waiting::tell(std::chrono::seconds elapsed) const {
-  fmt::print(stderr, "{}{} … {} s{}", line_ ? "\r\033[K" : "", label_, elapsed.count(), line_ ? "" : "\n");
+void WaitIndicator::draw(std::chrono::seconds elapsed) const {
+  fmt::print(stderr, "{}{} … {} s{}", is_tty_ ? "\r\033[K" : "", label_, elapsed.count(), is_tty_ ? "" : "\n");
 }
 
 }  // namespace cc::cli

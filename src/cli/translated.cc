@@ -8,16 +8,16 @@
 namespace cc::cli {
 namespace {
 
-Catalog g_catalog;
+MessageCatalog g_catalog;
 
-const char* found_in_catalog(const CatalogKey& key) {
+const char* find_translation(const CatalogKey& key) {
   // In a catalog, "" has the description of the catalog.
   return g_catalog.find && *key.text != '\0' ? g_catalog.find(key) : nullptr;
 }
 
 // Errors quote the operating system, which speaks English here.
 void translate_system_texts(boost::json::value& value) {
-  if (value.is_string()) value = translated_word("system", std::string(value.get_string()));
+  if (value.is_string()) value = translate_term("system", std::string(value.get_string()));
   if (value.is_array()) std::ranges::for_each(value.get_array(), translate_system_texts);
   if (!value.is_object()) return;
   for (auto& member : value.get_object())
@@ -26,43 +26,43 @@ void translate_system_texts(boost::json::value& value) {
 
 }  // namespace
 
-void use_catalog(Catalog catalog) {
+void set_catalog(MessageCatalog catalog) {
   g_catalog = std::move(catalog);
 }
 
-std::string translation_of(const std::string& text) {
-  const char* const found = found_in_catalog({.text = text.c_str()});
+std::string translate(const std::string& text) {
+  const char* const found = find_translation({.text = text.c_str()});
   return found != nullptr ? found : text;
 }
 
-std::string plural_translation_of(std::uint64_t count, const std::string& one, const std::string& many) {
-  const char* const found = found_in_catalog({.text = one.c_str(), .count = count});
+std::string translate_plural(std::uint64_t count, const std::string& singular_text, const std::string& plural_text) {
+  const char* const found = find_translation({.text = singular_text.c_str(), .count = count});
   if (found != nullptr) return found;
-  return count == 1 ? one : many;
+  return count == 1 ? singular_text : plural_text;
 }
 
-std::string translated_word(const char* context, const std::string& word) {
-  const char* const found = found_in_catalog({.text = word.c_str(), .context = context});
-  return found != nullptr ? found : word;
+std::string translate_term(const char* context, const std::string& term) {
+  const char* const found = find_translation({.text = term.c_str(), .context = context});
+  return found != nullptr ? found : term;
 }
 
-std::string translated_error(const Error& error) {
+std::string localize_error(const Error& error) {
   // In English the server's own words are best: it may be newer than this program.
   if (!g_catalog.find) return error.message;
-  Error shown = error;
-  for (auto& member : shown.values)
+  Error localized = error;
+  for (auto& member : localized.values)
     translate_system_texts(member.value());
-  return sentence_of(shown, ErrorLanguage::chinese);
+  return format_message(localized, ErrorLanguage::chinese);
 }
 
-std::string translated_phrase(const ErrorValue& phrase) {
-  return translated_error(errors::Other{.text = phrase});
+std::string localize_phrase(const ErrorValue& phrase) {
+  return localize_error(errors::Other{.text = phrase});
 }
 
-std::vector<std::string> columns(std::initializer_list<std::string_view> titles) {
+std::vector<std::string> translate_headers(std::initializer_list<std::string_view> headers) {
   std::vector<std::string> out;
-  for (const std::string_view title : titles)
-    out.push_back(translation_of(std::string(title)));
+  for (const std::string_view title : headers)
+    out.push_back(translate(std::string(title)));
   return out;
 }
 

@@ -1,7 +1,7 @@
 // Texts for people, in their language. As gettext has it, the English text is the key of its translation:
 //
 //   translated("{} of {} files", done, all)
-//   translated_plural(count, "deleted {} file", "deleted {} files", count)
+//   tr_plural(count, "deleted {} file", "deleted {} files", count)
 //
 // This is gettext's _() or ngettext() with fmt::format(): the compiler checks the English text, and the test
 // `translations` that a translation has the same fields. A sentence is one message, because other languages have
@@ -32,50 +32,50 @@ struct CatalogKey {
   std::optional<std::uint64_t> count{};  // selects the plural form
 };
 
-struct Catalog {
+struct MessageCatalog {
   // Returns the translation of a text, or nullptr when there is none. What it returns stays valid.
   std::function<const char*(const CatalogKey& key)> find;
 };
 
 // Sets the catalog for all later texts. Without one they are English, as at the start. Must not be called while other
 // threads use texts.
-void use_catalog(Catalog catalog);
+void set_catalog(MessageCatalog catalog);
 
 // Returns the text itself if it has no translation.
-std::string translation_of(const std::string& text);
-std::string plural_translation_of(std::uint64_t count, const std::string& one, const std::string& many);
+std::string translate(const std::string& text);
+std::string translate_plural(std::uint64_t count, const std::string& singular_text, const std::string& plural_text);
 
 template <class... Values>
-std::string translated(fmt::format_string<Values...> text, Values&&... values) {
+std::string tr(fmt::format_string<Values...> text, Values&&... values) {
   const fmt::string_view english(text);
-  return fmt::vformat(translation_of({english.data(), english.size()}), fmt::make_format_args(values...));
+  return fmt::vformat(translate({english.data(), english.size()}), fmt::make_format_args(values...));
 }
 
 // `count` selects the form. It is printed only if it is also one of the values.
 template <class... Values>
-std::string translated_plural(std::uint64_t count, fmt::format_string<Values...> one,
-                              fmt::format_string<Values...> many, Values&&... values) {
-  const fmt::string_view singular(one), plural(many);
-  return fmt::vformat(plural_translation_of(count, {singular.data(), singular.size()}, {plural.data(), plural.size()}),
+std::string tr_plural(std::uint64_t count, fmt::format_string<Values...> singular_text,
+                              fmt::format_string<Values...> plural_text, Values&&... values) {
+  const fmt::string_view singular(singular_text), plural(plural_text);
+  return fmt::vformat(translate_plural(count, {singular.data(), singular.size()}, {plural.data(), plural.size()}),
                       fmt::make_format_args(values...));
 }
 
-// A word of the API for a table: translated_word("event", "open"). The same word may have another translation in
+// A word of the API for a table: translate_term("event", "open"). The same word may have another translation in
 // another context. Unknown words stay English.
-std::string translated_word(const char* context, const std::string& word);
+std::string translate_term(const char* context, const std::string& term);
 
 // The sentence of an error or a phrase in the language of the catalog.
-std::string translated_error(const Error& error);
-std::string translated_phrase(const ErrorValue& phrase);
+std::string localize_error(const Error& error);
+std::string localize_phrase(const ErrorValue& phrase);
 
 // Titles of a table's columns.
-std::vector<std::string> columns(std::initializer_list<std::string_view> titles);
+std::vector<std::string> translate_headers(std::initializer_list<std::string_view> headers);
 
 // "a, b, c", with the comma of the language.
 template <class Range>
-std::string list_text(const Range& all) {
-  const std::string comma = translation_of(", ");
-  return fmt::format("{}", fmt::join(all, comma));
+std::string format_list(const Range& items) {
+  const std::string comma = translate(", ");
+  return fmt::format("{}", fmt::join(items, comma));
 }
 
 }  // namespace cc::cli

@@ -20,22 +20,22 @@ class Session;
 
 // Returns not_found, with a suggestion, for an unknown environment, application, cluster or config of the parsed
 // `command`.
-Result<> check_typed_places(Session& session, const CLI::App& command);
+Result<> validate_scope_args(Session& session, const CLI::App& command);
 // The same for one place: "prod/shop", or "prod/shop/default/app" for all configs that begin with it.
-Result<> check_place(Session& session, const std::string& place);
+Result<> validate_scope(Session& session, const std::string& scope);
 
-// For an answer that is merged from the configs `sources`. An unknown place is an error if there are none, and else a
+// For an answer that is merged from the configs `source_addresses`. An unknown place is an error if there are none, and else a
 // notice: the answer is then that of the default cluster or of the shared application.
-Result<> check_sources(Session& session, const std::string& place, const std::vector<std::string>& sources);
+Result<> validate_merged_scope(Session& session, const std::string& scope, const std::vector<std::string>& source_addresses);
 
 // Adds what was probably meant to an error of the parsed `command`, if the error is about a mistyped name.
-Error with_meant_name(Session& session, const CLI::App& command, Error error);
+Error add_name_suggestion(Session& session, const CLI::App& command, Error error);
 
 // For a filter by a person that matches no record: returns not_found, with a suggestion, unless it is a user or a key.
-// `seen`: names in other records, for callers who may not list users.
-Result<> check_user(Session& session, const std::string& name, std::vector<std::string> seen);
+// `known_names`: names in other records, for callers who may not list users.
+Result<> validate_actor_name(Session& session, const std::string& name, std::vector<std::string> known_names);
 
 // Adds a notice if there is no such application. For changes that may precede it, such as a role for it.
-void warn_of_unknown_application(Session& session, const std::string& name);
+void warn_if_unknown_application(Session& session, const std::string& name);
 
 }  // namespace cc::cli

@@ -12,23 +12,23 @@ class ParseError;
 namespace cc::cli {
 
 // "config-center draft save"
-std::string full_name(const CLI::App& command);
+std::string command_path(const CLI::App& command);
 
 // The last command that the parser has recognised.
-const CLI::App& deepest(const CLI::App& root);
+const CLI::App& leaf_command(const CLI::App& root);
 
-struct UnknownWords {
+struct UnknownArgs {
   const CLI::App* command;         // the last one before them
-  std::vector<std::string> words;  // from the first unknown one to the end; empty: all are known
+  std::vector<std::string> args;  // from the first unknown one to the end; empty: all are known
   // Whether the first is at a position where only a command can be.
-  bool begin_with_command() const;
+  bool is_unknown_command() const;
 };
-// `words`: those that `root` has parsed.
-UnknownWords unknown_words(const CLI::App& root, const std::vector<std::string>& words);
+// `args`: those that `root` has parsed.
+UnknownArgs find_unknown_args(const CLI::App& root, const std::vector<std::string>& args);
 
-std::string usage_message(const UnknownWords& unknown, const CLI::ParseError& error);
+std::string format_usage_error(const UnknownArgs& unknown, const CLI::ParseError& error);
 
 // For `list users` and `delete user`: a line, after "\n", that names the command with the noun first. Else "".
-std::string with_noun_first(const CLI::App& command);
+std::string format_verb_order_hint(const CLI::App& command);
 
 }  // namespace cc::cli

@@ -10,12 +10,12 @@
 namespace cc::cli {
 namespace {
 
-struct Verb {
-  std::string_view shown, accepted;  // `accepted`: separated by spaces
+struct VerbAliases {
+  std::string_view canonical, aliases;  // `aliases`: separated by spaces
 };
 
 // A word belongs to the first of these commands that a group has: `put` is `add` for users, and `set` for schemas.
-constexpr Verb kVerbsOfGroups[] = {
+constexpr VerbAliases kSubcommandAliases[] = {
     {"add", "create new put"},
     {"create", "add new put"},
     {"open", "add create new put"},
@@ -30,28 +30,28 @@ constexpr Verb kVerbsOfGroups[] = {
     {"discard", "delete remove rm"},
 };
 // At the top, `set` changes only single values, so it must not get the words for whole configs.
-constexpr Verb kVerbsOfConfigs[] = {{"list", "ls"}, {"get", "show"}, {"delete", "remove rm"}};
+constexpr VerbAliases kTopLevelAliases[] = {{"list", "ls"}, {"get", "show"}, {"delete", "remove rm"}};
 
-void add_aliases(CLI::App& group, std::span<const Verb> verbs) {
+void add_aliases(CLI::App& group, std::span<const VerbAliases> verbs) {
   const std::vector<CLI::App*> commands = group.get_subcommands([](CLI::App*) { return true; });
-  for (const Verb& verb : verbs) {
+  for (const VerbAliases& verb : verbs) {
     const auto command =
-        std::ranges::find_if(commands, [&](const CLI::App* each) { return each->get_name() == verb.shown; });
+        std::ranges::find_if(commands, [&](const CLI::App* subcommand) { return subcommand->get_name() == verb.canonical; });
     if (command == commands.end()) continue;
-    for (const std::string_view each : split(verb.accepted, ' ')) {
-      const std::string word(each);
+    for (const std::string_view alias : split(verb.aliases, ' ')) {
+      const std::string word(alias);
       if (std::ranges::none_of(commands, [&](const CLI::App* other) { return other->check_name(word); }))
         (*command)->alias(word);
     }
   }
-  for (CLI::App* each : commands)
-    add_aliases(*each, kVerbsOfGroups);
+  for (CLI::App* subcommand : commands)
+    add_aliases(*subcommand, kSubcommandAliases);
 }
 
 }  // namespace
 
-void accept_other_verbs(CLI::App& root) {
-  add_aliases(root, kVerbsOfConfigs);
+void add_verb_aliases(CLI::App& root) {
+  add_aliases(root, kTopLevelAliases);
 }
 
 }  // namespace cc::cli

@@ -8,6 +8,6 @@ class App;
 namespace cc::cli {
 
 // Gives each command below `root` the other verbs for it as aliases, unless a command next to it has that name.
-void accept_other_verbs(CLI::App& root);
+void add_verb_aliases(CLI::App& root);
 
 }  // namespace cc::cli

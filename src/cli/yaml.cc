@@ -11,8 +11,8 @@ namespace {
 
 namespace json = boost::json;
 
-std::string scalar(const json::value& value) {
-  if (value.is_string()) return yaml_string(value.get_string());
+std::string format_scalar(const json::value& value) {
+  if (value.is_string()) return format_yaml_string(value.get_string());
   if (value.is_object()) return "{}";
   if (value.is_array()) return "[]";
   // 1.5, not 1.5E0.
@@ -25,60 +25,60 @@ bool is_nested(const json::value& value) {
 
 void write_yaml(const json::value& value, std::size_t indent, bool after_dash, std::string& out) {
   if (!is_nested(value)) {
-    out += scalar(value) + "\n";
+    out += format_scalar(value) + "\n";
     return;
   }
   bool first = after_dash;
-  const auto margin = [&] {
+  const auto write_indent = [&] {
     if (!first) out.append(indent, ' ');
     first = false;
   };
   if (value.is_array()) {
-    for (const json::value& each : value.get_array()) {
-      margin();
+    for (const json::value& child : value.get_array()) {
+      write_indent();
       out += "- ";
-      write_yaml(each, indent + 2, true, out);
+      write_yaml(child, indent + 2, true, out);
     }
     return;
   }
-  for (const auto& [name, each] : value.get_object()) {
-    margin();
-    out += scalar(json::value(name)) + ":";
-    if (is_nested(each)) {
+  for (const auto& [name, child] : value.get_object()) {
+    write_indent();
+    out += format_scalar(json::value(name)) + ":";
+    if (is_nested(child)) {
       out += "\n";
-      write_yaml(each, indent + 2, false, out);
+      write_yaml(child, indent + 2, false, out);
     } else {
-      out += " " + scalar(each) + "\n";
+      out += " " + format_scalar(child) + "\n";
     }
   }
 }
 
 void write_json(const json::value& value, std::size_t indent, std::string& out) {
   if (!is_nested(value)) {
-    out += value.is_string() ? json::serialize(value) : scalar(value);
+    out += value.is_string() ? json::serialize(value) : format_scalar(value);
     return;
   }
-  const bool object = value.is_object();
-  out += object ? "{" : "[";
+  const bool is_object = value.is_object();
+  out += is_object ? "{" : "[";
   bool first = true;
-  const auto next = [&] {
+  const auto begin_element = [&] {
     out += first ? "\n" : ",\n";
     out.append(indent + 2, ' ');
     first = false;
   };
-  if (object) {
-    for (const auto& [name, each] : value.get_object()) {
-      next();
+  if (is_object) {
+    for (const auto& [name, child] : value.get_object()) {
+      begin_element();
       out += json::serialize(name) + ": ";
-      write_json(each, indent + 2, out);
+      write_json(child, indent + 2, out);
     }
   } else {
-    for (const json::value& each : value.get_array()) {
-      next();
-      write_json(each, indent + 2, out);
+    for (const json::value& child : value.get_array()) {
+      begin_element();
+      write_json(child, indent + 2, out);
     }
   }
-  out += "\n" + std::string(indent, ' ') + (object ? "}" : "]");
+  out += "\n" + std::string(indent, ' ') + (is_object ? "}" : "]");
 }
 
 }  // namespace

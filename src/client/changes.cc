@@ -14,107 +14,107 @@
 namespace cc::client {
 namespace {
 
-constexpr std::size_t kShownOfResponse = 80;
+constexpr std::size_t kMaxBodyExcerptBytes = 80;
 
 struct WatchResponse {
   ChangeBatch batch;
   WatchPosition node;      // what the node has
-  Revision forgotten = 0;  // it no longer has the deletions up to this revision
+  Revision purged_revision = 0;  // it no longer has the deletions up to this revision
 
   bool includes(const WatchPosition& known) const {
     return known.revision == 0 || (node.timeline == known.timeline && node.revision >= known.revision);
   }
 };
 
-contract::ReadConsistency with_revision(Revision revision) {
+contract::ReadConsistency min_revision_consistency(Revision revision) {
   if (revision == 0) return {};
   return {.consistency = {}, .min_revision = std::to_string(revision)};
 }
 
-Result<WatchResponse> watch_once(const Send& send, std::vector<contract::WatchItem>& items, const WatchPosition& after,
-                                 std::chrono::milliseconds wait, const contract::ReadConsistency& consistency) {
+Result<WatchResponse> watch_once(const RequestSender& send, std::vector<contract::WatchItem>& items, const WatchPosition& after,
+                                 std::chrono::milliseconds max_wait, const contract::ReadConsistency& consistency) {
   for (contract::WatchItem& item : items)
     item.revision = after.revision;
-  contract::WatchRequest wanted{.wait = format_duration(wait), .items = items};
-  if (after.revision != 0) wanted.timeline = after.timeline;
-  http::ClientRequest request = consistent(request_of(contract::kWatch, wanted), consistency);
-  request.wait = wait;
-  TRY(const http::ClientResponse answer, send(std::move(request)));
-  const auto body = response_of(contract::kWatch, answer);
+  contract::WatchRequest watch_request{.wait_timeout = format_duration(max_wait), .items = items};
+  if (after.revision != 0) watch_request.timeline = after.timeline;
+  http::ClientRequest request = with_consistency(make_request(contract::kWatch, watch_request), consistency);
+  request.long_poll_timeout = max_wait;
+  TRY(const http::ClientResponse http_response, send(std::move(request)));
+  const auto body = parse_response(contract::kWatch, http_response);
   // Any other JSON object would be read as "there are no configs".
-  const boost::json::value* const as_sent =
+  const boost::json::value* const raw_changes =
       body && body->json.is_object() ? body->json.get_object().if_contains("changes") : nullptr;
-  if (as_sent == nullptr)
-    return fail(errors::WatchResponseUnexpected{.body = printable(answer.body, kShownOfResponse)});
+  if (raw_changes == nullptr)
+    return fail(errors::WatchResponseUnexpected{.body = escape_unprintable(http_response.body, kMaxBodyExcerptBytes)});
   WatchResponse response;
-  response.batch.is_stale = is_stale(answer);
-  response.node.timeline = answer.header(contract::kTimelineHeader);
-  response.forgotten = parse_uint(answer.header(contract::kForgottenHeader), "revision").value_or(0);
-  response.node.revision = revision_of(answer).value_or(body->revision);
+  response.batch.is_stale = is_stale(http_response);
+  response.node.timeline = http_response.header(contract::kTimelineHeader);
+  response.purged_revision = parse_uint(http_response.header(contract::kPurgedHeader), "revision").value_or(0);
+  response.node.revision = response_revision(http_response).value_or(body->revision);
   response.batch.position = {.timeline = response.node.timeline, .revision = body->revision};
   for (std::size_t i = 0; i < body->changes.size(); ++i)
-    response.batch.changes.push_back({body->changes[i], as_sent->at(i)});
+    response.batch.changes.push_back({body->changes[i], raw_changes->at(i)});
   return response;
 }
 
 // A config that changes between two pages is in both.
-void keep_latest_of_each_config(std::vector<Received<contract::Change>>& changes) {
-  std::set<std::string> keys;
-  std::vector<Received<contract::Change>> latest;
-  for (auto each = changes.rbegin(); each != changes.rend(); ++each)
-    if (keys.insert(each->key).second) latest.push_back(std::move(*each));
+void keep_latest_per_config(std::vector<ParsedResponse<contract::WatchEvent>>& changes) {
+  std::set<std::string> addresses;
+  std::vector<ParsedResponse<contract::WatchEvent>> latest;
+  for (auto it = changes.rbegin(); it != changes.rend(); ++it)
+    if (addresses.insert(it->address).second) latest.push_back(std::move(*it));
   std::ranges::reverse(latest);
   changes = std::move(latest);
 }
 
 // Continues after the first page of a read from revision 0.
-Result<ChangeBatch> read_other_pages(const Send& send, std::vector<contract::WatchItem>& items, WatchResponse first) {
-  ChangeBatch all = std::move(first.batch);
-  for (bool more = !all.changes.empty(); more && all.position.revision < first.node.revision;) {
-    TRY(WatchResponse page, watch_once(send, items, all.position, {}, with_revision(first.node.revision)));
+Result<ChangeBatch> read_remaining_pages(const RequestSender& send, std::vector<contract::WatchItem>& items, WatchResponse first) {
+  ChangeBatch snapshot = std::move(first.batch);
+  for (bool has_more = !snapshot.changes.empty(); has_more && snapshot.position.revision < first.node.revision;) {
+    TRY(WatchResponse page, watch_once(send, items, snapshot.position, {}, min_revision_consistency(first.node.revision)));
     if (!page.includes(first.node)) return fail(errors::ServerOlderThanClient{});
-    more = !page.batch.changes.empty();
-    all.position = page.batch.position;
-    std::ranges::move(page.batch.changes, std::back_inserter(all.changes));
+    has_more = !page.batch.changes.empty();
+    snapshot.position = page.batch.position;
+    std::ranges::move(page.batch.changes, std::back_inserter(snapshot.changes));
   }
-  keep_latest_of_each_config(all.changes);
-  all.is_everything = true;
-  return all;
+  keep_latest_per_config(snapshot.changes);
+  snapshot.is_snapshot = true;
+  return snapshot;
 }
 
 // For a node that lacks what the client has. It may only be behind, or not yet restored: the leader decides.
-Result<ChangeBatch> read_confirmed(const Send& send, std::vector<contract::WatchItem>& items, const WatchResponse& of) {
-  if (of.batch.is_stale) return fail(errors::ServerOlderThanClient{});
+Result<ChangeBatch> read_strong_snapshot(const RequestSender& send, std::vector<contract::WatchItem>& items, const WatchResponse& previous) {
+  if (previous.batch.is_stale) return fail(errors::ServerOlderThanClient{});
   TRY(WatchResponse first, watch_once(send, items, {}, {}, {.consistency = "strong", .min_revision = {}}));
-  return read_other_pages(send, items, std::move(first));
+  return read_remaining_pages(send, items, std::move(first));
 }
 
 }  // namespace
 
-Result<ChangeBatch> read_everything(const Send& send, std::vector<contract::WatchItem> items,
+Result<ChangeBatch> read_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
                                     const WatchPosition& known) {
   TRY(WatchResponse first, watch_once(send, items, {}, {}, {}));
-  if (!first.includes(known)) return read_confirmed(send, items, first);
-  return read_other_pages(send, items, std::move(first));
+  if (!first.includes(known)) return read_strong_snapshot(send, items, first);
+  return read_remaining_pages(send, items, std::move(first));
 }
 
-Result<ChangeBatch> await_changes(const Send& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
-                                  std::chrono::milliseconds wait, Revision at_least) {
-  TRY(WatchResponse response, watch_once(send, items, after, wait, with_revision(at_least)));
-  if (after.revision != 0 && after.revision < response.forgotten) return read_everything(send, std::move(items), after);
+Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
+                                  std::chrono::milliseconds max_wait, Revision min_revision) {
+  TRY(WatchResponse response, watch_once(send, items, after, max_wait, min_revision_consistency(min_revision)));
+  if (after.revision != 0 && after.revision < response.purged_revision) return read_snapshot(send, std::move(items), after);
   // A stale node of the same timeline that is behind has no changes for the client. That is not an error.
   if (response.includes(after) || (response.batch.is_stale && response.node.timeline == after.timeline))
     return std::move(response.batch);
-  return read_confirmed(send, items, response);
+  return read_strong_snapshot(send, items, response);
 }
 
-Error doubt_stale_refusal(const http::ClientResponse& response, Error error) {
+Error downgrade_stale_auth_error(const http::ClientResponse& response, Error error) {
   if (is_stale(response) && (response.status == 401 || response.status == 403)) error.code = Code::unavailable;
   return error;
 }
 
-bool is_other_timeline(const WatchPosition& before, const WatchPosition& now) {
-  return !before.timeline.empty() && before.timeline != now.timeline;  // a new one has no id at first
+bool has_timeline_changed(const WatchPosition& before, const WatchPosition& after) {
+  return !before.timeline.empty() && before.timeline != after.timeline;  // a new one has no id at first
 }
 
 }  // namespace cc::client

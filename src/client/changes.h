@@ -14,7 +14,7 @@ namespace cc::client {
 
 // How long our programs ask a node to wait: less than the default timeouts of nginx (60 s) and HAProxy in Debian (50
 // s).
-inline constexpr std::chrono::milliseconds kLongPoll{45'000};
+inline constexpr std::chrono::milliseconds kLongPollTimeout{45'000};
 
 // What a client has: all changes up to a revision of a timeline.
 struct WatchPosition {
@@ -25,8 +25,8 @@ struct WatchPosition {
 
 struct ChangeBatch {
   WatchPosition position;                           // after these changes
-  std::vector<Received<contract::Change>> changes;  // oldest first
-  bool is_everything = false;                       // configs that are not among them do not exist
+  std::vector<ParsedResponse<contract::WatchEvent>> changes;  // oldest first
+  bool is_snapshot = false;                       // configs that are not among them do not exist
   bool is_stale = false;                            // other nodes may have newer changes
 };
 
@@ -34,19 +34,19 @@ struct ChangeBatch {
 // if the server is stale and lacks the client's position; corruption if it is not a config-center server.
 
 // The latest release or deletion of each config.
-Result<ChangeBatch> read_everything(const Send& send, std::vector<contract::WatchItem> items,
+Result<ChangeBatch> read_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
                                     const WatchPosition& known);
 
-// The changes after a position, from a node that has at least the revision `at_least`. Waits for one, at most for
-// `wait`. Returns everything if the position is not in the history of the cluster.
-Result<ChangeBatch> await_changes(const Send& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
-                                  std::chrono::milliseconds wait, Revision at_least = 0);
+// The changes after a position, from a node that has at least the revision `min_revision`. Waits for one, at most for
+// `max_wait`. Returns everything if the position is not in the history of the cluster.
+Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
+                                  std::chrono::milliseconds max_wait, Revision min_revision = 0);
 
 // `error`, which `response` carries. It is `unavailable` if a stale node has refused the credential: that node may only
 // lack a new key or grant.
-Error doubt_stale_refusal(const http::ClientResponse& response, Error error);
+Error downgrade_stale_auth_error(const http::ClientResponse& response, Error error);
 
 // Whether the cluster was restored, or another one has answered, between these positions.
-bool is_other_timeline(const WatchPosition& before, const WatchPosition& now);
+bool has_timeline_changed(const WatchPosition& before, const WatchPosition& after);
 
 }  // namespace cc::client

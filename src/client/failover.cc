@@ -9,9 +9,9 @@ namespace cc::client {
 namespace {
 
 // A single address may be that of a load balancer, usually with three nodes behind it.
-constexpr std::size_t kConnectionsToOneAddress = 3;
-constexpr std::chrono::seconds kSearchAgain{5}, kBrieflyStale{10};
-constexpr std::uint64_t kLongestRetryAfter = 60;  // seconds
+constexpr std::size_t kSingleEndpointAttempts = 3;
+constexpr std::chrono::seconds kSearchInterval{5}, kStaleGracePeriod{10};
+constexpr std::uint64_t kMaxRetryAfterSeconds = 60;  // seconds
 
 }  // namespace
 
@@ -19,88 +19,88 @@ bool is_stale(const http::ClientResponse& response) {
   return response.header("X-Config-Stale") == "true";
 }
 
-std::optional<Revision> revision_of(const http::ClientResponse& response) {
+std::optional<Revision> response_revision(const http::ClientResponse& response) {
   const auto revision = parse_uint(response.header("X-Config-Revision"), "X-Config-Revision");
   return revision ? std::optional<Revision>(*revision) : std::nullopt;
 }
 
-Failover::Answer Failover::ask(Kind kind, std::size_t servers, const Connection& connection) {
-  const std::size_t tries = servers == 1 && kind != Kind::change ? kConnectionsToOneAddress : servers;
+Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_count, const Connection& connection) {
+  const std::size_t max_attempts = server_count == 1 && kind != RequestKind::write ? kSingleEndpointAttempts : server_count;
   std::optional<http::ClientResponse> stale;
-  std::size_t stale_at = 0;
-  std::optional<Answer> failure;
+  std::size_t stale_server = 0;
+  std::optional<ResponseResult> failure;
   retry_at_ = {};
-  for (std::size_t asked = 1;; ++asked) {
-    Answer answer = connection.send(stale.has_value());
-    if (answer) note_retry_after(*answer);
-    ++tried_;
-    if (connection.has_failed(answer)) {
-      if (answer || !failure || !failure->has_value()) failure = std::move(answer);
-    } else if (!answer) {
-      if (!stale) return answer;
-    } else if (const bool succeeded = answer->status < 400; !is_stale(*answer)) {
+  for (std::size_t attempt = 1;; ++attempt) {
+    ResponseResult response = connection.send(stale.has_value());
+    if (response) record_retry_after(*response);
+    ++failed_attempts_;
+    if (connection.should_fail_over(response)) {
+      if (response || !failure || !failure->has_value()) failure = std::move(response);
+    } else if (!response) {
+      if (!stale) return response;
+    } else if (const bool succeeded = response->status < 400; !is_stale(*response)) {
       if (succeeded) retry_at_ = {};
-      note_current();
-      return answer;
-    } else if (succeeded && kind == Kind::change) {
+      record_fresh_response();
+      return response;
+    } else if (succeeded && kind == RequestKind::write) {
       retry_at_ = {};
-      return answer;
-    } else if (succeeded && kind == Kind::long_poll) {
+      return response;
+    } else if (succeeded && kind == RequestKind::long_poll) {
       retry_at_ = {};
-      note_stale(tries);
-      leave(connection);
-      return answer;
-    } else if (!stale || revision_of(*answer) > revision_of(*stale)) {
-      stale = *std::move(answer);
-      stale_at = in_use(servers);
-      if (now_() < next_search_) break;
+      record_stale_response(max_attempts);
+      switch_server(connection);
+      return response;
+    } else if (!stale || response_revision(*response) > response_revision(*stale)) {
+      stale = *std::move(response);
+      stale_server = current_server(server_count);
+      if (now_() < next_search_at_) break;
     }
-    if (asked >= (stale ? tries : servers)) break;
-    leave(connection);
+    if (attempt >= (stale ? max_attempts : server_count)) break;
+    switch_server(connection);
   }
   if (!stale) {
-    leave(connection);
+    switch_server(connection);
     return *std::move(failure);
   }
-  if (in_use(servers) != stale_at) {
+  if (current_server(server_count) != stale_server) {
     connection.close();
-    in_use_ = stale_at;
+    current_server_ = stale_server;
   }
-  if (now_() >= next_search_) next_search_ = now_() + kSearchAgain;
+  if (now_() >= next_search_at_) next_search_at_ = now_() + kSearchInterval;
   if (stale->status < 400) retry_at_ = {};
-  note_stale(tries);
+  record_stale_response(max_attempts);
   return *std::move(stale);
 }
 
-void Failover::leave(const Connection& connection) {
+void Failover::switch_server(const Connection& connection) {
   connection.close();
-  ++in_use_;
+  ++current_server_;
 }
 
 std::chrono::milliseconds Failover::retry_after() const {
-  const Mono now = now_();
+  const SteadyTime now = now_();
   return std::chrono::ceil<std::chrono::milliseconds>(std::max(retry_at_, now) - now);
 }
 
-void Failover::note_current() {
-  has_had_current_ = true;
+void Failover::record_fresh_response() {
+  has_seen_fresh_ = true;
   stale_since_.reset();
-  tried_ = 0;
-  next_search_ = {};
-  if (std::exchange(has_told_, false)) tell_(false);
+  failed_attempts_ = 0;
+  next_search_at_ = {};
+  if (std::exchange(has_reported_stale_, false)) on_stale_(false);
 }
 
-void Failover::note_stale(std::size_t tries) {
+void Failover::record_stale_response(std::size_t max_attempts) {
   if (!stale_since_) stale_since_ = now_();
-  if (tried_ < tries || (has_had_current_ && now_() < *stale_since_ + kBrieflyStale)) return;
-  if (!std::exchange(has_told_, true)) tell_(true);
+  if (failed_attempts_ < max_attempts || (has_seen_fresh_ && now_() < *stale_since_ + kStaleGracePeriod)) return;
+  if (!std::exchange(has_reported_stale_, true)) on_stale_(true);
 }
 
-void Failover::note_retry_after(const http::ClientResponse& response) {
+void Failover::record_retry_after(const http::ClientResponse& response) {
   const auto seconds = parse_uint(response.header("Retry-After"), "Retry-After");
   if (!seconds) return;
-  const std::chrono::seconds wait(static_cast<std::int64_t>(std::min(*seconds, kLongestRetryAfter)));
-  retry_at_ = std::max<Mono>(retry_at_, now_() + wait);
+  const std::chrono::seconds wait(static_cast<std::int64_t>(std::min(*seconds, kMaxRetryAfterSeconds)));
+  retry_at_ = std::max<SteadyTime>(retry_at_, now_() + wait);
 }
 
 }  // namespace cc::client

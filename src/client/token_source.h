@@ -17,13 +17,13 @@ using TokenSource = std::function<Result<std::string>()>;
 
 // invalid_argument for a JWT with audiences, unless one of them is the URL of one of the servers or begins with
 // "config-center". A server could otherwise use the token at the service that it is meant for.
-Result<> check_token_is_for(std::string_view token, std::span<const std::string> servers);
+Result<> validate_token_audience(std::string_view token, std::span<const std::string> servers);
 
-// Reads the file each time, and checks its content with check_token_is_for().
-TokenSource token_in_file(Path file, std::vector<std::string> servers);
+// Reads the file each time, and checks its content with validate_token_audience().
+TokenSource make_file_token_source(Path file, std::vector<std::string> servers);
 
 // Requests the OIDC token of the running job, and a new one after half of its lifetime. invalid_argument outside of a
 // job with the permission `id-token: write`.
-Result<TokenSource> token_of_github_actions(const std::string& audience);
+Result<TokenSource> make_github_actions_token_source(const std::string& audience);
 
 }  // namespace cc::client

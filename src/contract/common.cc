@@ -10,84 +10,84 @@
 namespace cc::contract {
 namespace {
 
-Result<> check_page(const PageRequest& page) {
+Result<> validate_page(const PageRequest& page) {
   if (page.limit >= 1 && page.limit <= PageRequest::kMaxItems) return {};
   return fail(errors::LimitParameterOutOfRange{.limit = page.limit, .max = PageRequest::kMaxItems});
 }
 
 }  // namespace
 
-const Type& type_of(Of<ConfigKey>) {
-  return converted<ConfigKey, std::string, [](const ConfigKey& key) { return key.to_string(); }, ConfigKey::parse>();
+const Codec& get_codec(TypeTag<ConfigAddress>) {
+  return converting_codec<ConfigAddress, std::string, [](const ConfigAddress& address) { return address.to_string(); }, ConfigAddress::parse>();
 }
 
-const Type& type_of(Of<Format>) {
-  return extensible_word<parse_format, Format::text>([](json::object& named) {
-    return words_schema(named, "Format",
+const Codec& get_codec(TypeTag<Format>) {
+  return open_enum_codec<parse_format, Format::text>([](json::object& named_schemas) {
+    return enum_schema(named_schemas, "Format",
                         "The format of the content. All formats except text are validated before publishing.",
-                        words_until(Format::env));
+                        enum_names(Format::env));
   });
 }
 
-const Type& type_of(Of<std::chrono::milliseconds>) {
+const Codec& get_codec(TypeTag<std::chrono::milliseconds>) {
   using std::chrono::milliseconds;
-  return converted<milliseconds, std::int64_t, [](milliseconds duration) { return duration.count(); },
+  return converting_codec<milliseconds, std::int64_t, [](milliseconds duration) { return duration.count(); },
                    [](std::int64_t count) { return Result<milliseconds>(count); }>();
 }
 
-const Record& key_in_path() {
-  static const Record kTable = checked_by<ConfigKey, check>(record(
-      Of<ConfigKey>(), {}, environment_in_path<&ConfigKey::environment>(),
-      application_in_path<&ConfigKey::application>(), cluster_in_path<&ConfigKey::cluster>(),
-      in_path<&ConfigKey::name>(
+const RecordDescriptor& address_path_params() {
+  static const RecordDescriptor kDescriptor = with_validator<ConfigAddress, validate>(make_record(
+      TypeTag<ConfigAddress>(), {}, environment_path_param<&ConfigAddress::environment>(),
+      application_path_param<&ConfigAddress::application>(), cluster_path_param<&ConfigAddress::cluster>(),
+      path_param<&ConfigAddress::name>(
           "name", "The name of the config. It can contain '/' without encoding: the rest of the path is the name",
           R"("application.yaml")")
           .schema(R"({"minLength": 1, "maxLength": 512})")));
-  return kTable;
+  return kDescriptor;
 }
 
-Record describe(Of<OfConfig> of) {
-  return record(of, {}, flat<&OfConfig::key>(key_in_path()));
+RecordDescriptor describe(TypeTag<ConfigRequest> tag) {
+  return make_record(tag, {}, flattened_member<&ConfigRequest::address>(address_path_params()));
 }
 
-Record describe(Of<Precondition> of) {
-  return record(
-      of, {}, if_match_header<&Precondition::if_match>(),
-      in_header<&Precondition::if_none_match>("If-None-Match", "*: only if it does not exist, otherwise 412", R"("*")")
+RecordDescriptor describe(TypeTag<Precondition> tag) {
+  return make_record(
+      tag, {}, if_match_header<&Precondition::if_match>(),
+      header_param<&Precondition::if_none_match>("If-None-Match", "*: only if it does not exist, otherwise 412", R"("*")")
           .schema(R"({"enum": ["*"]})"));
 }
 
-Precondition expecting(std::optional<Revision> revision) {
-  if (!revision) return {};
-  if (*revision == 0) return {.if_none_match = "*"};
-  return {.if_match = fmt::format("\"{}\"", *revision)};
+Precondition make_precondition(std::optional<Revision> expected_revision) {
+  if (!expected_revision) return {};
+  if (*expected_revision == 0) return {.if_none_match = "*"};
+  return {.if_match = fmt::format("\"{}\"", *expected_revision)};
 }
 
-Record describe(Of<ReadConsistency> of) {
-  return record(of, {}, in_query<&ReadConsistency::consistency>("consistency", {}),
-                in_query<&ReadConsistency::min_revision>("min_revision", {}));
+RecordDescriptor describe(TypeTag<ReadConsistency> tag) {
+  return make_record(tag, {}, query_param<&ReadConsistency::consistency>("consistency", {}),
+                query_param<&ReadConsistency::min_revision>("min_revision", {}));
 }
 
-Record describe(Of<PageRequest> of) {
-  return checked_by<PageRequest, check_page>(
-      record(of, {},
-             in_query<&PageRequest::limit>("limit", "Maximum number of items on a page", "100")
+RecordDescriptor describe(TypeTag<PageRequest> tag) {
+  return with_validator<PageRequest, validate_page>(
+      make_record(tag, {},
+             query_param<&PageRequest::limit>("limit", "Maximum number of items on a page", "100")
                  .schema(R"({"minimum": 1, "maximum": 1000, "default": 100})"),
-             in_query<&PageRequest::cursor>("cursor", "The value of next on the previous page")));
+             query_param<&PageRequest::cursor>("cursor", "The value of next on the previous page")));
 }
 
-Record::About about_page(const Record& item) {
+RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item) {
   static std::mutex mutex;
   static std::forward_list<std::string> texts;
   const std::lock_guard lock(mutex);
-  return {.name = texts.emplace_front(fmt::format("{}Page", item.about.name)),
+  return {.name = texts.emplace_front(fmt::format("{}Page", item.metadata.name)),
           .description = "One page. To get the next one, use cursor={next}; the last page has no next.",
-          .example = texts.emplace_front(fmt::format(R"({{"items": [{}]}})", item.about.example))};
+          .example = texts.emplace_front(fmt::format(R"({{"items": [{}]}})", item.metadata.example))};
 }
 
-Record describe(Of<Removed> of) {
-  return record(of, {.name = "Removed", .example = R"({"name": "staging", "revision": 50})"},
-                member<&Removed::name>("name"), member<&Removed::revision>("revision"));
+RecordDescriptor describe(TypeTag<DeleteResponse> tag) {
+  return make_record(tag, {.name = "Removed", .example = R"({"name": "staging", "revision": 50})"},
+                member<&DeleteResponse::name>("name"), member<&DeleteResponse::revision>("revision"));
 }
 
 }  // namespace cc::contract

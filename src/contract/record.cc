@@ -10,34 +10,34 @@
 namespace cc::contract {
 namespace {
 
-constexpr std::size_t kUsualFields = 16;
+constexpr std::size_t kTypicalFieldCount = 16;
 
-void add_fields_in(Field::In in, const Record& table, void* value, std::vector<BoundField>& out) {
-  for (const Field& field : table.fields) {
-    if (field.flattened == nullptr && field.in != in) continue;
-    void* const member = value != nullptr ? field.of(value) : nullptr;
+void collect_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor, void* value, std::vector<BoundField>& out) {
+  for (const FieldDescriptor& field : descriptor.fields) {
+    if (field.flattened == nullptr && field.location != location) continue;
+    void* const member = value != nullptr ? field.get_member(value) : nullptr;
     if (field.flattened != nullptr) {
-      add_fields_in(in, *field.flattened, member, out);
+      collect_fields(location, *field.flattened, member, out);
     } else {
-      if (out.empty()) out.reserve(kUsualFields);
+      if (out.empty()) out.reserve(kTypicalFieldCount);
       out.push_back({field, member});
     }
   }
 }
 
-bool is_blank(const json::value& value) {
+bool is_empty_value(const json::value& value) {
   if (value.is_string()) return value.get_string().empty();
   if (value.is_array()) return value.get_array().empty();
   if (value.is_object()) return value.get_object().empty();
   return value.is_null() || value == false || value == 0 || value == 0.0;
 }
 
-Result<> refuse_unknown_members(const std::vector<BoundField>& fields, const json::object& from) {
+Result<> reject_unknown_members(const std::vector<BoundField>& fields, const json::object& input) {
   std::vector<std::string_view> known;
   known.reserve(fields.size());
-  for (const BoundField& each : fields)
-    known.push_back(each.field.name);
-  for (const auto& member : from) {
+  for (const BoundField& bound : fields)
+    known.push_back(bound.field.name);
+  for (const auto& member : input) {
     const std::string_view name = member.key();
     if (std::ranges::find(known, name) == known.end()) return fail(errors::UnknownMember{.name = name, .known = known});
   }
@@ -46,63 +46,63 @@ Result<> refuse_unknown_members(const std::vector<BoundField>& fields, const jso
 
 }  // namespace
 
-std::vector<BoundField> fields_in(Field::In in, const Record& table, const void* value) {
+std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor, const void* value) {
   std::vector<BoundField> out;
-  add_fields_in(in, table, const_cast<void*>(value), out);  // only callers that own the value change it
+  collect_fields(location, descriptor, const_cast<void*>(value), out);  // only callers that own the value change it
   return out;
 }
 
-Result<> run_checks(const Record& table, const void* value) {
-  for (const Field& field : table.fields)
-    if (field.flattened != nullptr) TRYV(run_checks(*field.flattened, field.of(const_cast<void*>(value))));
-  return table.check != nullptr ? table.check(value) : Result<>();
+Result<> run_validators(const RecordDescriptor& descriptor, const void* value) {
+  for (const FieldDescriptor& field : descriptor.fields)
+    if (field.flattened != nullptr) TRYV(run_validators(*field.flattened, field.get_member(const_cast<void*>(value))));
+  return descriptor.validate != nullptr ? descriptor.validate(value) : Result<>();
 }
 
-std::optional<json::value> write_field(const BoundField& bound) {
-  const Type& type = *bound.field.type;
-  if (bound.field.presence != Field::Presence::if_set) return type.write(bound.value);
-  if (type.is_set != nullptr && !type.is_set(bound.value)) return std::nullopt;
-  json::value written = type.write(bound.value);
-  if (type.is_set == nullptr && is_blank(written)) return std::nullopt;
-  return written;
+std::optional<json::value> encode_field(const BoundField& bound) {
+  const Codec& codec = *bound.field.codec;
+  if (bound.field.presence != FieldDescriptor::Presence::omit_empty) return codec.encode(bound.value);
+  if (codec.is_set != nullptr && !codec.is_set(bound.value)) return std::nullopt;
+  json::value encoded = codec.encode(bound.value);
+  if (codec.is_set == nullptr && is_empty_value(encoded)) return std::nullopt;
+  return encoded;
 }
 
-json::value write_record(const Record& table, const void* value) {
-  const auto fields = fields_in(Field::In::body, table, value);
+json::value encode_record(const RecordDescriptor& descriptor, const void* value) {
+  const auto fields = bind_fields(FieldDescriptor::Location::body, descriptor, value);
   json::object out(fields.size());
-  for (const BoundField& each : fields)
-    if (auto written = write_field(each)) out.emplace(each.field.name, *std::move(written));
+  for (const BoundField& bound : fields)
+    if (auto encoded = encode_field(bound)) out.emplace(bound.field.name, *std::move(encoded));
   return out;
 }
 
-Result<> read_members(const Record& table, const json::object& from, void* into, Reading reading) {
-  const auto fields = fields_in(Field::In::body, table, into);
-  const bool strict = reading == Reading::strict;
-  if (strict) TRYV(refuse_unknown_members(fields, from));
+Result<> decode_members(const RecordDescriptor& descriptor, const json::object& input, void* out, DecodeMode mode) {
+  const auto fields = bind_fields(FieldDescriptor::Location::body, descriptor, out);
+  const bool strict = mode == DecodeMode::strict;
+  if (strict) TRYV(reject_unknown_members(fields, input));
   for (const auto& [field, value] : fields) {
-    const json::value* const given = from.if_contains(field.name);
-    const bool may_be_null = field.presence == Field::Presence::or_null;
-    if (given == nullptr && (may_be_null || field.presence == Field::Presence::required))
-      return fail(errors::MissingMember{.name = field.name, .type = phrase_of(field.type->kind)});
-    if (given == nullptr || (given->is_null() && (may_be_null || !strict))) continue;
-    TRYV(read_value(*field.type, *given, value, field.name, reading));
+    const json::value* const provided = input.if_contains(field.name);
+    const bool is_nullable = field.presence == FieldDescriptor::Presence::nullable;
+    if (provided == nullptr && (is_nullable || field.presence == FieldDescriptor::Presence::required))
+      return fail(errors::MissingMember{.name = field.name, .type = describe_kind(field.codec->kind)});
+    if (provided == nullptr || (provided->is_null() && (is_nullable || !strict))) continue;
+    TRYV(decode_value(*field.codec, *provided, value, field.name, mode));
   }
   return {};
 }
 
-Result<> read_record(const Record& table, const json::value& from, void* into, Reading reading) {
-  TRYV(read_members(table, from.get_object(), into, reading));
-  return reading == Reading::strict ? run_checks(table, into) : Result<>();
+Result<> decode_record(const RecordDescriptor& descriptor, const json::value& input, void* out, DecodeMode mode) {
+  TRYV(decode_members(descriptor, input.get_object(), out, mode));
+  return mode == DecodeMode::strict ? run_validators(descriptor, out) : Result<>();
 }
 
-json::object field_schema(const Field& field, json::object& named) {
-  json::object schema = field.type->schema(named);
-  if (!field.keywords.empty()) {
-    const json::value keywords = json::parse(field.keywords);
-    for (const auto& keyword : keywords.as_object())
+json::object field_schema(const FieldDescriptor& field, json::object& named_schemas) {
+  json::object schema = field.codec->schema(named_schemas);
+  if (!field.schema_keywords.empty()) {
+    const json::value schema_keywords = json::parse(field.schema_keywords);
+    for (const auto& keyword : schema_keywords.as_object())
       schema[keyword.key()] = keyword.value();
   }
-  if (field.presence != Field::Presence::or_null) return schema;
+  if (field.presence != FieldDescriptor::Presence::nullable) return schema;
   json::value* const type = schema.if_contains("type");
   if (type == nullptr || schema.contains("enum"))
     return {{"oneOf", json::array{std::move(schema), json::object{{"type", "null"}}}}};
@@ -110,30 +110,30 @@ json::object field_schema(const Field& field, json::object& named) {
   return schema;
 }
 
-json::object add_named_schema(json::object& named, std::string_view name, json::object schema) {
-  named[name] = std::move(schema);
+json::object add_named_schema(json::object& named_schemas, std::string_view name, json::object schema) {
+  named_schemas[name] = std::move(schema);
   return {{"$ref", fmt::format("#/components/schemas/{}", name)}};
 }
 
-json::object record_schema(const Record& table, json::object& named) {
+json::object record_schema(const RecordDescriptor& descriptor, json::object& named_schemas) {
   json::object properties;
   json::array required;
-  for (const auto& [field, value] : fields_in(Field::In::body, table, nullptr)) {
-    json::object property = field_schema(field, named);
+  for (const auto& [field, value] : bind_fields(FieldDescriptor::Location::body, descriptor, nullptr)) {
+    json::object property = field_schema(field, named_schemas);
     if (!field.description.empty()) property["description"] = field.description;
     properties[field.name] = std::move(property);
-    if (field.presence == Field::Presence::required || field.presence == Field::Presence::or_null)
+    if (field.presence == FieldDescriptor::Presence::required || field.presence == FieldDescriptor::Presence::nullable)
       required.emplace_back(field.name);
   }
   json::object schema{{"type", "object"}};
-  if (!table.about.description.empty()) schema["description"] = table.about.description;
+  if (!descriptor.metadata.description.empty()) schema["description"] = descriptor.metadata.description;
   if (!required.empty()) schema["required"] = std::move(required);
   schema["properties"] = std::move(properties);
-  return table.about.name.empty() ? schema : add_named_schema(named, table.about.name, std::move(schema));
+  return descriptor.metadata.name.empty() ? schema : add_named_schema(named_schemas, descriptor.metadata.name, std::move(schema));
 }
 
-json::value record_example(const Record& table) {
-  return table.about.example.empty() ? json::value() : json::parse(table.about.example);
+json::value record_example(const RecordDescriptor& descriptor) {
+  return descriptor.metadata.example.empty() ? json::value() : json::parse(descriptor.metadata.example);
 }
 
 }  // namespace cc::contract

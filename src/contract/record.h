@@ -4,7 +4,7 @@
 //   Record describe(Of<Application> of) {
 //     return record(of, {.name = "Application", .example = R"({"name": "shop", "team": "sales"})"},
 //                   member<&Application::name>("name"),
-//                   member<&Application::readers>("readers", "The parsers that read its configs").if_set(),
+//                   member<&Application::readers>("readers", "The parsers that read its configs").omit_empty(),
 //                   hidden<&Application::revision>());
 //   }
 //
@@ -20,71 +20,71 @@
 
 namespace cc::contract {
 
-struct Record;
+struct RecordDescriptor;
 
-struct Field {
-  enum class In : unsigned char { body, path, query, header, content, nowhere };
-  enum class Presence : unsigned char { required, if_set, defaulted, or_null };
+struct FieldDescriptor {
+  enum class Location : unsigned char { body, path, query, header, raw_body, none };
+  enum class Presence : unsigned char { required, omit_empty, defaulted, nullable };
 
-  In in = In::body;
+  Location location = Location::body;
   Presence presence = Presence::required;
   std::string_view name, description;
-  std::string_view keywords;  // JSON: further keywords of its schema
+  std::string_view schema_keywords;  // JSON: further keywords of its schema
   std::string_view example;   // JSON: of a parameter
-  const Type* type = nullptr;
-  const Record* flattened = nullptr;
-  void* (*of)(void* owner) = nullptr;  // the member of this struct
+  const Codec* codec = nullptr;
+  const RecordDescriptor* flattened = nullptr;
+  void* (*get_member)(void* owner) = nullptr;  // the member of this struct
 };
 
-struct Record {
-  struct About {
+struct RecordDescriptor {
+  struct Metadata {
     std::string_view name;  // of its schema; empty: it is described in place
     std::string_view description;
     std::string_view example;  // JSON; required for the body of a request or a response
   };
-  About about;
-  std::vector<Field> fields;
-  Result<> (*check)(const void* value) = nullptr;  // see checked_by()
+  Metadata metadata;
+  std::vector<FieldDescriptor> fields;
+  Result<> (*validate)(const void* value) = nullptr;  // see with_validator()
 };
 
 // A line of the table of Owner.
 template <class Owner>
-struct FieldOf {
-  Field field;
+struct FieldBuilder {
+  FieldDescriptor field;
 
   // Left out if it is false, 0 or empty; it need not be sent. The default of optionals and of parameters.
-  FieldOf if_set() && { return with(Field::Presence::if_set); }
+  FieldBuilder omit_empty() && { return with_presence(FieldDescriptor::Presence::omit_empty); }
   // Always written, but it need not be sent.
-  FieldOf defaulted() && { return with(Field::Presence::defaulted); }
+  FieldBuilder defaulted() && { return with_presence(FieldDescriptor::Presence::defaulted); }
   // Always written, and refused if it is missing.
-  FieldOf required() && { return with(Field::Presence::required); }
+  FieldBuilder required() && { return with_presence(FieldDescriptor::Presence::required); }
   // For an optional: always there, and null if it is empty.
-  FieldOf or_null() && { return with(Field::Presence::or_null); }
+  FieldBuilder nullable() && { return with_presence(FieldDescriptor::Presence::nullable); }
   // Further keywords of its schema, as JSON: {"maximum": 10}. They only describe: the service checks the values.
-  FieldOf schema(std::string_view keywords) && {
-    field.keywords = keywords;
+  FieldBuilder schema(std::string_view schema_keywords) && {
+    field.schema_keywords = schema_keywords;
     return *this;
   }
   // In place of the usual Type. Requires: it is for the C++ type of the member.
-  FieldOf as(const Type& type) && {
-    field.type = &type;
+  FieldBuilder with_codec(const Codec& codec) && {
+    field.codec = &codec;
     return *this;
   }
 
  private:
-  FieldOf with(Field::Presence presence) {
+  FieldBuilder with_presence(FieldDescriptor::Presence presence) {
     field.presence = presence;
     return *this;
   }
 };
 
 template <class T>
-concept Described = requires { describe(Of<T>()); };
+concept HasDescriptor = requires { describe(TypeTag<T>()); };
 
-template <Described T>
-const Record& record_of() {
-  static const Record kRecord = describe(Of<T>());
-  return kRecord;
+template <HasDescriptor T>
+const RecordDescriptor& get_descriptor() {
+  static const RecordDescriptor kDescriptor = describe(TypeTag<T>());
+  return kDescriptor;
 }
 
 namespace detail {
@@ -97,13 +97,13 @@ struct MemberPointer<V O::*> {
   using Value = V;
 };
 template <auto member>
-using OwnerOf = MemberPointer<decltype(member)>::Owner;
+using OwnerType = MemberPointer<decltype(member)>::Owner;
 template <auto member>
-using ValueOf = MemberPointer<decltype(member)>::Value;
+using ValueType = MemberPointer<decltype(member)>::Value;
 
 template <auto member>
-void* member_of(void* owner) {
-  return &(static_cast<OwnerOf<member>*>(owner)->*member);
+void* access_member(void* owner) {
+  return &(static_cast<OwnerType<member>*>(owner)->*member);
 }
 
 template <class T>
@@ -112,16 +112,16 @@ template <class T>
 constexpr bool kIsOptional<std::optional<T>> = true;
 
 template <auto member>
-FieldOf<OwnerOf<member>> field_in(Field::In in, std::string_view name, std::string_view description,
+FieldBuilder<OwnerType<member>> make_field(FieldDescriptor::Location location, std::string_view name, std::string_view description,
                                   std::string_view example) {
-  const bool required = in == Field::In::path || (in == Field::In::body && !kIsOptional<ValueOf<member>>);
-  return {{.in = in,
-           .presence = required ? Field::Presence::required : Field::Presence::if_set,
+  const bool required = location == FieldDescriptor::Location::path || (location == FieldDescriptor::Location::body && !kIsOptional<ValueType<member>>);
+  return {{.location = location,
+           .presence = required ? FieldDescriptor::Presence::required : FieldDescriptor::Presence::omit_empty,
            .name = name,
            .description = description,
            .example = example,
-           .type = &type_of(Of<ValueOf<member>>()),
-           .of = member_of<member>}};
+           .codec = &get_codec(TypeTag<ValueType<member>>()),
+           .get_member = access_member<member>}};
 }
 
 // Initializes any member of an aggregate, so that its members can be counted.
@@ -131,109 +131,109 @@ struct AnyMember {
   operator T() const;
 };
 template <class T, class... Members>
-constexpr bool kHasAtLeast = requires { T{AnyMember<Members>()...}; };
+constexpr bool kHasAtLeastMembers = requires { T{AnyMember<Members>()...}; };
 
 }  // namespace detail
 
 // A member of the JSON body.
 template <auto pointer>
 auto member(std::string_view name, std::string_view description = {}) {
-  return detail::field_in<pointer>(Field::In::body, name, description, {});
+  return detail::make_field<pointer>(FieldDescriptor::Location::body, name, description, {});
 }
 
 // Parameters of a request. `example`: JSON.
 template <auto pointer>
-auto in_path(std::string_view name, std::string_view description, std::string_view example) {
-  return detail::field_in<pointer>(Field::In::path, name, description, example);
+auto path_param(std::string_view name, std::string_view description, std::string_view example) {
+  return detail::make_field<pointer>(FieldDescriptor::Location::path, name, description, example);
 }
 template <auto pointer>
-auto in_query(std::string_view name, std::string_view description, std::string_view example = {}) {
-  return detail::field_in<pointer>(Field::In::query, name, description, example);
+auto query_param(std::string_view name, std::string_view description, std::string_view example = {}) {
+  return detail::make_field<pointer>(FieldDescriptor::Location::query, name, description, example);
 }
 template <auto pointer>
-auto in_header(std::string_view name, std::string_view description, std::string_view example = {}) {
-  return detail::field_in<pointer>(Field::In::header, name, description, example);
+auto header_param(std::string_view name, std::string_view description, std::string_view example = {}) {
+  return detail::make_field<pointer>(FieldDescriptor::Location::header, name, description, example);
 }
 
 // The body of a request as raw bytes, a std::string that a client sends. The server's handler takes the bytes from the
 // HTTP request, so that they are not copied. Operation::body describes them.
 template <auto pointer>
-  requires std::same_as<detail::ValueOf<pointer>, std::string>
-auto content() {
-  return detail::field_in<pointer>(Field::In::content, {}, {}, {});
+  requires std::same_as<detail::ValueType<pointer>, std::string>
+auto raw_body() {
+  return detail::make_field<pointer>(FieldDescriptor::Location::raw_body, {}, {}, {});
 }
 
 // A member that the API does not have.
 template <auto pointer>
-FieldOf<detail::OwnerOf<pointer>> hidden() {
-  return {{.in = Field::In::nowhere}};
+FieldBuilder<detail::OwnerType<pointer>> ignored_member() {
+  return {{.location = FieldDescriptor::Location::none}};
 }
 
-// The fields of a member, as if they were fields of its owner. `table`: another one than that of its type.
+// The fields of a member, as if they were fields of its owner. `descriptor`: another one than that of its type.
 template <auto pointer>
-FieldOf<detail::OwnerOf<pointer>> flat(const Record& table) {
-  return {{.flattened = &table, .of = detail::member_of<pointer>}};
+FieldBuilder<detail::OwnerType<pointer>> flattened_member(const RecordDescriptor& descriptor) {
+  return {{.flattened = &descriptor, .get_member = detail::access_member<pointer>}};
 }
 template <auto pointer>
-auto flat() {
-  return flat<pointer>(record_of<detail::ValueOf<pointer>>());
+auto flattened_member() {
+  return flattened_member<pointer>(get_descriptor<detail::ValueType<pointer>>());
 }
 
 // The same for a base.
 template <class Base, class Owner>
-FieldOf<Owner> base(Of<Owner>) {
-  return {{.flattened = &record_of<Base>(),
-           .of = [](void* owner) -> void* { return static_cast<Base*>(static_cast<Owner*>(owner)); }}};
+FieldBuilder<Owner> base_fields(TypeTag<Owner>) {
+  return {{.flattened = &get_descriptor<Base>(),
+           .get_member = [](void* owner) -> void* { return static_cast<Base*>(static_cast<Owner*>(owner)); }}};
 }
 
 // The order of the fields is that of the JSON.
-template <class T, std::same_as<FieldOf<T>>... Fields>
-Record record(Of<T>, Record::About about, const Fields&... fields) {
-  static_assert(detail::kHasAtLeast<T, Fields...> && !detail::kHasAtLeast<T, Fields..., void>,
+template <class T, std::same_as<FieldBuilder<T>>... Fields>
+RecordDescriptor make_record(TypeTag<T>, RecordDescriptor::Metadata metadata, const Fields&... fields) {
+  static_assert(detail::kHasAtLeastMembers<T, Fields...> && !detail::kHasAtLeastMembers<T, Fields..., void>,
                 "the table needs one line for each member and each base of the struct");
-  return {.about = about, .fields = {fields.field...}};
+  return {.metadata = metadata, .fields = {fields.field...}};
 }
 
 // Adds a check of the whole value, which the server makes after it has read one.
-template <class T, Result<> (*check)(const T&)>
-Record checked_by(Record table) {
-  table.check = [](const void* value) { return check(*static_cast<const T*>(value)); };
-  return table;
+template <class T, Result<> (*validate)(const T&)>
+RecordDescriptor with_validator(RecordDescriptor descriptor) {
+  descriptor.validate = [](const void* value) { return validate(*static_cast<const T*>(value)); };
+  return descriptor;
 }
 
 // A field, and its member in a struct. The member is null if there is no struct.
 struct BoundField {
-  const Field& field;
+  const FieldDescriptor& field;
   void* value;
 };
 // The fields in one part of a request, with those of flattened members.
-std::vector<BoundField> fields_in(Field::In in, const Record& table, const void* value);
+std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor, const void* value);
 // Runs the checks of the table and of its flattened members.
-Result<> run_checks(const Record& table, const void* value);
+Result<> run_validators(const RecordDescriptor& descriptor, const void* value);
 // The JSON of the member; nullopt if its presence leaves it out.
-std::optional<json::value> write_field(const BoundField& bound);
+std::optional<json::value> encode_field(const BoundField& bound);
 // The field's schema, without its description.
-json::object field_schema(const Field& field, json::object& named);
+json::object field_schema(const FieldDescriptor& field, json::object& named_schemas);
 // Returns the reference to it.
-json::object add_named_schema(json::object& named, std::string_view name, json::object schema);
-Phrase phrase_of(Type::Kind kind);  // "a string"
+json::object add_named_schema(json::object& named_schemas, std::string_view name, json::object schema);
+LocalizedMessage describe_kind(Codec::Kind kind);  // "a string"
 
 // These handle the members of the body, and no parameters. Only the first runs no checks.
-Result<> read_members(const Record& table, const json::object& from, void* into, Reading reading);
-Result<> read_record(const Record& table, const json::value& from, void* into, Reading reading);
-json::value write_record(const Record& table, const void* value);
-json::object record_schema(const Record& table, json::object& named);
-json::value record_example(const Record& table);  // null if it has none
+Result<> decode_members(const RecordDescriptor& descriptor, const json::object& input, void* out, DecodeMode mode);
+Result<> decode_record(const RecordDescriptor& descriptor, const json::value& input, void* out, DecodeMode mode);
+json::value encode_record(const RecordDescriptor& descriptor, const void* value);
+json::object record_schema(const RecordDescriptor& descriptor, json::object& named_schemas);
+json::value record_example(const RecordDescriptor& descriptor);  // null if it has none
 
-template <Described T>
-const Type& type_of(Of<T>) {
-  static constexpr Type kType{.kind = Type::Kind::object,
-                              .write = [](const void* value) { return write_record(record_of<T>(), value); },
-                              .read = [](const json::value& from, void* into, std::string_view,
-                                         Reading reading) { return read_record(record_of<T>(), from, into, reading); },
-                              .schema = [](json::object& named) { return record_schema(record_of<T>(), named); },
-                              .example = [] { return record_example(record_of<T>()); }};
-  return kType;
+template <HasDescriptor T>
+const Codec& get_codec(TypeTag<T>) {
+  static constexpr Codec kCodec{.kind = Codec::Kind::object,
+                              .encode = [](const void* value) { return encode_record(get_descriptor<T>(), value); },
+                              .decode = [](const json::value& input, void* out, std::string_view,
+                                         DecodeMode mode) { return decode_record(get_descriptor<T>(), input, out, mode); },
+                              .schema = [](json::object& named_schemas) { return record_schema(get_descriptor<T>(), named_schemas); },
+                              .example = [] { return record_example(get_descriptor<T>()); }};
+  return kCodec;
 }
 
 }  // namespace cc::contract

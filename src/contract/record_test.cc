@@ -13,8 +13,8 @@ namespace cc::contract {
 struct Part {
   std::string name;
 };
-Record describe(Of<Part> of) {
-  return record(of, {.name = "Part"}, member<&Part::name>("name"));
+RecordDescriptor describe(TypeTag<Part> tag) {
+  return make_record(tag, {.name = "Part"}, member<&Part::name>("name"));
 }
 
 struct Machine {
@@ -24,21 +24,21 @@ struct Machine {
   std::optional<std::string> owner;
   std::string password;
 };
-Record describe(Of<Machine> of) {
-  return record(of, {}, member<&Machine::name>("name", "Its name"), member<&Machine::weight>("weight"),
-                member<&Machine::parts>("parts").if_set(), member<&Machine::owner>("owner").or_null(),
-                hidden<&Machine::password>());
+RecordDescriptor describe(TypeTag<Machine> tag) {
+  return make_record(tag, {}, member<&Machine::name>("name", "Its name"), member<&Machine::weight>("weight"),
+                member<&Machine::parts>("parts").omit_empty(), member<&Machine::owner>("owner").nullable(),
+                ignored_member<&Machine::password>());
 }
 
 namespace {
 
-Result<Machine> machine_of(std::string_view text, Reading reading = Reading::strict) {
-  return from_json<Machine>(json::parse(text), reading);
+Result<Machine> decode_machine(std::string_view text, DecodeMode mode = DecodeMode::strict) {
+  return from_json<Machine>(json::parse(text), mode);
 }
 
-// What record() asserts: the table has as many lines as the struct has members.
-static_assert(detail::kHasAtLeast<Machine, int, int, int, int, int>);
-static_assert(!detail::kHasAtLeast<Machine, int, int, int, int, int, int>);
+// What make_record() asserts: the table has as many lines as the struct has members.
+static_assert(detail::kHasAtLeastMembers<Machine, int, int, int, int, int>);
+static_assert(!detail::kHasAtLeastMembers<Machine, int, int, int, int, int, int>);
 
 TEST(Record, WritesWhatIsSetAndNothingHidden) {
   EXPECT_EQ(json::serialize(to_json(Machine{.name = "a", .password = "secret"})), R"({"name":"a","owner":null})");
@@ -48,51 +48,51 @@ TEST(Record, WritesWhatIsSetAndNothingHidden) {
 
 TEST(Record, ReadsWhatItHasWritten) {
   const json::value written = to_json(Machine{.name = "a", .weight = 3, .parts = {{"b"}, {"c"}}, .owner = "d"});
-  EXPECT_EQ(to_json(from_json<Machine>(written, Reading::strict).value()), written);
+  EXPECT_EQ(to_json(from_json<Machine>(written, DecodeMode::strict).value()), written);
 }
 
 TEST(Record, TheServerRefusesUnknownHiddenAndMissingMembers) {
-  EXPECT_TRUE(machine_of(R"({"name":"a","owner":null,"colour":1})").error().is<errors::UnknownMember>());
-  EXPECT_TRUE(machine_of(R"({"name":"a","owner":null,"password":"x"})").error().is<errors::UnknownMember>());
-  EXPECT_EQ(machine_of(R"({"owner":null})").error().message,
-            message_for(errors::MissingMember{.name = "name", .type = errors::JsonString{}}));
+  EXPECT_TRUE(decode_machine(R"({"name":"a","owner":null,"colour":1})").error().is<errors::UnknownMember>());
+  EXPECT_TRUE(decode_machine(R"({"name":"a","owner":null,"password":"x"})").error().is<errors::UnknownMember>());
+  EXPECT_EQ(decode_machine(R"({"owner":null})").error().message,
+            english_message(errors::MissingMember{.name = "name", .type = errors::JsonString{}}));
 }
 
 TEST(Record, AClientReadsTheResponseOfAnotherRelease) {
-  EXPECT_EQ(machine_of(R"({"name":"a","owner":null,"colour":1})", Reading::lenient).value().name, "a");
-  EXPECT_TRUE(machine_of("{}", Reading::lenient).error().is<errors::MissingMember>()) << "but not that of anything";
+  EXPECT_EQ(decode_machine(R"({"name":"a","owner":null,"colour":1})", DecodeMode::lenient).value().name, "a");
+  EXPECT_TRUE(decode_machine("{}", DecodeMode::lenient).error().is<errors::MissingMember>()) << "but not that of anything";
 }
 
 TEST(Record, NobodyReadsAValueOfTheWrongTypeOrSize) {
-  for (const Reading reading : {Reading::strict, Reading::lenient}) {
-    EXPECT_EQ(machine_of(R"({"name":1,"owner":null})", reading).error().message,
-              message_for(errors::MemberOfWrongType{.name = "name", .type = errors::JsonString{}}));
+  for (const DecodeMode mode : {DecodeMode::strict, DecodeMode::lenient}) {
+    EXPECT_EQ(decode_machine(R"({"name":1,"owner":null})", mode).error().message,
+              english_message(errors::MemberOfWrongType{.name = "name", .type = errors::JsonString{}}));
     for (const char* weight : {"-1", "1.5", "4294967296", "\"1\""})
-      EXPECT_FALSE(machine_of(std::string(R"({"name":"a","owner":null,"weight":)") + weight + "}", reading)) << weight;
+      EXPECT_FALSE(decode_machine(std::string(R"({"name":"a","owner":null,"weight":)") + weight + "}", mode)) << weight;
   }
 }
 
 TEST(Record, AnErrorNamesThePositionInAList) {
-  EXPECT_EQ(machine_of(R"({"name":"a","owner":null,"parts":[{"name":"b"},{"name":2}]})").error().message,
-            "parts[1]: " + message_for(errors::MemberOfWrongType{.name = "name", .type = errors::JsonString{}}));
+  EXPECT_EQ(decode_machine(R"({"name":"a","owner":null,"parts":[{"name":"b"},{"name":2}]})").error().message,
+            "parts[1]: " + english_message(errors::MemberOfWrongType{.name = "name", .type = errors::JsonString{}}));
 }
 
 TEST(Record, OnlyAClientAcceptsAWordOfANewerServer) {
-  EXPECT_EQ(from_json<Role>("gardener", Reading::lenient).value(), Role::unknown);
-  EXPECT_EQ(from_json<Delivery::State>("dropped", Reading::lenient).value(), Delivery::State::unknown);
-  EXPECT_FALSE(from_json<Role>("gardener", Reading::strict));
-  EXPECT_FALSE(from_json<Role>("unknown", Reading::strict));
-  EXPECT_FALSE(from_json<Delivery::State>("dropped", Reading::strict));
+  EXPECT_EQ(from_json<Role>("gardener", DecodeMode::lenient).value(), Role::unknown);
+  EXPECT_EQ(from_json<Delivery::State>("dropped", DecodeMode::lenient).value(), Delivery::State::unknown);
+  EXPECT_FALSE(from_json<Role>("gardener", DecodeMode::strict));
+  EXPECT_FALSE(from_json<Role>("unknown", DecodeMode::strict));
+  EXPECT_FALSE(from_json<Delivery::State>("dropped", DecodeMode::strict));
 }
 
 TEST(Record, DescribesItself) {
-  json::object named;
-  EXPECT_EQ(json::value(type_of(Of<Machine>()).schema(named)), json::parse(R"({
+  json::object named_schemas;
+  EXPECT_EQ(json::value(get_codec(TypeTag<Machine>()).schema(named_schemas)), json::parse(R"({
     "type": "object", "required": ["name", "owner"], "properties": {
       "name": {"type": "string", "description": "Its name"}, "weight": {"type": "integer", "minimum": 0},
       "parts": {"type": "array", "items": {"$ref": "#/components/schemas/Part"}},
       "owner": {"type": ["string", "null"]}}})"));
-  EXPECT_TRUE(named.contains("Part"));
+  EXPECT_TRUE(named_schemas.contains("Part"));
 }
 
 }  // namespace

@@ -12,46 +12,46 @@
 namespace cc::contract {
 namespace {
 
-bool is_of_kind(const json::value& value, Type::Kind kind) {
-  boost::system::error_code wrong;
+bool matches_kind(const json::value& value, Codec::Kind kind) {
+  boost::system::error_code error;
   switch (kind) {
-    case Type::Kind::text:
+    case Codec::Kind::string:
       return value.is_string();
-    case Type::Kind::whole_number:
-      (void)value.to_number<std::uint64_t>(wrong);
-      return !wrong;
-    case Type::Kind::number:
+    case Codec::Kind::unsigned_integer:
+      (void)value.to_number<std::uint64_t>(error);
+      return !error;
+    case Codec::Kind::number:
       return value.is_number();
-    case Type::Kind::text_or_number:
+    case Codec::Kind::string_or_number:
       return value.is_string() || value.is_number();
-    case Type::Kind::flag:
+    case Codec::Kind::boolean:
       return value.is_bool();
-    case Type::Kind::list:
+    case Codec::Kind::array:
       return value.is_array();
-    case Type::Kind::texts:
+    case Codec::Kind::string_array:
       return value.is_array() && std::ranges::all_of(value.get_array(), &json::value::is_string);
-    case Type::Kind::object:
+    case Codec::Kind::object:
       return value.is_object();
-    case Type::Kind::any:
+    case Codec::Kind::any:
       break;
   }
   return true;
 }
 
 template <class T>
-json::value write_plain(const void* value) {
+json::value encode_primitive(const void* value) {
   return json::value(*static_cast<const T*>(value));
 }
 
 template <class Number>
-const Type& number_type() {
-  static const Type kType{
-      .kind = std::unsigned_integral<Number> ? Type::Kind::whole_number : Type::Kind::number,
-      .write = write_plain<Number>,
-      .read = [](const json::value& from, void* into, std::string_view name, Reading) -> Result<> {
-        boost::system::error_code wrong;
-        *static_cast<Number*>(into) = from.to_number<Number>(wrong);
-        if (wrong)
+const Codec& number_codec() {
+  static const Codec kCodec{
+      .kind = std::unsigned_integral<Number> ? Codec::Kind::unsigned_integer : Codec::Kind::number,
+      .encode = encode_primitive<Number>,
+      .decode = [](const json::value& input, void* out, std::string_view name, DecodeMode) -> Result<> {
+        boost::system::error_code error;
+        *static_cast<Number*>(out) = input.to_number<Number>(error);
+        if (error)
           return fail(errors::MemberOutOfRange{
               .name = name, .max = json::serialize(json::value(std::numeric_limits<Number>::max()))});
         return {};
@@ -62,136 +62,136 @@ const Type& number_type() {
             if (std::unsigned_integral<Number>) schema["minimum"] = 0;
             return schema;
           }};
-  return kType;
+  return kCodec;
 }
 
 template <class T>
-Result<> read_plain(const json::value& from, void* into, std::string_view, Reading) {
-  *static_cast<T*>(into) = json::value_to<T>(from);
+Result<> decode_primitive(const json::value& input, void* out, std::string_view, DecodeMode) {
+  *static_cast<T*>(out) = json::value_to<T>(input);
   return {};
 }
 
 }  // namespace
 
-Phrase phrase_of(Type::Kind kind) {
+LocalizedMessage describe_kind(Codec::Kind kind) {
   switch (kind) {
-    case Type::Kind::text:
+    case Codec::Kind::string:
       return errors::JsonString{};
-    case Type::Kind::whole_number:
+    case Codec::Kind::unsigned_integer:
       return errors::JsonWholeNumber{};
-    case Type::Kind::number:
+    case Codec::Kind::number:
       return errors::JsonNumber{};
-    case Type::Kind::text_or_number:
+    case Codec::Kind::string_or_number:
       return errors::JsonStringOrNumber{};
-    case Type::Kind::flag:
+    case Codec::Kind::boolean:
       return errors::JsonBoolean{};
-    case Type::Kind::list:
+    case Codec::Kind::array:
       return errors::JsonArray{};
-    case Type::Kind::texts:
+    case Codec::Kind::string_array:
       return errors::JsonStrings{};
-    case Type::Kind::object:
+    case Codec::Kind::object:
       return errors::JsonObject{};
-    case Type::Kind::any:
+    case Codec::Kind::any:
       break;
   }
   return errors::JsonValue{};
 }
 
-Result<> read_value(const Type& type, const json::value& from, void* into, std::string_view name, Reading reading) {
-  if (!is_of_kind(from, type.kind)) return fail(errors::MemberOfWrongType{.name = name, .type = phrase_of(type.kind)});
-  return type.read(from, into, name, reading);
+Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view name, DecodeMode mode) {
+  if (!matches_kind(input, codec.kind)) return fail(errors::MemberOfWrongType{.name = name, .type = describe_kind(codec.kind)});
+  return codec.decode(input, out, name, mode);
 }
 
-Result<> read_items(const Type& item, const json::value& from, void* into, void* (*add)(void*), std::string_view name,
-                    Reading reading) {
-  for (const json::value& each : from.get_array()) {
-    const auto position = [&] { return fmt::format("{}[{}]", name, &each - from.get_array().begin()); };
-    if (!is_of_kind(each, item.kind))
-      return fail(errors::ItemOfWrongType{.position = position(), .type = phrase_of(item.kind)});
-    auto read = item.read(each, add(into), name, reading);
-    if (read) continue;
-    return item.kind == Type::Kind::object ? fail(std::move(read).error().with_context(position())) : read;
+Result<> decode_array(const Codec& item_codec, const json::value& input, void* out, void* (*append)(void*), std::string_view name,
+                    DecodeMode mode) {
+  for (const json::value& element : input.get_array()) {
+    const auto position = [&] { return fmt::format("{}[{}]", name, &element - input.get_array().begin()); };
+    if (!matches_kind(element, item_codec.kind))
+      return fail(errors::ItemOfWrongType{.position = position(), .type = describe_kind(item_codec.kind)});
+    auto decoded = item_codec.decode(element, append(out), name, mode);
+    if (decoded) continue;
+    return item_codec.kind == Codec::Kind::object ? fail(std::move(decoded).error().with_context(position())) : decoded;
   }
   return {};
 }
 
-Result<> read_entries(const Type& item, const json::value& from, void* into, void* (*add)(void*, std::string_view),
-                      Reading reading) {
-  for (const auto& entry : from.get_object())
-    TRYV(read_value(item, entry.value(), add(into, entry.key()), entry.key(), reading));
+Result<> decode_map(const Codec& value_codec, const json::value& input, void* out, void* (*append)(void*, std::string_view),
+                      DecodeMode mode) {
+  for (const auto& entry : input.get_object())
+    TRYV(decode_value(value_codec, entry.value(), append(out, entry.key()), entry.key(), mode));
   return {};
 }
 
-json::object collection_schema(std::string_view type, std::string_view keyword, json::object of_item) {
-  return {{"type", type}, {keyword, std::move(of_item)}};
+json::object collection_schema(std::string_view type, std::string_view keyword, json::object item_schema) {
+  return {{"type", type}, {keyword, std::move(item_schema)}};
 }
 
-json::object words_schema(json::object& named, std::string_view name, std::string_view description,
-                          const std::vector<std::string_view>& words) {
-  json::object schema{{"type", "string"}, {"enum", json::array(words.begin(), words.end())}};
+json::object enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,
+                          const std::vector<std::string_view>& names) {
+  json::object schema{{"type", "string"}, {"enum", json::array(names.begin(), names.end())}};
   if (!description.empty()) schema["description"] = description;
-  return name.empty() ? schema : add_named_schema(named, name, std::move(schema));
+  return name.empty() ? schema : add_named_schema(named_schemas, name, std::move(schema));
 }
 
-const Type& type_of(Of<std::string>) {
-  static constexpr Type kType{.kind = Type::Kind::text,
-                              .write = write_plain<std::string>,
-                              .read = read_plain<std::string>,
+const Codec& get_codec(TypeTag<std::string>) {
+  static constexpr Codec kCodec{.kind = Codec::Kind::string,
+                              .encode = encode_primitive<std::string>,
+                              .decode = decode_primitive<std::string>,
                               .schema = [](json::object&) { return json::object{{"type", "string"}}; }};
-  return kType;
+  return kCodec;
 }
 
-const Type& type_of(Of<bool>) {
-  static constexpr Type kType{
-      .kind = Type::Kind::flag, .write = write_plain<bool>, .read = read_plain<bool>, .schema = [](json::object&) {
+const Codec& get_codec(TypeTag<bool>) {
+  static constexpr Codec kCodec{
+      .kind = Codec::Kind::boolean, .encode = encode_primitive<bool>, .decode = decode_primitive<bool>, .schema = [](json::object&) {
         return json::object{{"type", "boolean"}};
       }};
-  return kType;
+  return kCodec;
 }
 
-const Type& type_of(Of<json::value>) {
-  static constexpr Type kType{.kind = Type::Kind::any,
-                              .write = write_plain<json::value>,
-                              .read = read_plain<json::value>,
+const Codec& get_codec(TypeTag<json::value>) {
+  static constexpr Codec kCodec{.kind = Codec::Kind::any,
+                              .encode = encode_primitive<json::value>,
+                              .decode = decode_primitive<json::value>,
                               .schema = [](json::object&) { return json::object(); }};
-  return kType;
+  return kCodec;
 }
 
-const Type& type_of(Of<json::object>) {
-  static constexpr Type kType{.kind = Type::Kind::object,
-                              .write = write_plain<json::object>,
-                              .read = read_plain<json::object>,
+const Codec& get_codec(TypeTag<json::object>) {
+  static constexpr Codec kCodec{.kind = Codec::Kind::object,
+                              .encode = encode_primitive<json::object>,
+                              .decode = decode_primitive<json::object>,
                               .schema = [](json::object&) { return json::object{{"type", "object"}}; }};
-  return kType;
+  return kCodec;
 }
 
-const Type& type_of(Of<std::uint64_t>) {
-  return number_type<std::uint64_t>();
+const Codec& get_codec(TypeTag<std::uint64_t>) {
+  return number_codec<std::uint64_t>();
 }
-const Type& type_of(Of<std::int64_t>) {
-  return number_type<std::int64_t>();
+const Codec& get_codec(TypeTag<std::int64_t>) {
+  return number_codec<std::int64_t>();
 }
-const Type& type_of(Of<std::uint32_t>) {
-  return number_type<std::uint32_t>();
+const Codec& get_codec(TypeTag<std::uint32_t>) {
+  return number_codec<std::uint32_t>();
 }
-const Type& type_of(Of<int>) {
-  return number_type<int>();
+const Codec& get_codec(TypeTag<int>) {
+  return number_codec<int>();
 }
-const Type& type_of(Of<double>) {
-  return number_type<double>();
+const Codec& get_codec(TypeTag<double>) {
+  return number_codec<double>();
 }
 
-const Type& type_of(Of<Wall>) {
-  static constexpr Type kType{
-      .kind = Type::Kind::text,
-      .write = [](const void* value) { return json::value(format_time(*static_cast<const Wall*>(value))); },
-      .read = [](const json::value& from, void* into, std::string_view, Reading) -> Result<> {
-        TRY(*static_cast<Wall*>(into), parse_time(from.get_string()));
+const Codec& get_codec(TypeTag<Timestamp>) {
+  static constexpr Codec kCodec{
+      .kind = Codec::Kind::string,
+      .encode = [](const void* value) { return json::value(format_time(*static_cast<const Timestamp*>(value))); },
+      .decode = [](const json::value& input, void* out, std::string_view, DecodeMode) -> Result<> {
+        TRY(*static_cast<Timestamp*>(out), parse_time(input.get_string()));
         return {};
       },
       .schema = [](json::object&) { return json::object{{"type", "string"}, {"format", "date-time"}}; },
-      .is_set = [](const void* value) { return *static_cast<const Wall*>(value) != Wall{}; }};
-  return kType;
+      .is_set = [](const void* value) { return *static_cast<const Timestamp*>(value) != Timestamp{}; }};
+  return kCodec;
 }
 
 }  // namespace cc::contract

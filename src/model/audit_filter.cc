@@ -6,34 +6,34 @@
 
 namespace cc {
 
-std::string AuditFilter::target_begins() const {
-  constexpr auto kBeforeName = 3;  // number of slashes before the name in a key
-  const bool complete = target.empty() || target.ends_with('/') || std::ranges::count(target, '/') >= kBeforeName;
+std::string AuditFilter::target_prefix() const {
+  constexpr auto kSlashesBeforeName = 3;  // number of slashes before the name in a key
+  const bool complete = target.empty() || target.ends_with('/') || std::ranges::count(target, '/') >= kSlashesBeforeName;
   return complete ? target : target + "/";
 }
 
-AuditFilter::Place AuditFilter::application_place() const {
-  const std::string begins = target_begins();
-  if (std::ranges::count(begins, '/') != 2) return {};
-  const KeyParts parts = parts_of(begins);
+AuditFilter::ApplicationScope AuditFilter::application_scope() const {
+  const std::string prefix = target_prefix();
+  if (std::ranges::count(prefix, '/') != 2) return {};
+  const AddressParts parts = split_address(prefix);
   if (parts.environment.empty() || parts.application.empty()) return {};
   return {.environment = std::string(parts.environment), .application = std::string(parts.application)};
 }
 
-bool AuditFilter::selects(const AuditRecord& record) const {
-  const auto is = [](const std::string& wanted, const std::string& given) { return wanted.empty() || wanted == given; };
+bool AuditFilter::matches(const AuditRecord& record) const {
+  const auto field_matches = [](const std::string& expected, const std::string& actual) { return expected.empty() || expected == actual; };
   if ((from && record.time < *from) || (to && record.time >= *to)) return false;
-  if (!is(actor, record.actor) || !is(action, record.action) || !is(outcome, record.outcome)) return false;
-  if ((emergency && !is_of_emergency(record)) || (config_changes && !is_config_change(record)) ||
+  if (!field_matches(actor, record.actor) || !field_matches(action, record.action) || !field_matches(outcome, record.outcome)) return false;
+  if ((emergency && !is_emergency_change(record)) || (config_changes && !is_config_change(record)) ||
       (team_changes && !is_team_change(record)))
     return false;
-  if (is(target, record.target) || record.target.starts_with(target_begins())) return true;
-  const Place place = application_place();
-  return !place.application.empty() && parts_of(record.target).environment == place.environment &&
-         applications_in_record(record).contains(place.application);
+  if (field_matches(target, record.target) || record.target.starts_with(target_prefix())) return true;
+  const ApplicationScope scope = application_scope();
+  return !scope.application.empty() && split_address(record.target).environment == scope.environment &&
+         affected_applications(record).contains(scope.application);
 }
 
-bool is_of_emergency(const AuditRecord& record) {
+bool is_emergency_change(const AuditRecord& record) {
   return record.after.contains(R"("emergency":true)");
 }
 
@@ -45,9 +45,9 @@ bool is_team_change(const AuditRecord& record) {
   return record.action.starts_with("team.");
 }
 
-std::set<std::string> applications_in_record(const AuditRecord& record) {
+std::set<std::string> affected_applications(const AuditRecord& record) {
   if (!record.action.starts_with("change_request.")) return {};
-  return applications_of_event(record.after);
+  return parse_event_applications(record.after);
 }
 
 }  // namespace cc

@@ -12,29 +12,29 @@ namespace cc {
 
 struct AuditFilter {
   std::string actor, action, target, outcome;  // "" is any; a target includes everything below it
-  std::optional<Wall> from, to;                // from <= time < to
+  std::optional<Timestamp> from, to;                // from <= time < to
   bool emergency = false;                      // only emergencies
   bool config_changes = false;                 // only changes of configs and gray releases
   bool team_changes = false;                   // only the actions team.*
 
   // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
   // config's name also works: "dev/shop/default/app".
-  std::string target_begins() const;
+  std::string target_prefix() const;
   // If the target is one application of an environment: these two. It then includes the records of the change requests
   // with configs there, whose own targets are "prod/12". Both are empty for other targets.
-  struct Place {
+  struct ApplicationScope {
     std::string environment{}, application{};
   };
-  Place application_place() const;
+  ApplicationScope application_scope() const;
 
-  bool selects(const AuditRecord& record) const;
+  bool matches(const AuditRecord& record) const;
 };
 
 // What the flags of a filter select.
-bool is_of_emergency(const AuditRecord& record);
+bool is_emergency_change(const AuditRecord& record);
 bool is_config_change(const AuditRecord& record);
 bool is_team_change(const AuditRecord& record);
 // Those of a change request, for the record of one of its events; otherwise none.
-std::set<std::string> applications_in_record(const AuditRecord& record);
+std::set<std::string> affected_applications(const AuditRecord& record);
 
 }  // namespace cc

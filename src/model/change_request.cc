@@ -10,62 +10,62 @@ namespace cc {
 namespace {
 
 // The texts of these events come from errors and checks, which name configs.
-bool may_name_configs(std::string_view what) {
-  return what == "fail" || what == "gray_hold" || what == "gray_abandon";
+bool can_mention_configs(std::string_view action) {
+  return action == "fail" || action == "gray_hold" || action == "gray_abandon";
 }
 
 // Returns whether it has removed an item of the list `member`.
-bool keep_in_list(boost::json::object& details, std::string_view member,
-                  const std::function<bool(std::string_view)>& is_kept) {
-  boost::json::value* const all = details.if_contains(member);
-  if (all == nullptr || !all->is_array()) return false;
-  boost::json::array kept;
-  for (const boost::json::value& each : all->get_array()) {
-    if (each.is_string() && is_kept(std::string_view(each.get_string()))) kept.push_back(each);
+bool filter_list(boost::json::object& details, std::string_view member,
+                  const std::function<bool(std::string_view)>& should_keep) {
+  boost::json::value* const list = details.if_contains(member);
+  if (list == nullptr || !list->is_array()) return false;
+  boost::json::array retained;
+  for (const boost::json::value& item : list->get_array()) {
+    if (item.is_string() && should_keep(std::string_view(item.get_string()))) retained.push_back(item);
   }
-  const bool has_removed = kept.size() != all->get_array().size();
-  *all = std::move(kept);
+  const bool has_removed = retained.size() != list->get_array().size();
+  *list = std::move(retained);
   return has_removed;
 }
 
 }  // namespace
 
-void keep_visible_part(ChangeRequest& request, const std::function<bool(const ConfigKey&)>& visible) {
-  request.other_configs += static_cast<std::uint32_t>(
-      std::erase_if(request.configs, [&](const ProposedConfig& config) { return !visible(config.key); }));
+void remove_hidden_configs(ChangeRequest& request, const std::function<bool(const ConfigAddress&)>& is_visible) {
+  request.hidden_config_count += static_cast<std::uint32_t>(
+      std::erase_if(request.configs, [&](const ProposedConfig& config) { return !is_visible(config.address); }));
   std::erase_if(request.events, [&](const ReviewEvent& event) {
-    return !event.key.empty() && !visible(ConfigKey::of(parts_of(event.key)));
+    return !event.address.empty() && !is_visible(ConfigAddress::from_parts(split_address(event.address)));
   });
-  if (request.other_configs == 0) return;
+  if (request.hidden_config_count == 0) return;
   for (ReviewEvent& event : request.events) {
-    if (may_name_configs(event.what)) event.text.clear();
+    if (can_mention_configs(event.action)) event.text.clear();
   }
 }
 
-std::set<std::string> applications_of_event(std::string_view after) {
-  const boost::json::object details = object_in(after);
+std::set<std::string> parse_event_applications(std::string_view details_json) {
+  const boost::json::object details = parse_object_or_empty(details_json);
   std::set<std::string> names;
-  const boost::json::value* const all = details.if_contains("applications");
-  if (all == nullptr || !all->is_array()) return names;
-  for (const boost::json::value& each : all->get_array()) {
-    if (each.is_string()) names.emplace(std::string_view(each.get_string()));
+  const boost::json::value* const list = details.if_contains("applications");
+  if (list == nullptr || !list->is_array()) return names;
+  for (const boost::json::value& item : list->get_array()) {
+    if (item.is_string()) names.emplace(std::string_view(item.get_string()));
   }
   return names;
 }
 
-void keep_part_of_application(AuditRecord& record, const std::string& application) {
-  const std::string_view what = std::string_view(record.action).substr(record.action.find('.') + 1);
+void restrict_to_application(AuditRecord& record, const std::string& application) {
+  const std::string_view action = std::string_view(record.action).substr(record.action.find('.') + 1);
   for (std::string* const text : {&record.before, &record.after}) {
-    boost::json::object details = object_in(*text);
-    if (!keep_in_list(details, "applications", [&](std::string_view name) { return name == application; })) continue;
-    keep_in_list(details, "configs", [&](std::string_view key) { return parts_of(key).application == application; });
-    if (may_name_configs(what)) {
+    boost::json::object details = parse_object_or_empty(*text);
+    if (!filter_list(details, "applications", [&](std::string_view name) { return name == application; })) continue;
+    filter_list(details, "configs", [&](std::string_view address) { return split_address(address).application == application; });
+    if (can_mention_configs(action)) {
       for (const char* const member : {"why", "reason", "text"})
         details.erase(member);
     }
-    const boost::json::value* const key = details.if_contains("key");
-    if (key != nullptr && key->is_string() &&
-        parts_of(std::string_view(key->get_string())).application != application) {
+    const boost::json::value* const address = details.if_contains("key");
+    if (address != nullptr && address->is_string() &&
+        split_address(std::string_view(address->get_string())).application != application) {
       for (const char* const member : {"key", "line", "text"})
         details.erase(member);
     }

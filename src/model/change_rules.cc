@@ -7,13 +7,13 @@
 
 namespace cc {
 
-ChangeRules rules_with_team(Environment environment, std::string team, const TeamRules& added) {
-  ChangeRules rules{std::move(environment), std::move(team), added.steps.has_value()};
-  rules.approvals = std::max(rules.approvals, added.approvals);
-  rules.freezes.insert(rules.freezes.end(), added.freezes.begin(), added.freezes.end());
-  if (added.steps) {
-    rules.steps = rules.steps ? steps_for_both(*rules.steps, *added.steps) : *added.steps;
-    rules.exempt.clear();
+ChangeRules merge_team_rules(Environment environment, std::string team, const TeamRules& team_rules) {
+  ChangeRules rules{std::move(environment), std::move(team), team_rules.steps.has_value()};
+  rules.approvals = std::max(rules.approvals, team_rules.approvals);
+  rules.freezes.insert(rules.freezes.end(), team_rules.freezes.begin(), team_rules.freezes.end());
+  if (team_rules.steps) {
+    rules.steps = rules.steps ? merge_required_steps(*rules.steps, *team_rules.steps) : *team_rules.steps;
+    rules.exempt_applications.clear();
   }
   return rules;
 }

@@ -15,6 +15,6 @@ struct ChangeRules : Environment {
 };
 
 // The stricter of both rules applies. The exemptions of the environment do not cover the steps of a team.
-ChangeRules rules_with_team(Environment environment, std::string team, const TeamRules& added);
+ChangeRules merge_team_rules(Environment environment, std::string team, const TeamRules& team_rules);
 
 }  // namespace cc

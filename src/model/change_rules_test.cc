@@ -8,23 +8,23 @@ namespace cc {
 namespace {
 
 TEST(ChangeRulesOfATeam, NeverLoosenThoseOfTheEnvironment) {
-  const RequiredSteps slow{.instances = 1, .shares = {1000, 10'000}, .every = std::chrono::minutes(10)};
-  const RequiredSteps fast{.shares = {10'000}, .every = std::chrono::minutes(1)};
+  const RequiredSteps slow{.instances = 1, .shares = {1000, 10'000}, .interval = std::chrono::minutes(10)};
+  const RequiredSteps fast{.shares = {10'000}, .interval = std::chrono::minutes(1)};
   const Environment prod{.name = "prod", .approvals = 2, .freezes = {Freeze{.reason = "sale"}}, .steps = slow};
-  const ChangeRules rules = rules_with_team(prod, "pay", {.environment = "prod", .approvals = 1, .steps = fast});
+  const ChangeRules rules = merge_team_rules(prod, "pay", {.environment = "prod", .approvals = 1, .steps = fast});
   EXPECT_EQ(rules.approvals, 2u);
   EXPECT_EQ(rules.freezes.size(), 1u);
   EXPECT_TRUE(rules.steps == slow);
 }
 
 TEST(ChangeRulesOfATeam, HaveStepsThatAreAsCarefulAsBoth) {
-  const RequiredSteps many{.instances = 1, .shares = {1000, 5000, 10'000}, .every = std::chrono::minutes(1)};
-  const RequiredSteps slow{.shares = {500, 10'000}, .every = std::chrono::minutes(10)};
-  const Environment prod{.name = "prod", .steps = many, .exempt = {"shop"}};
-  const ChangeRules rules = rules_with_team(prod, "pay", {.environment = "prod", .steps = slow});
-  EXPECT_TRUE(is_as_careful(rules.steps.value(), many));
-  EXPECT_TRUE(is_as_careful(rules.steps.value(), slow));
-  EXPECT_TRUE(rules.exempt.empty());
+  const RequiredSteps many{.instances = 1, .shares = {1000, 5000, 10'000}, .interval = std::chrono::minutes(1)};
+  const RequiredSteps slow{.shares = {500, 10'000}, .interval = std::chrono::minutes(10)};
+  const Environment prod{.name = "prod", .steps = many, .exempt_applications = {"shop"}};
+  const ChangeRules rules = merge_team_rules(prod, "pay", {.environment = "prod", .steps = slow});
+  EXPECT_TRUE(satisfies_required_steps(rules.steps.value(), many));
+  EXPECT_TRUE(satisfies_required_steps(rules.steps.value(), slow));
+  EXPECT_TRUE(rules.exempt_applications.empty());
 }
 
 }  // namespace

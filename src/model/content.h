@@ -23,7 +23,7 @@ class Content {
 
   // For code that stores or encrypts contents, and has no caller. script/check_layers.py refuses it in services and
   // protocols.
-  const std::string& unguarded() const { return bytes_; }
+  const std::string& unchecked_bytes() const { return bytes_; }
 
  private:
   std::string bytes_;

@@ -8,7 +8,7 @@
 namespace cc {
 
 // A change that watchers receive: a new release of a config, its tombstone, or a change of its gray releases.
-struct Event {
+struct ConfigEvent {
   Revision revision = 0;  // revision of the commit; greater than the release's if only its gray releases have changed
   ReleasePtr release;     // release->deleted is true for a tombstone
 };

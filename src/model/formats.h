@@ -22,7 +22,7 @@ inline constexpr auto kFormats = std::to_array<std::pair<Format, std::string_vie
 
 std::vector<std::string> format_names();
 
-// As format_of_name(), but text for .env: Nacos stores such files as text, without any check.
-Format binding_format_of_name(std::string_view config_name) noexcept;
+// As format_from_extension(), but text for .env: Nacos stores such files as text, without any check.
+Format infer_enforced_format(std::string_view config_name) noexcept;
 
 }  // namespace cc

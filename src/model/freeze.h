@@ -17,30 +17,30 @@ namespace cc {
 struct WeeklyRange {
   std::chrono::minutes from{0}, until{0};
   std::string zone;
-  std::vector<UtcOffset> offsets{};  // utc_offsets(zone); the last one applies to all later times
+  std::vector<UtcOffset> offsets{};  // load_utc_offsets(zone); the last one applies to all later times
   bool operator==(const WeeklyRange&) const = default;
 };
 
 struct Freeze {
-  Wall from{}, until{};  // single: from <= time < until
+  Timestamp from{}, until{};  // single: from <= time < until
   std::optional<WeeklyRange> weekly{};
   std::string reason{};
   bool operator==(const Freeze&) const = default;
 };
 
 // Parses "Fri 16:00-Mon 08:00". The zone is not set.
-Result<WeeklyRange> parse_weekly(std::string_view text);
+Result<WeeklyRange> parse_weekly_range(std::string_view text);
 std::string to_string(const WeeklyRange& weekly);
 
 // The end of the freeze time if it is active at `now`; otherwise nullopt. All machines get the same result.
-std::optional<Wall> end_of_freeze(const Freeze& freeze, Wall now);
+std::optional<Timestamp> active_freeze_end(const Freeze& freeze, Timestamp now);
 
-struct Frozen {
-  Wall until{};
+struct ActiveFreeze {
+  Timestamp until{};
   std::string reason;
 };
 // The reason is that of the active freeze time that ends last. `until` is the first time without any freeze: others may
 // begin before that one ends. If there is no such time within a year, `until` is a later one.
-std::optional<Frozen> frozen_at(const std::vector<Freeze>& freezes, Wall now);
+std::optional<ActiveFreeze> find_active_freeze(const std::vector<Freeze>& freezes, Timestamp now);
 
 }  // namespace cc

@@ -9,19 +9,19 @@
 namespace cc {
 namespace {
 
-Wall at(std::string_view time) {
+Timestamp at(std::string_view time) {
   return parse_time(time).value();
 }
 
 Freeze weekend(const std::string& zone) {
-  Freeze freeze{.weekly = parse_weekly("Fri 16:00-Mon 08:00").value(), .reason = "weekend"};
+  Freeze freeze{.weekly = parse_weekly_range("Fri 16:00-Mon 08:00").value(), .reason = "weekend"};
   freeze.weekly->zone = zone;
-  freeze.weekly->offsets = utc_offsets(zone, at("2026-01-01")).value();
+  freeze.weekly->offsets = load_utc_offsets(zone, at("2026-01-01")).value();
   return freeze;
 }
 
 std::string end(const Freeze& freeze, std::string_view now) {
-  const auto until = end_of_freeze(freeze, at(now));
+  const auto until = active_freeze_end(freeze, at(now));
   return until ? format_time(*until) : "";
 }
 
@@ -46,48 +46,48 @@ TEST(Freezes, FollowTheLocalTimeOfTheirZoneEachWeek) {
 }
 
 TEST(Freezes, ReportTheOneThatEndsLast) {
-  const Freeze short_one{.from = at("2026-07-04"), .until = at("2026-07-05"), .reason = "short"};
-  const auto frozen = frozen_at({short_one, weekend("UTC")}, at("2026-07-04T12:00:00Z"));
+  const Freeze short_freeze{.from = at("2026-07-04"), .until = at("2026-07-05"), .reason = "short"};
+  const auto frozen = find_active_freeze({short_freeze, weekend("UTC")}, at("2026-07-04T12:00:00Z"));
   ASSERT_TRUE(frozen);
   EXPECT_EQ(frozen->reason, "weekend");
   EXPECT_EQ(format_time(frozen->until), "2026-07-06T08:00:00.000Z");
-  EXPECT_FALSE(frozen_at({short_one}, at("2026-07-06")));
+  EXPECT_FALSE(find_active_freeze({short_freeze}, at("2026-07-06")));
 }
 
 TEST(Freezes, EndAfterTheLastOfSeveralOverlappingOnes) {
   const Freeze christmas{
       .from = at("2026-12-24T17:00:00Z"), .until = at("2026-12-26T07:00:00Z"), .reason = "Christmas"};
   const Freeze next{.from = at("2026-12-28T08:00:00Z"), .until = at("2026-12-29"), .reason = "migration"};
-  const auto frozen = frozen_at({next, weekend("UTC"), christmas}, at("2026-12-24T18:00:00Z"));
+  const auto frozen = find_active_freeze({next, weekend("UTC"), christmas}, at("2026-12-24T18:00:00Z"));
   ASSERT_TRUE(frozen);
   EXPECT_EQ(frozen->reason, "Christmas") << "it is active now";
   EXPECT_EQ(format_time(frozen->until), "2026-12-29T00:00:00.000Z");
-  EXPECT_FALSE(frozen_at({christmas, weekend("UTC")}, at("2026-12-24T16:00:00Z")));
+  EXPECT_FALSE(find_active_freeze({christmas, weekend("UTC")}, at("2026-12-24T16:00:00Z")));
 }
 
 TEST(Freezes, CanBeWithoutAnEnd) {
   Freeze week = weekend("UTC");
-  week.weekly = parse_weekly("Mon 08:00-Fri 16:00").value();
-  const auto frozen = frozen_at({week, weekend("UTC")}, at("2026-07-04"));
+  week.weekly = parse_weekly_range("Mon 08:00-Fri 16:00").value();
+  const auto frozen = find_active_freeze({week, weekend("UTC")}, at("2026-07-04"));
   ASSERT_TRUE(frozen);
   EXPECT_GT(frozen->until, at("2027-07-04"));
 }
 
 TEST(Freezes, ParseAndFormatWeeklyPeriods) {
-  EXPECT_EQ(to_string(parse_weekly("fri 16:00 - MON 8:00").value()), "Fri 16:00-Mon 08:00");
-  EXPECT_EQ(to_string(parse_weekly("Sat 00:00-Sun 24:00").value()), "Sat 00:00-Mon 00:00");
-  for (const char* wrong : {"", "Fri", "Fri 16:00", "Fri 16-Mon 8", "Fri 16:00-Fri 16:00", "Foo 16:00-Mon 08:00",
+  EXPECT_EQ(to_string(parse_weekly_range("fri 16:00 - MON 8:00").value()), "Fri 16:00-Mon 08:00");
+  EXPECT_EQ(to_string(parse_weekly_range("Sat 00:00-Sun 24:00").value()), "Sat 00:00-Mon 00:00");
+  for (const char* invalid : {"", "Fri", "Fri 16:00", "Fri 16-Mon 8", "Fri 16:00-Fri 16:00", "Foo 16:00-Mon 08:00",
                             "Fri 25:00-Mon 08:00", "Fri 16:61-Mon 08:00"}) {
-    const auto refused = parse_weekly(wrong);
-    ASSERT_FALSE(refused) << wrong;
+    const auto refused = parse_weekly_range(invalid);
+    ASSERT_FALSE(refused) << invalid;
     EXPECT_THAT(refused.error(), HasReason("invalid_weekly_time"));
   }
 }
 
 TEST(TimeZones, AreThoseOfTheMachine) {
-  EXPECT_FALSE(utc_offsets("Europe/Atlantis", at("2026-01-01")));
-  EXPECT_FALSE(utc_offsets("", at("2026-01-01")));
-  EXPECT_EQ(utc_offsets("UTC", at("2026-01-01")).value().size(), 1u);
+  EXPECT_FALSE(load_utc_offsets("Europe/Atlantis", at("2026-01-01")));
+  EXPECT_FALSE(load_utc_offsets("", at("2026-01-01")));
+  EXPECT_EQ(load_utc_offsets("UTC", at("2026-01-01")).value().size(), 1u);
 }
 
 }  // namespace

@@ -30,30 +30,30 @@
 
 namespace cc {
 
-inline constexpr std::uint32_t kSlots = 10'000;
+inline constexpr std::uint32_t kGraySlotCount = 10'000;
 inline constexpr std::size_t kMaxGrayReleases = 20;  // per config at the same time
 
 // The identity of a client that reads a config.
 struct InstanceIdentity {
-  enum class Sees : unsigned char {
-    main,        // the published content: for users and for the node itself
-    own,         // the content of the first matching gray release, otherwise the published one
+  enum class GrayVisibility : unsigned char {
+    published_only,        // the published content: for users and for the node itself
+    matching,         // the content of the first matching gray release, otherwise the published one
     unlabelled,  // a watcher that has not sent its labels: changes of gray releases with labels wake it
     any,         // a watcher that has not sent how it will read: every change of a gray release wakes it
   };
-  Sees sees = Sees::main;
-  std::uint64_t place = 0;
-  IpAddress address{};
+  GrayVisibility visibility = GrayVisibility::published_only;
+  std::uint64_t ring_position = 0;
+  IpAddress ip{};
   std::vector<std::uint64_t> labels{};  // hash64() of each label, except that of its application
   std::string application{};            // the one that it belongs to; empty if that is not known
   bool operator==(const InstanceIdentity&) const = default;
 };
 // Followed by the name of an application, it is a label of all instances of that application.
-inline constexpr std::string_view kApplicationLabel = "application=";
+inline constexpr std::string_view kApplicationLabelPrefix = "application=";
 
-// `name` and `labels` ("blue,zone=a") as sent by the instance, or empty; `address` as text. A name that is an IP
-// address replaces `address`. A label with kApplicationLabel names its application.
-InstanceIdentity identify(std::string_view name, std::string_view labels, std::string_view address);
+// `name` and `labels` ("blue,zone=a") as sent by the instance, or empty; `ip` as text. A name that is an IP
+// address replaces `ip`. A label with kApplicationLabelPrefix names its application.
+InstanceIdentity make_instance_identity(std::string_view name, std::string_view labels, std::string_view ip);
 
 struct SlotRange {
   std::uint32_t begin = 0, end = 0;
@@ -62,7 +62,7 @@ struct SlotRange {
 
 // Selects the instances of a gray release.
 struct GrayRule {
-  std::vector<std::string> labels{}, addresses{};  // matches any of them; if both are empty, all
+  std::vector<std::string> labels{}, ip_ranges{};  // matches any of them; if both are empty, all
   std::vector<SlotRange> slots{};  // the percentage of these instances, as slots in the order in which they were added
   // Gray releases with the same name and the same number here select the same instances and change together. 0: it
   // changes alone. It is the number of a change request, or the revision that has started a rollout.
@@ -72,26 +72,26 @@ struct GrayRule {
   std::vector<std::string> members{};
   bool operator==(const GrayRule&) const = default;
 
-  bool has_audience() const { return !labels.empty() || !addresses.empty(); }
-  bool is_for_all() const { return !has_audience() && !slots.empty(); }
-  std::uint32_t share() const;  // number of slots
+  bool has_audience() const { return !labels.empty() || !ip_ranges.empty(); }
+  bool targets_all_instances() const { return !has_audience() && !slots.empty(); }
+  std::uint32_t slot_count() const;  // number of slots
 };
 // Whether a rule can name the instance: one line of readable text.
-bool is_member_name(std::string_view name);
+bool is_valid_member_name(std::string_view name);
 // invalid_argument unless each address is "10.0.0.7", "10.0.0.0/24" or "10.0.0.10-10.0.0.20", each label is text
-// without commas and without blanks at its ends, and each member has is_member_name().
-Result<> check_rule(const GrayRule& rule);
+// without commas and without blanks at its ends, and each member has is_valid_member_name().
+Result<> validate_gray_rule(const GrayRule& rule);
 
 // A rule in the form in which instances are compared with it.
 class GrayMatcher {
  public:
-  GrayMatcher(const GrayRule& rule, std::string_view key);
+  GrayMatcher(const GrayRule& rule, std::string_view config_address);
 
-  bool matches(const InstanceIdentity& who) const;
+  bool matches(const InstanceIdentity& identity) const;
   bool has_slots() const { return !slots_.empty(); }
-  bool is_member(const InstanceIdentity& who) const;
+  bool is_member(const InstanceIdentity& identity) const;
   // Whether 100 % would select the instance.
-  bool is_in_audience(const InstanceIdentity& who) const;
+  bool is_in_audience(const InstanceIdentity& identity) const;
 
  private:
   std::vector<std::uint64_t> labels_;
@@ -106,7 +106,7 @@ class GrayMatcher {
 // ones are removed. Rules for the same instances never share a slot. Other rules of the config share slots only if
 // none is free. The order and the notation of labels and addresses do not matter. conflict if there are not enough
 // slots.
-Result<> allot(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> others);
+Result<> allocate_slots(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> others);
 
 // Which instances got which content, and since which revision. Keeps the last 32 changes. Of earlier ones only the
 // revision is known: it then applies to all instances.
@@ -133,7 +133,7 @@ class GrayHistory {
   // A history in which all instances have the content published with this revision.
   explicit GrayHistory(Revision main) : generations_{{.revision = main, .main = main}} {}
   static Result<GrayHistory> parse(std::string_view text);
-  std::string to_text() const;
+  std::string serialize() const;
 
   // Adds a change. Returns false if no instance gets another content than before.
   bool add(Revision revision, Revision main, const std::vector<Entry>& entries);
@@ -141,16 +141,16 @@ class GrayHistory {
   // have.
   void add_unchanged(Revision revision);
   // Notifies all instances again of their current content.
-  void begin_anew(Revision revision);
+  void restart(Revision revision);
 
   const std::vector<GrayRule>& rules() const { return rules_; }
   const std::vector<Generation>& generations() const { return generations_; }
-  const Generation& newest() const { return generations_.back(); }
+  const Generation& latest() const { return generations_.back(); }
 
  private:
   GrayHistory() = default;
   void add(Generation next);
-  void forget_unused_rules();
+  void remove_unused_rules();
 
   std::vector<GrayRule> rules_;
   std::vector<Generation> generations_;  // oldest first; never empty
@@ -161,7 +161,7 @@ class GrayHistory {
 class GrayReleases {
  public:
   // `contents`: the contents of the newest generation of the history, in its order, each with its gray_name.
-  GrayReleases(std::string key, GrayHistory history, std::vector<ReleasePtr> contents);
+  GrayReleases(std::string config_address, GrayHistory history, std::vector<ReleasePtr> contents);
   ~GrayReleases();
   GrayReleases(const GrayReleases&) = delete;
   GrayReleases& operator=(const GrayReleases&) = delete;
@@ -175,16 +175,16 @@ class GrayReleases {
   bool is_published_now(std::string_view name, Revision content) const;
 
   // See content_id().
-  Revision published_content() const { return history_.newest().main; }
+  Revision published_content() const { return history_.latest().main; }
   // The revision of the newest change for any instance.
-  Revision changed() const { return history_.newest().revision; }
+  Revision last_change_revision() const { return history_.latest().revision; }
   // The release for the instance; `main` is the published release. Its revision is that of the change that gave it to
   // the instance.
-  ReleasePtr release_for(const ReleasePtr& main, const InstanceIdentity& who) const;
+  ReleasePtr select_release(const ReleasePtr& main, const InstanceIdentity& identity) const;
   // Only the revision of that release; `main` is the revision of the published release.
-  Revision revision_for(Revision main, const InstanceIdentity& who) const;
+  Revision select_revision(Revision main, const InstanceIdentity& identity) const;
   // Whether the instance gets a gray release that only its members get, as in a first step.
-  bool is_first_to_try(const InstanceIdentity& who) const;
+  bool is_initial_canary(const InstanceIdentity& identity) const;
 
  private:
   struct Choice {
@@ -192,24 +192,24 @@ class GrayReleases {
     std::size_t generation = 0;  // the generation since which the instance gets it
   };
   // A release for instances, created at the first request.
-  struct Made {
+  struct CachedRelease {
     std::once_flag once;
     ReleasePtr release;
   };
-  Choice choose(const InstanceIdentity& who) const;
+  Choice choose(const InstanceIdentity& identity) const;
 
-  const std::string key_;
+  const std::string address_;
   const GrayHistory history_;
   const std::vector<ReleasePtr> contents_;
   std::vector<GrayMatcher> matchers_;  // one for each of history_.rules()
   bool has_labels_ = false;            // whether any of the rules has labels that instances must send
-  std::unique_ptr<Made[]> made_;       // indexed by generation and content
+  std::unique_ptr<CachedRelease[]> cache_;       // indexed by generation and content
 };
 
 // Suffix of the entity tag of a release that an instance gets in another form than it was published.
-inline constexpr std::string_view kTagOfGray = "-g";
-inline bool is_given(const Release& release) {
-  return release.etag.contains(kTagOfGray);
+inline constexpr std::string_view kGrayEtagSuffix = "-g";
+inline bool has_gray_etag(const Release& release) {
+  return release.etag.contains(kGrayEtagSuffix);
 }
 // Identifies the content of the release that an instance gets now. It stays the same when its gray release is promoted,
 // and when the instance returns to the published release.
@@ -217,67 +217,67 @@ Revision content_id(const Release& release);
 
 // The automatic steps of a gray release.
 struct GraySteps {
-  static constexpr std::chrono::milliseconds kUsualStep = std::chrono::minutes(1);
+  static constexpr std::chrono::milliseconds kDefaultInterval = std::chrono::minutes(1);
   // One instance, 10 %, 50 %, 100 %, and then the promotion.
-  static GraySteps usual();
+  static GraySteps defaults();
 
   // The first step is so many instances, which the leader chooses as GrayRule::members; 0: there is no such step. A
   // gray release is in this step while its rule has no slots.
   std::uint32_t instances = 0;
   std::vector<std::uint32_t> shares{};  // the remaining steps, in slots
-  std::chrono::milliseconds every{0};
-  std::string prometheus{}, query{};  // server address and query: any result means a problem
-  std::string webhook{};
+  std::chrono::milliseconds interval{0};
+  std::string prometheus_url{}, query{};  // server address and query: any result means a problem
+  std::string webhook_url{};
   // The whole address of the guard and its token, encrypted: server/service/gray/gray_guard.h. In the log and the
-  // state, `prometheus` and `webhook` contain only its server.
-  std::string sealed_guard{};
-  bool abandon = false;  // what to do if the guard reports a problem: end the gray release; otherwise pause it
+  // state, `prometheus_url` and `webhook_url` contain only its server.
+  std::string encrypted_guard{};
+  bool abandon_on_failure = false;  // what to do if the guard reports a problem: end the gray release; otherwise pause it
   bool promote = false;  // publish the content after the last step
-  std::vector<std::uint32_t> passed{};  // the shares before the present one
-  std::vector<std::string> tried{};     // the members from which the content was taken back
+  std::vector<std::uint32_t> completed_shares{};  // the shares before the present one
+  std::vector<std::string> tried_members{};     // the members from which the content was taken back
   bool operator==(const GraySteps&) const = default;
 
-  bool goes_on() const { return !shares.empty() || promote; }  // whether a step or the promotion follows
-  bool has_guard() const { return !prometheus.empty() || !webhook.empty(); }
+  bool has_next_step() const { return !shares.empty() || promote; }  // whether a step or the promotion follows
+  bool has_guard() const { return !prometheus_url.empty() || !webhook_url.empty(); }
 };
-std::string to_text(const GraySteps& steps);  // "" if there are no steps
-Result<GraySteps> parse_steps(std::string_view text);
+std::string serialize(const GraySteps& steps);  // "" if there are no steps
+Result<GraySteps> parse_gray_steps(std::string_view text);
 
-std::string to_text(const GrayRule& rule);
-Result<GrayRule> parse_rule(std::string_view text);
+std::string serialize(const GrayRule& rule);
+Result<GrayRule> parse_gray_rule(std::string_view text);
 
 // Formats a number of slots as a percentage: "20", "12.5".
-std::string percent_text(std::uint32_t slots);
+std::string format_slot_percent(std::uint32_t slots);
 // invalid_argument unless the percentage is 0.01 to 100 with at most two decimals.
-Result<std::uint32_t> slots_of_percent(double percent);
+Result<std::uint32_t> percent_to_slots(double percent);
 
 // One gray release, without its content.
 struct GrayRelease {
-  std::string key, name;
+  std::string address, name;
   GrayRule rule{};
   Format format = Format::text;
   bool secret = false;
   std::uint64_t size = 0;
   std::string md5{}, sha256{}, author{}, comment{};
-  Version base_version = 0;       // the published version when its content was set
-  Revision begun = 0;             // revision of the commit that started it
+  ReleaseNumber base_release = 0;       // the published version when its content was set
+  Revision start_revision = 0;             // revision of the commit that started it
   Revision revision = 0;          // revision of its newest change
   Revision content_revision = 0;  // of the commit that gave it this content, which was checked then
   Revision content_id = 0;        // identifies the content for instances: equal contents of a config have the same one
-  Wall started{};
+  Timestamp started_at{};
   std::string started_by{};  // the user or access key that started it; `author` wrote its content
   GraySteps steps{};
-  std::string steps_by{};                    // the user or access key whose permissions the steps need
-  Wall due{};                                // time at which the current step ends; 0 if there is none
-  bool held = false;                         // paused until a user resumes it
+  std::string steps_actor{};                    // the user or access key whose permissions the steps need
+  Timestamp due_at{};                                // time at which the current step ends; 0 if there is none
+  bool paused = false;                         // paused until a user resumes it
   std::string problem{};                     // why the next step is blocked
   std::uint64_t change_request = 0;          // with its contents and approvals; 0 if there is none
-  Revision reviewed = 0;                     // ChangeRequest::revision of these contents
+  Revision reviewed_revision = 0;                     // ChangeRequest::revision of these contents
   std::string source{};                      // of its content, as in ReleaseInfo
-  std::vector<std::string> together_with{};  // the other configs whose gray releases change together with this one
+  std::vector<std::string> grouped_configs{};  // the other configs whose gray releases change together with this one
 };
 
 // invalid_argument unless it has 1 to 64 characters of [A-Za-z0-9._-] and is not "main".
-Result<> check_gray_name(std::string_view name);
+Result<> validate_gray_name(std::string_view name);
 
 }  // namespace cc

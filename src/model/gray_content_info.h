@@ -8,10 +8,10 @@
 namespace cc {
 
 struct GrayContentInfo {
-  std::string key{}, name{};  // of the config, and of the gray release
+  std::string address{}, name{};  // of the config, and of the gray release
   Revision revision = 0;      // in which the gray release got the content
-  Version base_version = 0;
-  Wall time{};
+  ReleaseNumber base_release = 0;
+  Timestamp time{};
   std::string author{}, comment{};
   std::string status{};  // "running", "replaced" by another content, "promoted" or "abandoned"
 };

@@ -9,7 +9,7 @@
 
 namespace cc {
 
-std::string percent_text(std::uint32_t slots) {
+std::string format_slot_percent(std::uint32_t slots) {
   std::string text = fmt::format("{}.{:02}", slots / 100, slots % 100);
   while (text.ends_with('0'))
     text.pop_back();
@@ -17,21 +17,21 @@ std::string percent_text(std::uint32_t slots) {
   return text;
 }
 
-Result<std::uint32_t> slots_of_percent(double percent) {
+Result<std::uint32_t> percent_to_slots(double percent) {
   const double slots = std::round(percent * 100);
-  if (!(slots >= 1 && slots <= kSlots) || std::abs(percent * 100 - slots) > 1e-6)
+  if (!(slots >= 1 && slots <= kGraySlotCount) || std::abs(percent * 100 - slots) > 1e-6)
     return fail(errors::InvalidGrayPercent{});
   return static_cast<std::uint32_t>(slots);
 }
 
-Result<> check_gray_name(std::string_view name) {
-  constexpr std::size_t kLongest = 64;
+Result<> validate_gray_name(std::string_view name) {
+  constexpr std::size_t kMaxLength = 64;
   const bool plain = std::ranges::all_of(name, [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
            c == '-';
   });
-  if (!name.empty() && name.size() <= kLongest && plain && name != "main") return {};
-  return fail(errors::InvalidGrayName{.name = name, .limit = kLongest});
+  if (!name.empty() && name.size() <= kMaxLength && plain && name != "main") return {};
+  return fail(errors::InvalidGrayName{.name = name, .limit = kMaxLength});
 }
 
 }  // namespace cc

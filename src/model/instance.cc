@@ -18,7 +18,7 @@ std::string_view to_string(InstanceState state) {
   return "unknown";
 }
 
-void StateCounts::add(InstanceState state) {
+void InstanceStateCounts::add(InstanceState state) {
   switch (state) {
     case InstanceState::applied:
       ++applied;
@@ -38,7 +38,7 @@ void StateCounts::add(InstanceState state) {
   }
 }
 
-StateCounts& StateCounts::operator+=(const StateCounts& other) {
+InstanceStateCounts& InstanceStateCounts::operator+=(const InstanceStateCounts& other) {
   applied += other.applied;
   refused += other.refused;
   running += other.running;

@@ -24,19 +24,19 @@ enum class InstanceState : unsigned char {
 
 std::string_view to_string(InstanceState state);
 
-struct StateCounts {
+struct InstanceStateCounts {
   std::uint64_t applied = 0, refused = 0, running = 0, lost = 0, unknown = 0;
-  bool operator==(const StateCounts&) const = default;
+  bool operator==(const InstanceStateCounts&) const = default;
 
   void add(InstanceState state);
-  StateCounts& operator+=(const StateCounts& other);
+  InstanceStateCounts& operator+=(const InstanceStateCounts& other);
   std::uint64_t total() const { return applied + refused + running + lost + unknown; }
 };
 
 // What an instance has said about the content that it has got last.
-enum class Report : unsigned char {
+enum class ReportedState : unsigned char {
   none,      // it does not report that it has applied a content
-  expected,  // it has reported on an earlier content, but not yet on this one
+  pending,  // it has reported on an earlier content, but not yet on this one
   applying,  // it works on it, which can take minutes
   applied,
   refused,
@@ -45,47 +45,47 @@ enum class Report : unsigned char {
 // What all nodes together know about one instance of one config. Times are by the clock of the node that has asked the
 // others, so the same event can differ by some milliseconds between two answers.
 struct Instance {
-  std::string key;
+  std::string address;
   std::string name{};      // as it has sent it; may be empty. Untrusted
-  std::string address{};   // the one that it has sent, otherwise that of its connection
-  std::string client{};    // User-Agent; may be empty
+  std::string ip{};   // the one that it has sent, otherwise that of its connection
+  std::string user_agent{};    // User-Agent; may be empty
   std::string protocol{};  // "config-center", "consul", …
-  InstanceIdentity who{};
+  InstanceIdentity identity{};
 
   // Its credential is part of its identity, so nobody can speak for the instance of another one.
   std::string owner{};        // the name of its user or access key; without a login, its network
   bool is_anonymous = false;  // it has no credential
-  // The first one that its access key is for; may be empty. Unlike that of `who`, the instance cannot choose it.
-  std::string key_application{};
+  // The first one that its access key is for; may be empty. Unlike that of `identity`, the instance cannot choose it.
+  std::string access_key_application{};
 
   // The content that it has got last.
-  Version version = 0;
+  ReleaseNumber release_number = 0;
   Revision revision = 0;
-  std::string gray{};    // "": the published release
-  Revision content = 0;  // content_id(); 0: not known
-  Wall got{};            // when it first got this content
+  std::string gray_name{};    // "": the published release
+  Revision content_id = 0;  // content_id(); 0: not known
+  Timestamp received_at{};            // when it first got this content
 
-  Revision known_since = 0;  // the newest revision at the time of its first request that a node still remembers
-  Wall first_seen{}, seen{};
+  Revision first_seen_revision = 0;  // the newest revision at the time of its first request that a node still remembers
+  Timestamp first_seen_at{}, last_seen_at{};
 
-  bool is_waiter = false;   // it has waited for changes, or asked for them: a long silence means that it has ended
+  bool is_watcher = false;   // it has waited for changes, or asked for them: a long silence means that it has ended
   bool is_waiting = false;  // now
   // It has several open waits, so it may be several programs with the same address and credential.
-  bool may_be_several = false;
+  bool has_concurrent_watches = false;
   // Its last sign of life: a wait that began or ended, a report, or a request that names the content that it has. A
   // program that ends at each start also reads, so a read without such a name is none.
-  Wall alive{};
-  Wall fresh_read{};  // its last read without such a name
-  Wall last_break{};  // when it, or a proxy, last broke off a wait
+  Timestamp last_alive_at{};
+  Timestamp last_cold_read_at{};  // its last read without such a name
+  Timestamp last_disconnect_at{};  // when it, or a proxy, last broke off a wait
   // When it has started again: a wait broke off, and the next request was a fresh read. The last few, oldest first.
-  std::vector<Wall> restarts{};
-  std::chrono::milliseconds pause{};  // the longest usual time between two of its waits
+  std::vector<Timestamp> restarts{};
+  std::chrono::milliseconds max_poll_gap{};  // the longest usual time between two of its waits
 
-  Report report = Report::none;
+  ReportedState reported_state = ReportedState::none;
   InstanceState state = InstanceState::unknown;
 
   // What a GrayRule calls it.
-  const std::string& member_name() const { return name.empty() ? address : name; }
+  const std::string& member_name() const { return name.empty() ? ip : name; }
 };
 
 }  // namespace cc

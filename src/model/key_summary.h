@@ -9,17 +9,17 @@
 namespace cc {
 
 // The same change of one key in one or more configs. The texts are escaped and shortened for display.
-struct SummarizedKey {
+struct KeyChangeSummary {
   std::string key;
   std::optional<std::string> before{}, after{};  // nullopt if the key does not exist
-  std::uint32_t configs = 0;
-  std::string config{};  // its address, if there is only one
+  std::uint32_t config_count = 0;
+  std::string config_address{};  // its address, if there is only one
 };
 
 struct KeySummary {
-  std::vector<SummarizedKey> keys{};  // those of most configs first, then changed values, then by key
-  std::uint32_t more_keys = 0;        // changes that `keys` has no room for
-  std::uint32_t other_configs = 0;    // configs whose change it does not describe
+  std::vector<KeyChangeSummary> keys{};  // those of most configs first, then changed values, then by key
+  std::uint32_t omitted_key_count = 0;        // changes that `keys` has no room for
+  std::uint32_t omitted_config_count = 0;    // configs whose change it does not describe
 };
 
 }  // namespace cc

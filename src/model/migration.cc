@@ -16,19 +16,19 @@ bool is_migrated_product(std::string_view name) {
 
 }  // namespace
 
-std::string_view product_of_source(std::string_view source) {
+std::string_view source_product(std::string_view source) {
   const std::string_view product = source.substr(0, source.find(':'));
   return is_migrated_product(product) ? product : std::string_view();
 }
 
 bool is_same_source(std::string_view a, std::string_view b) {
-  return a == b || a == kUnknownSource || b == kUnknownSource || a == product_of_source(b) || b == product_of_source(a);
+  return a == b || a == kUnknownSource || b == kUnknownSource || a == source_product(b) || b == source_product(a);
 }
 
-std::string imported_author(std::string_view source, std::string_view name) {
-  const std::string shown = printable(name, Limits{}.name / 2);
-  const bool is_readable = !shown.empty() && check_label(shown, "author");
-  return std::string(product_of_source(source)) + '/' + (is_readable ? shown : "unknown");
+std::string make_imported_author(std::string_view source, std::string_view name) {
+  const std::string escaped = escape_unprintable(name, Limits{}.max_name_bytes / 2);
+  const bool is_readable = !escaped.empty() && validate_label(escaped, "author");
+  return std::string(source_product(source)) + '/' + (is_readable ? escaped : "unknown");
 }
 
 bool is_imported_author(std::string_view author) {

@@ -6,14 +6,14 @@
 
 namespace cc {
 
-Result<> check_nfc(std::string_view name, std::string_view what) {
+Result<> validate_nfc(std::string_view name, std::string_view subject) {
   if (is_nfc(name)) return {};
-  return fail(errors::NameNotComposed{.what = noun(what), .name = name, .composed = to_nfc(name)});
+  return fail(errors::NameNotComposed{.what = localize_noun(subject), .name = name, .composed = to_nfc(name)});
 }
 
-Result<> check_new_name(std::string_view name, std::string_view what, std::size_t limit) {
-  TRYV(check_name(name, what, limit));
-  return check_nfc(name, what);
+Result<> validate_new_name(std::string_view name, std::string_view subject, std::size_t max_bytes) {
+  TRYV(validate_name(name, subject, max_bytes));
+  return validate_nfc(name, subject);
 }
 
 }  // namespace cc

@@ -9,8 +9,8 @@
 
 namespace cc {
 
-Result<> check_nfc(std::string_view name, std::string_view what);
-// Checks NFC, and calls check_name().
-Result<> check_new_name(std::string_view name, std::string_view what, std::size_t limit = Limits{}.name);
+Result<> validate_nfc(std::string_view name, std::string_view subject);
+// Checks NFC, and calls validate_name().
+Result<> validate_new_name(std::string_view name, std::string_view subject, std::size_t max_bytes = Limits{}.max_name_bytes);
 
 }  // namespace cc

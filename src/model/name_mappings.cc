@@ -17,28 +17,28 @@ constexpr auto kMappingKinds = std::to_array<std::string_view>(
     {"nacos-namespace", "nacos-group", "nacos-data-id", "spring-label", "consul-datacenter"});
 constexpr auto kMappedNames = std::to_array<std::string_view>({"namespace", "group", "dataId", "label", "data center"});
 
-bool is_allowed_in_nacos(char c) {
+bool is_nacos_name_char(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-' ||
          c == '.' || c == ':';
 }
 
 // Nacos takes the letters of all scripts.
 bool is_nacos_name(std::string_view name) {
-  if (std::ranges::all_of(name, is_allowed_in_nacos)) return true;
-  const auto is_allowed = [](char c) { return static_cast<unsigned char>(c) >= 0x80 || is_allowed_in_nacos(c); };
-  return std::ranges::all_of(name, is_allowed) && check_label(name, "name").has_value();
+  if (std::ranges::all_of(name, is_nacos_name_char)) return true;
+  const auto is_allowed = [](char c) { return static_cast<unsigned char>(c) >= 0x80 || is_nacos_name_char(c); };
+  return std::ranges::all_of(name, is_allowed) && validate_label(name, "name").has_value();
 }
 
-Result<> check_mapping_target(const Mapping& mapping) {
+Result<> validate_mapping_target(const Mapping& mapping) {
   switch (mapping.kind) {
     case MappingKind::nacos_namespace:
-      return check_name(mapping.target, "environment");
+      return validate_name(mapping.target, "environment");
     case MappingKind::nacos_group:
-      return check_name(mapping.target, "application");
+      return validate_name(mapping.target, "application");
     case MappingKind::nacos_data_id:
-      return check_config_name(mapping.target);
+      return validate_config_name(mapping.target);
     case MappingKind::spring_label:
-      return check_name(mapping.target, "cluster");
+      return validate_name(mapping.target, "cluster");
     case MappingKind::consul_datacenter:
       break;
   }
@@ -53,20 +53,20 @@ std::string_view to_string(MappingKind kind) noexcept {
 }
 
 Result<MappingKind> parse_mapping_kind(std::string_view text) {
-  const auto* const at = std::ranges::find(kMappingKinds, text);
-  if (at != kMappingKinds.end()) return static_cast<MappingKind>(at - kMappingKinds.begin());
+  const auto* const it = std::ranges::find(kMappingKinds, text);
+  if (it != kMappingKinds.end()) return static_cast<MappingKind>(it - kMappingKinds.begin());
   return fail(errors::UnknownMappingKind{.kind = text, .kinds = kMappingKinds});
 }
 
-Result<> check_mapped_name(MappingKind kind, std::string_view name) {
-  const std::string_view what = kMappedNames[std::to_underlying(kind)];
-  if (name.empty()) return fail(errors::MappedNameMissing{.what = noun(what)});
-  if (name.size() > Limits{}.config_name)
-    return fail(errors::MappedNameTooLong{.what = noun(what), .limit = Limits{}.config_name});
-  if (kind == MappingKind::consul_datacenter) return check_name(name, what);
-  if (kind == MappingKind::spring_label) return check_label(name, what);  // a branch of Git may contain '/'
+Result<> validate_external_name(MappingKind kind, std::string_view name) {
+  const std::string_view subject = kMappedNames[std::to_underlying(kind)];
+  if (name.empty()) return fail(errors::MappedNameMissing{.what = localize_noun(subject)});
+  if (name.size() > Limits{}.max_config_name_bytes)
+    return fail(errors::MappedNameTooLong{.what = localize_noun(subject), .limit = Limits{}.max_config_name_bytes});
+  if (kind == MappingKind::consul_datacenter) return validate_name(name, subject);
+  if (kind == MappingKind::spring_label) return validate_label(name, subject);  // a branch of Git may contain '/'
   if (is_nacos_name(name)) return {};
-  return fail(errors::InvalidMappedName{.what = noun(what), .name = name});
+  return fail(errors::InvalidMappedName{.what = localize_noun(subject), .name = name});
 }
 
 bool matches_wildcards(std::string_view pattern, std::string_view name) {
@@ -76,80 +76,80 @@ bool matches_wildcards(std::string_view pattern, std::string_view name) {
   name.remove_prefix(first);
   pattern.remove_prefix(first + 1);
   for (std::size_t end = pattern.find('*'); end != std::string_view::npos; end = pattern.find('*')) {
-    const std::size_t at = name.find(pattern.substr(0, end));
-    if (at == std::string_view::npos) return false;
-    name.remove_prefix(at + end);
+    const std::size_t pos = name.find(pattern.substr(0, end));
+    if (pos == std::string_view::npos) return false;
+    name.remove_prefix(pos + end);
     pattern.remove_prefix(end + 1);
   }
   return name.ends_with(pattern);
 }
 
-std::optional<GroupPart> group_part_of(MappingKind kind, std::string_view name) {
+std::optional<NacosGroupPattern> parse_group_pattern(MappingKind kind, std::string_view name) {
   const std::size_t slash = name.find('/');
   if (kind != MappingKind::nacos_group || slash == std::string_view::npos) return std::nullopt;
-  return GroupPart{.group = name.substr(0, slash), .pattern = name.substr(slash + 1)};
+  return NacosGroupPattern{.group = name.substr(0, slash), .pattern = name.substr(slash + 1)};
 }
 
-Result<> check_name_of_mapping(MappingKind kind, std::string_view name) {
-  const auto part = group_part_of(kind, name);
-  if (!part) return check_mapped_name(kind, name);
-  std::string example(part->pattern);
+Result<> validate_mapping_name(MappingKind kind, std::string_view name) {
+  const auto entry = parse_group_pattern(kind, name);
+  if (!entry) return validate_external_name(kind, name);
+  std::string example(entry->pattern);
   std::ranges::replace(example, '*', 'x');
-  if (check_mapped_name(kind, part->group) && check_mapped_name(MappingKind::nacos_data_id, example)) return {};
+  if (validate_external_name(kind, entry->group) && validate_external_name(MappingKind::nacos_data_id, example)) return {};
   return fail(errors::InvalidDataIdPattern{.name = name});
 }
 
-Result<> check(const Mapping& mapping) {
-  TRYV(check_name_of_mapping(mapping.kind, mapping.name));
-  return check_mapping_target(mapping);
+Result<> validate(const Mapping& mapping) {
+  TRYV(validate_mapping_name(mapping.kind, mapping.name));
+  return validate_mapping_target(mapping);
 }
 
 Result<std::vector<Mapping>> parse_mappings(MappingKind kind, std::string_view text) {
   std::vector<Mapping> mappings;
   if (trim(text).empty()) return mappings;
   std::set<std::string_view> names;
-  for (const std::string_view one : split(text, ',')) {
-    const std::size_t equals = one.find('=');
-    const std::string_view name = trim(one.substr(0, equals));
-    const std::string_view target = equals == std::string_view::npos ? "" : trim(one.substr(equals + 1));
+  for (const std::string_view item : split(text, ',')) {
+    const std::size_t equals = item.find('=');
+    const std::string_view name = trim(item.substr(0, equals));
+    const std::string_view target = equals == std::string_view::npos ? "" : trim(item.substr(equals + 1));
     if (name.empty() || target.empty()) {
-      return fail(errors::InvalidMapping{.text = trim(one)});
+      return fail(errors::InvalidMapping{.text = trim(item)});
     }
     if (!names.insert(name).second) return fail(errors::DuplicateMapping{.name = name});
     mappings.push_back({.kind = kind, .name = std::string(name), .target = std::string(target)});
-    TRYV(check(mappings.back()));
+    TRYV(validate(mappings.back()));
   }
   return mappings;
 }
 
 NameMappings::NameMappings(const std::vector<Mapping>& mappings) {
-  for (const Mapping& each : mappings)
-    targets_[each.kind][each.name] = each.target;
+  for (const Mapping& mapping : mappings)
+    targets_[mapping.kind][mapping.name] = mapping.target;
   const auto groups = targets_.find(MappingKind::nacos_group);
   if (groups == targets_.end()) return;
-  const auto rank = [](const Division::Part& part) {
-    return std::pair(!part.pattern.contains('*'), part.pattern.size());
+  const auto rank = [](const PatternIndex::Entry& entry) {
+    return std::pair(!entry.pattern.contains('*'), entry.pattern.size());
   };
   for (const auto& [name, target] : groups->second) {
-    const auto named = group_part_of(MappingKind::nacos_group, name);
-    if (!named) continue;
-    Division& division = divisions_[std::string(named->group)];
-    division.prefix_sizes.insert(named->prefix().size());
-    division.targets.insert(target);
-    std::vector<Division::Part>& parts = division.by_prefix[std::string(named->prefix())];
-    const Division::Part part{.pattern = std::string(named->pattern), .target = target};
-    parts.insert(std::ranges::upper_bound(parts, rank(part), std::greater<>(), rank), part);
+    const auto group_pattern = parse_group_pattern(MappingKind::nacos_group, name);
+    if (!group_pattern) continue;
+    PatternIndex& index = pattern_indexes_[std::string(group_pattern->group)];
+    index.prefix_sizes.insert(group_pattern->prefix().size());
+    index.targets.insert(target);
+    std::vector<PatternIndex::Entry>& entries = index.by_prefix[std::string(group_pattern->prefix())];
+    const PatternIndex::Entry entry{.pattern = std::string(group_pattern->pattern), .target = target};
+    entries.insert(std::ranges::upper_bound(entries, rank(entry), std::greater<>(), rank), entry);
   }
 }
 
-NameMappings NameMappings::with(const Mapping& changed) const {
-  std::vector<Mapping> mappings = all();
-  std::erase_if(mappings, [&](const Mapping& each) { return each.kind == changed.kind && each.name == changed.name; });
+NameMappings NameMappings::with_mapping(const Mapping& changed) const {
+  std::vector<Mapping> mappings = list();
+  std::erase_if(mappings, [&](const Mapping& mapping) { return mapping.kind == changed.kind && mapping.name == changed.name; });
   if (!changed.target.empty()) mappings.push_back(changed);
   return NameMappings(mappings);
 }
 
-std::vector<Mapping> NameMappings::all() const {
+std::vector<Mapping> NameMappings::list() const {
   std::vector<Mapping> mappings;
   for (const auto& [kind, targets] : targets_) {
     for (const auto& [name, target] : targets)
@@ -158,46 +158,46 @@ std::vector<Mapping> NameMappings::all() const {
   return mappings;
 }
 
-std::string NameMappings::target_of(MappingKind kind, std::string_view name) const {
+std::string NameMappings::resolve(MappingKind kind, std::string_view name) const {
   if (const auto targets = targets_.find(kind); targets != targets_.end()) {
-    if (const auto at = targets->second.find(name); at != targets->second.end()) return at->second;
+    if (const auto it = targets->second.find(name); it != targets->second.end()) return it->second;
   }
   return std::string(name);
 }
 
-std::string NameMappings::application_of_nacos(std::string_view group, std::string_view data_id) const {
-  if (const auto divided = divisions_.find(group); divided != divisions_.end()) {
-    const Division& division = divided->second;
-    for (auto size = division.prefix_sizes.lower_bound(data_id.size()); size != division.prefix_sizes.end(); ++size) {
-      const auto parts = division.by_prefix.find(data_id.substr(0, *size));
-      if (parts == division.by_prefix.end()) continue;
-      for (const Division::Part& part : parts->second) {
-        if (matches_wildcards(part.pattern, data_id)) return part.target;
+std::string NameMappings::resolve_nacos_application(std::string_view group, std::string_view data_id) const {
+  if (const auto found = pattern_indexes_.find(group); found != pattern_indexes_.end()) {
+    const PatternIndex& index = found->second;
+    for (auto size = index.prefix_sizes.lower_bound(data_id.size()); size != index.prefix_sizes.end(); ++size) {
+      const auto entries = index.by_prefix.find(data_id.substr(0, *size));
+      if (entries == index.by_prefix.end()) continue;
+      for (const PatternIndex::Entry& entry : entries->second) {
+        if (matches_wildcards(entry.pattern, data_id)) return entry.target;
       }
     }
   }
-  return target_of(MappingKind::nacos_group, group);
+  return resolve(MappingKind::nacos_group, group);
 }
 
-bool NameMappings::may_lead_to(std::string_view group, std::string_view application) const {
-  const auto divided = divisions_.find(group);
-  return (divided != divisions_.end() && divided->second.targets.contains(application)) ||
-         target_of(MappingKind::nacos_group, group) == application;
+bool NameMappings::can_resolve_to(std::string_view group, std::string_view application) const {
+  const auto found = pattern_indexes_.find(group);
+  return (found != pattern_indexes_.end() && found->second.targets.contains(application)) ||
+         resolve(MappingKind::nacos_group, group) == application;
 }
 
-ConfigKey NameMappings::key_of_nacos(std::string_view tenant, std::string_view group, std::string_view data_id) const {
-  return {.environment = target_of(MappingKind::nacos_namespace, tenant.empty() ? kNacosPublicNamespace : tenant),
-          .application = application_of_nacos(group, data_id),
+ConfigAddress NameMappings::resolve_nacos_address(std::string_view tenant, std::string_view group, std::string_view data_id) const {
+  return {.environment = resolve(MappingKind::nacos_namespace, tenant.empty() ? kNacosPublicNamespace : tenant),
+          .application = resolve_nacos_application(group, data_id),
           .cluster = "default",
-          .name = target_of(MappingKind::nacos_data_id, data_id)};
+          .name = resolve(MappingKind::nacos_data_id, data_id)};
 }
 
 std::vector<std::string> NameMappings::datacenters() const {
   const auto targets = targets_.find(MappingKind::consul_datacenter);
   if (targets == targets_.end()) return {"dc1"};
   std::vector<std::string> names;
-  for (const auto& each : targets->second)
-    names.push_back(each.first);
+  for (const auto& mapping : targets->second)
+    names.push_back(mapping.first);
   return names;
 }
 

@@ -19,7 +19,7 @@ namespace cc {
 // The comments name the target.
 enum class MappingKind : std::uint8_t {
   nacos_namespace,    // an environment
-  nacos_group,        // an application; the name is a group or a GroupPart
+  nacos_group,        // an application; the name is a group or a NacosGroupPattern
   nacos_data_id,      // the name of a config
   spring_label,       // a cluster
   consul_datacenter,  // always kLocalDatacenter
@@ -50,19 +50,19 @@ struct Mapping {
 bool matches_wildcards(std::string_view pattern, std::string_view name);
 
 // "DEFAULT_GROUP/order*": the dataIds of a group that match a pattern.
-struct GroupPart {
+struct NacosGroupPattern {
   std::string_view group, pattern;
   std::string_view prefix() const { return pattern.substr(0, pattern.find('*')); }
 };
 // Views into the name of a mapping; nullopt if it is no such name.
-std::optional<GroupPart> group_part_of(MappingKind kind, std::string_view name);
+std::optional<NacosGroupPattern> parse_group_pattern(MappingKind kind, std::string_view name);
 
 // invalid_argument if no client can send this name.
-Result<> check_mapped_name(MappingKind kind, std::string_view name);
-// The same for the name of a mapping, which may also be a GroupPart.
-Result<> check_name_of_mapping(MappingKind kind, std::string_view name);
+Result<> validate_external_name(MappingKind kind, std::string_view name);
+// The same for the name of a mapping, which may also be a NacosGroupPattern.
+Result<> validate_mapping_name(MappingKind kind, std::string_view name);
 // Also checks that the target is a valid name of its kind.
-Result<> check(const Mapping& mapping);
+Result<> validate(const Mapping& mapping);
 // Parses and checks a list such as "public=dev, 7f3a=prod".
 Result<std::vector<Mapping>> parse_mappings(MappingKind kind, std::string_view text);
 
@@ -72,21 +72,21 @@ class NameMappings {
   NameMappings() = default;
   explicit NameMappings(const std::vector<Mapping>& mappings);
 
-  std::vector<Mapping> all() const;  // by kind, then by name
+  std::vector<Mapping> list() const;  // by kind, then by name
   // The target, or `name` itself if it has no mapping.
-  std::string target_of(MappingKind kind, std::string_view name) const;
+  std::string resolve(MappingKind kind, std::string_view name) const;
 
   // A copy with this mapping; if its target is "", without one of its name.
-  NameMappings with(const Mapping& changed) const;
+  NameMappings with_mapping(const Mapping& changed) const;
 
   // The first of: the target of exactly this dataId; of the matching pattern with the longest prefix, and of these the
   // longest pattern; of the group; the group itself.
-  std::string application_of_nacos(std::string_view group, std::string_view data_id) const;
-  bool is_divided(std::string_view group) const { return divisions_.contains(group); }
+  std::string resolve_nacos_application(std::string_view group, std::string_view data_id) const;
+  bool has_group_patterns(std::string_view group) const { return pattern_indexes_.contains(group); }
   // Whether the group, or one of its parts, has this target.
-  bool may_lead_to(std::string_view group, std::string_view application) const;
+  bool can_resolve_to(std::string_view group, std::string_view application) const;
   // The config that a Nacos client reads with these names, in the cluster `default`. The names are not checked.
-  ConfigKey key_of_nacos(std::string_view tenant, std::string_view group, std::string_view data_id) const;
+  ConfigAddress resolve_nacos_address(std::string_view tenant, std::string_view group, std::string_view data_id) const;
   // The names for which Consul's API answers, sorted; "dc1" if none is mapped. An agent reports the first as its own.
   std::vector<std::string> datacenters() const;
 
@@ -94,17 +94,17 @@ class NameMappings {
 
  private:
   // An index of the parts of one group, so that a read does not try all patterns.
-  struct Division {
-    struct Part {
+  struct PatternIndex {
+    struct Entry {
       std::string pattern, target;
     };
-    std::map<std::string, std::vector<Part>, std::less<>> by_prefix;  // each list in order of precedence
+    std::map<std::string, std::vector<Entry>, std::less<>> by_prefix;  // each list in order of precedence
     std::set<std::size_t, std::greater<>> prefix_sizes;
     std::set<std::string, std::less<>> targets;
   };
 
   std::map<MappingKind, std::map<std::string, std::string, std::less<>>> targets_;
-  std::map<std::string, Division, std::less<>> divisions_;  // by group
+  std::map<std::string, PatternIndex, std::less<>> pattern_indexes_;  // by group
 };
 
 }  // namespace cc

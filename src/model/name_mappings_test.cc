@@ -13,9 +13,9 @@ TEST(NameMappings, MapNamesOfNacosOnceAndKeepOthers) {
                                {MappingKind::nacos_namespace, "dev", "prod"},
                                {MappingKind::nacos_group, "DEFAULT_GROUP", "shop"},
                                {MappingKind::nacos_data_id, "shop.yaml", "application.yaml"}});
-  EXPECT_EQ(mappings.key_of_nacos("", "DEFAULT_GROUP", "shop.yaml").to_string(), "dev/shop/default/application.yaml");
-  EXPECT_EQ(mappings.key_of_nacos("dev", "a:b", "x").to_string(), "prod/a:b/default/x");
-  EXPECT_EQ(mappings.key_of_nacos("staging", "public", "dev").to_string(), "staging/public/default/dev");
+  EXPECT_EQ(mappings.resolve_nacos_address("", "DEFAULT_GROUP", "shop.yaml").to_string(), "dev/shop/default/application.yaml");
+  EXPECT_EQ(mappings.resolve_nacos_address("dev", "a:b", "x").to_string(), "prod/a:b/default/x");
+  EXPECT_EQ(mappings.resolve_nacos_address("staging", "public", "dev").to_string(), "staging/public/default/dev");
 }
 
 TEST(NameMappings, HaveTheDataCenterDc1UntilOneIsMapped) {
@@ -26,13 +26,13 @@ TEST(NameMappings, HaveTheDataCenterDc1UntilOneIsMapped) {
 }
 
 TEST(NameMappings, NeedANameThatClientsCanSendAndAValidTarget) {
-  EXPECT_TRUE(check(Mapping{MappingKind::spring_label, "release/1.2", "default"}));
-  EXPECT_TRUE(check(Mapping{MappingKind::nacos_data_id, "db.url", "db/url"}));
+  EXPECT_TRUE(validate(Mapping{MappingKind::spring_label, "release/1.2", "default"}));
+  EXPECT_TRUE(validate(Mapping{MappingKind::nacos_data_id, "db.url", "db/url"}));
   for (const Mapping& invalid :
        {Mapping{MappingKind::nacos_group, "a b", "shop"}, Mapping{MappingKind::nacos_group, "G", "a/b"},
         Mapping{MappingKind::spring_label, "", "default"}, Mapping{MappingKind::spring_label, "a\n", "default"},
         Mapping{MappingKind::consul_datacenter, "eu", "dc1"}})
-    EXPECT_FALSE(check(invalid)) << invalid.name;
+    EXPECT_FALSE(validate(invalid)) << invalid.name;
 }
 
 TEST(NameMappings, AreParsedFromLists) {
@@ -55,10 +55,10 @@ TEST(NameMappings, DivideAGroupByTheMostSpecificPattern) {
                                              {"order-flow", "order"},
                                              {"pay-flow", "flow"},
                                              {"orde", "rest"}})
-    EXPECT_EQ(mappings.application_of_nacos("G", data_id), application) << data_id;
-  EXPECT_EQ(mappings.application_of_nacos("H", "order.yml"), "H");
+    EXPECT_EQ(mappings.resolve_nacos_application("G", data_id), application) << data_id;
+  EXPECT_EQ(mappings.resolve_nacos_application("H", "order.yml"), "H");
   for (const char* name : {"G/", "/a", "G*/a", "G/a/b", "G/a b"})
-    EXPECT_FALSE(check_name_of_mapping(MappingKind::nacos_group, name)) << name;
+    EXPECT_FALSE(validate_mapping_name(MappingKind::nacos_group, name)) << name;
 }
 
 }  // namespace

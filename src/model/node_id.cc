@@ -9,8 +9,8 @@
 namespace cc {
 namespace {
 
-constexpr std::uint64_t kLastNumber = std::uint64_t{1} << 32;
-constexpr std::size_t kLongestName = 63;  // the same limit as for a host name
+constexpr std::uint64_t kMaxNodeNumber = std::uint64_t{1} << 32;
+constexpr std::size_t kMaxNodeNameBytes = 63;  // the same limit as for a host name
 
 bool is_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
@@ -24,19 +24,19 @@ bool is_name_character(char c) {
 
 }  // namespace
 
-Result<NodeId> NodeId::parse(std::string_view text, std::string_view what) {
+Result<NodeId> NodeId::parse(std::string_view text, std::string_view field_name) {
   if (!text.empty() && std::ranges::all_of(text, is_digit)) {
-    TRY(const std::uint64_t number, parse_uint(text, what));
-    if (number >= 1 && number <= kLastNumber) return of(std::to_string(number));
-    return fail(errors::NodeIdOutOfRange{.what = noun(what), .number = number, .last = kLastNumber});
+    TRY(const std::uint64_t number, parse_uint(text, field_name));
+    if (number >= 1 && number <= kMaxNodeNumber) return from_unchecked(std::to_string(number));
+    return fail(errors::NodeIdOutOfRange{.what = localize_noun(field_name), .number = number, .last = kMaxNodeNumber});
   }
-  const bool valid = !text.empty() && text.size() <= kLongestName && is_letter(text.front()) && text.back() != '.' &&
+  const bool valid = !text.empty() && text.size() <= kMaxNodeNameBytes && is_letter(text.front()) && text.back() != '.' &&
                      std::ranges::all_of(text, is_name_character);
-  if (valid) return of(std::string(text));
-  return fail(errors::InvalidNodeId{.what = noun(what), .text = printable(text, kLongestName), .limit = kLongestName});
+  if (valid) return from_unchecked(std::string(text));
+  return fail(errors::InvalidNodeId{.what = localize_noun(field_name), .text = escape_unprintable(text, kMaxNodeNameBytes), .limit = kMaxNodeNameBytes});
 }
 
-NodeId NodeId::of(std::string text) {
+NodeId NodeId::from_unchecked(std::string text) {
   NodeId id;
   id.text_ = std::move(text);
   return id;
@@ -52,9 +52,9 @@ std::strong_ordering operator<=>(const NodeId& a, const NodeId& b) {
   return a.text_ <=> b.text_;
 }
 
-Result<> check_site_name(std::string_view text) {
-  if (text.size() <= kLongestName && std::ranges::all_of(text, is_name_character)) return {};
-  return fail(errors::InvalidSiteName{.text = printable(text, kLongestName), .limit = kLongestName});
+Result<> validate_site_name(std::string_view text) {
+  if (text.size() <= kMaxNodeNameBytes && std::ranges::all_of(text, is_name_character)) return {};
+  return fail(errors::InvalidSiteName{.text = escape_unprintable(text, kMaxNodeNameBytes), .limit = kMaxNodeNameBytes});
 }
 
 boost::json::value to_json(const NodeId& node) {

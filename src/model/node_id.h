@@ -23,10 +23,10 @@ class NodeId {
   template <std::same_as<int> Number>
   NodeId(Number number) : text_(number == 0 ? std::string() : std::to_string(number)) {}
   // invalid_argument unless it is a number from 1 to 2^32, or a name: at most 63 letters, digits, "-", "_" and ".",
-  // beginning with a letter and not ending in ".". The error contains `what`.
-  static Result<NodeId> parse(std::string_view text, std::string_view what);
+  // beginning with a letter and not ending in ".". The error contains `field_name`.
+  static Result<NodeId> parse(std::string_view text, std::string_view field_name);
   // requires: `text` is empty or valid for parse()
-  static NodeId of(std::string text);
+  static NodeId from_unchecked(std::string text);
 
   const std::string& text() const { return text_; }
   bool empty() const { return text_.empty(); }
@@ -41,7 +41,7 @@ class NodeId {
 };
 
 // raft.site. invalid_argument unless it is empty, or at most 63 letters, digits, "-", "_" and ".".
-Result<> check_site_name(std::string_view text);
+Result<> validate_site_name(std::string_view text);
 
 // A JSON number if the ID is a number, 0 for no node; otherwise a string.
 boost::json::value to_json(const NodeId& node);

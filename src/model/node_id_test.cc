@@ -24,14 +24,14 @@ TEST(NodeId, RejectsNamesThatAreAmbiguousInAListOrAPath) {
 
 TEST(NodeId, SortsNumbersByValueBeforeNames) {
   EXPECT_LT(NodeId(9), NodeId(10));
-  EXPECT_LT(NodeId(10), NodeId::of("a"));
-  EXPECT_LT(NodeId::of("a"), NodeId::of("b"));
+  EXPECT_LT(NodeId(10), NodeId::from_unchecked("a"));
+  EXPECT_LT(NodeId::from_unchecked("a"), NodeId::from_unchecked("b"));
 }
 
 TEST(NodeId, RemainsANumberInJson) {
   EXPECT_EQ(to_json(NodeId(7)), boost::json::value(7));
   EXPECT_EQ(to_json(NodeId()), boost::json::value(0));
-  EXPECT_EQ(to_json(NodeId::of("node-a")), boost::json::value("node-a"));
+  EXPECT_EQ(to_json(NodeId::from_unchecked("node-a")), boost::json::value("node-a"));
 }
 
 }  // namespace

@@ -5,11 +5,11 @@
 
 namespace cc {
 
-ErrorValue noun(std::string_view english) {
+ErrorValue localize_noun(std::string_view english) {
   std::string reason = "noun_" + std::string(english);
   std::ranges::replace(reason, ' ', '_');
-  const Error phrase = restore_error(Code::internal, reason, {});
-  return phrase.reason.empty() ? ErrorValue(english) : ErrorValue(phrase);
+  const Error localized = restore_error(Code::internal, reason, {});
+  return localized.reason.empty() ? ErrorValue(english) : ErrorValue(localized);
 }
 
 }  // namespace cc

@@ -18,7 +18,7 @@ struct Page {
   std::vector<T> items;
   std::string next;
   std::size_t remaining = 0;   // only if a search has ended its page early: the items that it has yet to look at
-  bool skips_secrets = false;  // only on the last page of a search: it has not looked into the secret contents
+  bool secrets_skipped = false;  // only on the last page of a search: it has not looked into the secret contents
 };
 
 }  // namespace cc

@@ -23,14 +23,14 @@ struct ProjectionStatus {
     std::uint64_t open = 0, in_use = 0;
   };
 
-  bool writing = false;   // whether this node writes it, as the leader
+  bool is_writer = false;   // whether this node writes it, as the leader
   Revision revision = 0;  // everything up to this revision is copied
   std::uint64_t lag_revisions = 0;
   std::chrono::milliseconds lag{0};  // age of the oldest change that is not copied yet
   std::string error;                 // why the projection is stopped; "" if it is running
   std::vector<Endpoint> endpoints;
   // Since this node started.
-  std::uint64_t batches = 0, errors = 0, connects = 0, went_back = 0;
+  std::uint64_t batches = 0, errors = 0, connects = 0, rewinds = 0;
   Connections connections{};
 };
 

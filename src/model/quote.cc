@@ -5,8 +5,8 @@
 namespace cc {
 
 std::string quote(std::string_view text) {
-  constexpr std::size_t kLongest = 80;
-  return '"' + printable(text, kLongest, "\"\\") + '"';
+  constexpr std::size_t kMaxBytes = 80;
+  return '"' + escape_unprintable(text, kMaxBytes, "\"\\") + '"';
 }
 
 }  // namespace cc

@@ -6,7 +6,7 @@
 
 namespace cc {
 
-// printable() in quotation marks, cut after 80 bytes.
+// escape_unprintable() in quotation marks, cut after 80 bytes.
 std::string quote(std::string_view text);
 
 }  // namespace cc

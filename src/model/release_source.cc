@@ -11,10 +11,10 @@
 namespace cc {
 namespace {
 
-constexpr std::size_t kLongestSourceUrl = 300, kLongestSourceUser = 100, kLongestCommit = 64;
+constexpr std::size_t kMaxSourceUrlBytes = 300, kMaxSourceUserBytes = 100, kMaxCommitBytes = 64;
 
 // Keeps the host and the path, and the scheme if it is that of the web.
-std::string without_credentials(std::string_view url) {
+std::string strip_credentials(std::string_view url) {
   url = trim(url);
   const std::size_t slashes = url.find("://");
   const bool has_scheme = slashes != std::string_view::npos;
@@ -26,33 +26,33 @@ std::string without_credentials(std::string_view url) {
   const std::size_t at = url.rfind('@'), query = url.find_first_of("?#");
   if (at != std::string_view::npos && query < at) return "";
   url = url.substr(0, query).substr(at + 1);
-  return url.empty() ? "" : printable(fmt::format("{}{}", scheme, url), kLongestSourceUrl);
+  return url.empty() ? "" : escape_unprintable(fmt::format("{}{}", scheme, url), kMaxSourceUrlBytes);
 }
 
 }  // namespace
 
-ReleaseSource cleaned(ReleaseSource source) {
-  source.repository = without_credentials(source.repository);
+ReleaseSource sanitize_source(ReleaseSource source) {
+  source.repository = strip_credentials(source.repository);
   if (source.repository.ends_with('/')) source.repository.pop_back();
   if (source.repository.ends_with(".git")) source.repository.resize(source.repository.size() - 4);
-  if (source.commit.size() > kLongestCommit || source.commit.find_first_not_of("0123456789abcdef") != std::string::npos)
+  if (source.commit.size() > kMaxCommitBytes || source.commit.find_first_not_of("0123456789abcdef") != std::string::npos)
     source.commit.clear();
-  source.run = without_credentials(source.run);
-  source.user = printable(source.user, kLongestSourceUser);
+  source.run_url = strip_credentials(source.run_url);
+  source.user = escape_unprintable(source.user, kMaxSourceUserBytes);
   return source;
 }
 
-std::string source_as_text(const ReleaseSource& source) {
+std::string serialize_release_source(const ReleaseSource& source) {
   boost::json::object members;
   for (const auto& [name, value] : {std::pair("repository", &source.repository), std::pair("commit", &source.commit),
-                                    std::pair("run", &source.run), std::pair("user", &source.user)}) {
+                                    std::pair("run", &source.run_url), std::pair("user", &source.user)}) {
     if (!value->empty()) members[name] = *value;
   }
   if (source.verified) members["verified"] = true;
   return boost::json::serialize(members);
 }
 
-ReleaseSource source_in_text(const std::string& text) {
+ReleaseSource parse_release_source(const std::string& text) {
   boost::system::error_code error;
   const boost::json::value parsed = boost::json::parse(text, error);
   if (!parsed.is_object()) return {};
@@ -62,15 +62,15 @@ ReleaseSource source_in_text(const std::string& text) {
   };
   return {.repository = member("repository"),
           .commit = member("commit"),
-          .run = member("run"),
+          .run_url = member("run"),
           .user = member("user"),
           .verified = parsed.get_object().contains("verified")};
 }
 
-std::string to_header(const PipelineRun& run) {
-  const ReleaseSource source = cleaned(run.source);
+std::string format_pipeline_header(const PipelineRun& run) {
+  const ReleaseSource source = sanitize_source(run.source);
   return fmt::format("repository={}&commit={}&run={}&force={}", percent_encode(source.repository), source.commit,
-                     percent_encode(source.run), run.force);
+                     percent_encode(source.run_url), run.force);
 }
 
 PipelineRun parse_pipeline_header(std::string_view text) {
@@ -80,10 +80,10 @@ PipelineRun parse_pipeline_header(std::string_view text) {
     const std::string value = percent_decode(part.substr(std::min(part.size(), name.size() + 1))).value_or("");
     if (name == "repository") run.source.repository = value;
     if (name == "commit") run.source.commit = value;
-    if (name == "run") run.source.run = value;
+    if (name == "run") run.source.run_url = value;
     if (name == "force") run.force = value == "true";
   }
-  run.source = cleaned(std::move(run.source));
+  run.source = sanitize_source(std::move(run.source));
   return run;
 }
 

@@ -10,18 +10,18 @@ namespace cc {
 struct ReleaseSource {
   std::string repository{};  // "https://github.com/acme/configs"; without a scheme if the remote is not on the web
   std::string commit{};      // hex
-  std::string run{};         // the URL of the job
+  std::string run_url{};         // the URL of the job
   std::string user{};        // who started the job
   bool verified = false;     // taken from the signed token of the job, and not stated by the client
   bool operator==(const ReleaseSource&) const = default;
 };
 
 // Makes an untrusted source fit to be stored and shown: short, printable, and without credentials in its URLs.
-ReleaseSource cleaned(ReleaseSource source);
+ReleaseSource sanitize_source(ReleaseSource source);
 
 // The stored form, a JSON object. It is never empty: the empty text means that a content has no source.
-std::string source_as_text(const ReleaseSource& source);
-ReleaseSource source_in_text(const std::string& text);
+std::string serialize_release_source(const ReleaseSource& source);
+ReleaseSource parse_release_source(const std::string& text);
 
 // What a pipeline says about its request, in the header X-Config-Pipeline.
 struct PipelineRun {
@@ -30,7 +30,7 @@ struct PipelineRun {
 };
 inline constexpr const char* kPipelineHeader = "X-Config-Pipeline";
 // "repository=…&commit=…&run=…&force=false". Both clean the source. Unknown and invalid parts are ignored.
-std::string to_header(const PipelineRun& run);
+std::string format_pipeline_header(const PipelineRun& run);
 PipelineRun parse_pipeline_header(std::string_view text);
 
 }  // namespace cc

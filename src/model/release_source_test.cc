@@ -6,12 +6,12 @@ namespace cc {
 namespace {
 
 TEST(ReleaseSource, HasNoCredentialsAndOnlySchemesOfTheWeb) {
-  for (const auto& [remote, shown] :
+  for (const auto& [remote, expected] :
        {std::pair("https://li:pa/ss@word@git.example/a/b.git", "https://git.example/a/b"),
         std::pair("https://git.example/a/b?token=secret", "https://git.example/a/b"),
         std::pair("https://git.example/a?user=li@secret", ""), std::pair("git@git.example:a/b.git", "git.example:a/b"),
         std::pair("ssh://li:secret@git.example/a/b", "git.example/a/b")})
-    EXPECT_EQ(cleaned({.repository = remote}).repository, shown);
+    EXPECT_EQ(sanitize_source({.repository = remote}).repository, expected);
 }
 
 TEST(ReleaseSource, CannotBeStatedAsVerified) {

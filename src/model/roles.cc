@@ -74,7 +74,7 @@ std::string_view to_string(Permission permission) noexcept {
   return "unknown";
 }
 
-bool allows(Role role, Permission permission) noexcept {
+bool role_allows(Role role, Permission permission) noexcept {
   const auto drafts = permission == Permission::read_draft || permission == Permission::edit_draft;
   switch (role) {
     case Role::unknown:
@@ -104,8 +104,8 @@ bool allows(Role role, Permission permission) noexcept {
 
 std::string Scope::to_string() const {
   std::string text;
-  const auto add = [&](std::string_view what, const std::string& name) {
-    if (!name.empty()) text += fmt::format("{}{} \"{}\"", text.empty() ? "" : ", ", what, name);
+  const auto add = [&](std::string_view label, const std::string& name) {
+    if (!name.empty()) text += fmt::format("{}{} \"{}\"", text.empty() ? "" : ", ", label, name);
   };
   add("environment", environment);
   add("application", application);
@@ -113,11 +113,11 @@ std::string Scope::to_string() const {
   return text.empty() ? "everywhere" : text;
 }
 
-std::string actor_of_key(std::string_view id, std::string_view name) {
+std::string format_key_actor(std::string_view id, std::string_view name) {
   return name.empty() ? fmt::format("{}{}", kKeyActorPrefix, id) : fmt::format("{}{}:{}", kKeyActorPrefix, name, id);
 }
 
-KeyActor key_of_actor(std::string_view actor) {
+KeyActor parse_key_actor(std::string_view actor) {
   if (!actor.starts_with(kKeyActorPrefix)) return {};
   actor.remove_prefix(kKeyActorPrefix.size());
   const std::size_t colon = actor.rfind(':');
@@ -125,30 +125,30 @@ KeyActor key_of_actor(std::string_view actor) {
   return {.id = actor.substr(colon + 1), .name = actor.substr(0, colon)};
 }
 
-bool expires_soon(Wall created, std::optional<Wall> expires, Wall now) {
-  if (!expires || *expires <= now) return false;
-  const std::chrono::milliseconds life = *expires - created;
-  return life >= std::chrono::days(1) &&
-         *expires - now <= std::min<std::chrono::milliseconds>(std::chrono::days(14), life / 3);
+bool expires_soon(Timestamp created_at, std::optional<Timestamp> expires_at, Timestamp now) {
+  if (!expires_at || *expires_at <= now) return false;
+  const std::chrono::milliseconds lifetime = *expires_at - created_at;
+  return lifetime >= std::chrono::days(1) &&
+         *expires_at - now <= std::min<std::chrono::milliseconds>(std::chrono::days(14), lifetime / 3);
 }
 
-std::vector<Permission> permissions_to_create_key(Role role, bool secrets) {
+std::vector<Permission> permissions_to_create_key(Role role, bool can_read_secrets) {
   std::vector<Permission> needed{Permission::manage_keys};
   for (const Permission permission : kPermissions) {
-    if (allows(role, permission)) needed.push_back(permission);
+    if (role_allows(role, permission)) needed.push_back(permission);
   }
-  if (secrets) needed.push_back(Permission::reveal);
+  if (can_read_secrets) needed.push_back(Permission::reveal);
   return needed;
 }
 
-bool lacks_permission_for(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& lacks) {
-  const std::vector<Permission> needed = permissions_to_create_key(key.role, key.secrets);
-  return std::ranges::any_of(scopes_of_key(key.environment, key.applications), [&](const Scope& scope) {
-    return std::ranges::any_of(needed, [&](Permission permission) { return lacks(permission, scope); });
+bool is_missing_key_permission(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& is_missing) {
+  const std::vector<Permission> needed = permissions_to_create_key(key.role, key.can_read_secrets);
+  return std::ranges::any_of(access_key_scopes(key.environment, key.applications), [&](const Scope& scope) {
+    return std::ranges::any_of(needed, [&](Permission permission) { return is_missing(permission, scope); });
   });
 }
 
-std::vector<Scope> scopes_of_key(const std::string& environment, const std::vector<std::string>& applications) {
+std::vector<Scope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications) {
   if (applications.empty()) return {Scope{.environment = environment, .application = {}, .team = {}}};
   std::vector<Scope> scopes;
   scopes.reserve(applications.size());

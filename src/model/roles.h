@@ -46,11 +46,11 @@ inline constexpr std::array kPermissions{
 // admin: all permissions. publisher: read, drafts, publish, remove. developer: read, drafts. viewer: read. operator:
 // operate, read_audit; can read only the status, no configs. auditor: inspect, read_audit. The others are additions
 // to these roles, with one permission each: emergency, secrets (reveal), keys (manage_keys).
-bool allows(Role role, Permission permission) noexcept;
+bool role_allows(Role role, Permission permission) noexcept;
 
 // Whether a role for the applications of a team has the permission also for the shared configs that the team owns.
 // Not `reveal`: an encrypted value of another shared config could be copied into one of them.
-constexpr bool extends_to_owned_configs(Permission permission) noexcept {
+constexpr bool applies_to_owned_configs(Permission permission) noexcept {
   return permission == Permission::read_draft || permission == Permission::edit_draft ||
          permission == Permission::publish || permission == Permission::remove;
 }
@@ -76,12 +76,12 @@ struct User {
   std::string password_hash;
   bool disabled = false;
   std::vector<Grant> grants;  // its own; teams give more: Memberships (model/team.h)
-  Wall created{};
+  Timestamp created_at{};
   Revision token_epoch = 0;  // a change, such as a new password, ends all sessions
   Revision revision = 0;
-  std::string account{};  // identifies the account at the provider of single sign-on or in the directory; empty: none
+  std::string external_account{};  // identifies the account at the provider of single sign-on or in the directory; empty: none
   std::vector<std::string> groups{};  // of that account at its last login or check; sorted
-  Wall password_reset{};  // when its password was set on the machine of a node; 0: it was set in another way
+  Timestamp password_reset_at{};  // when its password was set on the machine of a node; 0: it was set in another way
   bool disabled_by_directory = false;  // and not by an administrator; so it ends when the account is active again
 };
 
@@ -90,19 +90,19 @@ struct User {
 struct AccessKey {
   std::string id;           // public part, "ck_…"
   std::string secret_hash;  // SHA-256 hex of the whole key text, or a rule (model/workload_rule.h)
-  std::string text;         // the whole key. Encrypted in the state. Empty: this node cannot decrypt it
+  std::string token;         // the whole key. Encrypted in the state. Empty: this node cannot decrypt it
   std::string description;
   std::vector<std::string> applications;  // sorted; empty for all, and then there is an environment
   std::string environment;                // empty for all
-  std::vector<std::string> addresses;     // CIDR ranges or single addresses; empty for any
-  std::optional<Wall> expires;
+  std::vector<std::string> allowed_ips;     // CIDR ranges or single addresses; empty for any
+  std::optional<Timestamp> expires_at;
   bool revoked = false;
   std::string created_by;
-  Wall created{};
+  Timestamp created_at{};
   Revision revision = 0;
   Role role = Role::viewer;
   bool paused = false;     // not valid at the moment: it depends on its creator, who may not create it now
-  bool secrets = true;     // reads secret configs and encrypted values; only with the role viewer
+  bool can_read_secrets = true;     // reads secret configs and encrypted values; only with the role viewer
   bool delegated = false;  // created with the role keys, not by an administrator of its scope
   std::string name{};      // for people; may be empty, need not be unique, and never changes
 
@@ -111,24 +111,24 @@ struct AccessKey {
 };
 
 // What history, audit records and messages call an access key: "key:ck_5c0e", with a name "key:shop-ci:ck_5c0e".
-std::string actor_of_key(std::string_view id, std::string_view name);
+std::string format_key_actor(std::string_view id, std::string_view name);
 // The reverse. The parts refer to `actor`; both are empty if it is no access key.
 struct KeyActor {
   std::string_view id, name;
 };
-KeyActor key_of_actor(std::string_view actor);
+KeyActor parse_key_actor(std::string_view actor);
 
 // Whether an access key is in its last 14 days, or in the last third of its life if that is shorter. Never for one that
 // was made for less than a day, or has expired.
-bool expires_soon(Wall created, std::optional<Wall> expires, Wall now);
+bool expires_soon(Timestamp created_at, std::optional<Timestamp> expires_at, Timestamp now);
 
 // What a user needs in each scope of an access key to create it.
-std::vector<Permission> permissions_to_create_key(Role role, bool secrets);
+std::vector<Permission> permissions_to_create_key(Role role, bool can_read_secrets);
 
-// Whether `lacks` is true for one of these permissions in one of the key's scopes.
-bool lacks_permission_for(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& lacks);
+// Whether `is_missing` is true for one of these permissions in one of the key's scopes.
+bool is_missing_key_permission(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& is_missing);
 
 // The scopes of an access key: one for each application, or one for all of them.
-std::vector<Scope> scopes_of_key(const std::string& environment, const std::vector<std::string>& applications);
+std::vector<Scope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications);
 
 }  // namespace cc

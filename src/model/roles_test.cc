@@ -13,26 +13,26 @@ namespace {
 constexpr std::array kRoles{Role::admin,     Role::developer, Role::publisher, Role::operator_, Role::viewer,
                             Role::emergency, Role::secrets,   Role::keys,      Role::auditor};
 
-std::string permissions_of(Role role) {
+std::string role_permissions(Role role) {
   std::string text;
   for (const Permission permission : kPermissions) {
-    if (allows(role, permission)) text.append(text.empty() ? "" : " ").append(to_string(permission));
+    if (role_allows(role, permission)) text.append(text.empty() ? "" : " ").append(to_string(permission));
   }
   return text;
 }
 
 TEST(Roles, HaveTheirPermissions) {
-  EXPECT_EQ(permissions_of(Role::admin),
+  EXPECT_EQ(role_permissions(Role::admin),
             "read reveal read_draft edit_draft publish remove manage_applications manage_environments manage_users "
             "manage_keys read_audit operate emergency inspect");
-  EXPECT_EQ(permissions_of(Role::publisher), "read read_draft edit_draft publish remove");
-  EXPECT_EQ(permissions_of(Role::developer), "read read_draft edit_draft");
-  EXPECT_EQ(permissions_of(Role::viewer), "read");
-  EXPECT_EQ(permissions_of(Role::operator_), "read_audit operate");
-  EXPECT_EQ(permissions_of(Role::auditor), "read_audit inspect");
-  EXPECT_EQ(permissions_of(Role::emergency), "emergency");
-  EXPECT_EQ(permissions_of(Role::secrets), "reveal");
-  EXPECT_EQ(permissions_of(Role::keys), "manage_keys");
+  EXPECT_EQ(role_permissions(Role::publisher), "read read_draft edit_draft publish remove");
+  EXPECT_EQ(role_permissions(Role::developer), "read read_draft edit_draft");
+  EXPECT_EQ(role_permissions(Role::viewer), "read");
+  EXPECT_EQ(role_permissions(Role::operator_), "read_audit operate");
+  EXPECT_EQ(role_permissions(Role::auditor), "read_audit inspect");
+  EXPECT_EQ(role_permissions(Role::emergency), "emergency");
+  EXPECT_EQ(role_permissions(Role::secrets), "reveal");
+  EXPECT_EQ(role_permissions(Role::keys), "manage_keys");
 }
 
 TEST(Roles, HaveNamesThatParse) {
@@ -42,7 +42,7 @@ TEST(Roles, HaveNamesThatParse) {
   const Result<Role> none = parse_role("root");
   ASSERT_FALSE(none);
   EXPECT_EQ(none.error().code, Code::invalid_argument);
-  EXPECT_EQ(none.error().message, message_for(errors::UnknownRole{.role = "root"}));
+  EXPECT_EQ(none.error().message, english_message(errors::UnknownRole{.role = "root"}));
 }
 
 TEST(Scopes, DescribeWhereTheyApply) {
@@ -54,16 +54,16 @@ TEST(Scopes, DescribeWhereTheyApply) {
 }
 
 TEST(KeyActor, HasTheNameAndTheIdOfAnAccessKey) {
-  EXPECT_EQ(actor_of_key("ck_1", ""), "key:ck_1");
-  EXPECT_EQ(actor_of_key("ck_1", "shop-ci"), "key:shop-ci:ck_1");
-  EXPECT_EQ(key_of_actor("key:ck_1").id, "ck_1");
-  EXPECT_EQ(key_of_actor("key:a:ck_2:ck_1").id, "ck_1") << "a name cannot stand for another access key";
-  EXPECT_EQ(key_of_actor("key:a:ck_2:ck_1").name, "a:ck_2");
-  EXPECT_EQ(key_of_actor("zhang").id, "");
+  EXPECT_EQ(format_key_actor("ck_1", ""), "key:ck_1");
+  EXPECT_EQ(format_key_actor("ck_1", "shop-ci"), "key:shop-ci:ck_1");
+  EXPECT_EQ(parse_key_actor("key:ck_1").id, "ck_1");
+  EXPECT_EQ(parse_key_actor("key:a:ck_2:ck_1").id, "ck_1") << "a name cannot stand for another access key";
+  EXPECT_EQ(parse_key_actor("key:a:ck_2:ck_1").name, "a:ck_2");
+  EXPECT_EQ(parse_key_actor("zhang").id, "");
 }
 
 TEST(ExpiresSoon, IsTheLastTwoWeeksOrTheLastThird) {
-  const auto hour = [](int number) { return Wall{} + std::chrono::hours(number); };
+  const auto hour = [](int number) { return Timestamp{} + std::chrono::hours(number); };
   EXPECT_FALSE(expires_soon(hour(0), hour(90 * 24), hour(75 * 24)));
   EXPECT_TRUE(expires_soon(hour(0), hour(90 * 24), hour(76 * 24)));
   EXPECT_FALSE(expires_soon(hour(0), hour(72), hour(47)));

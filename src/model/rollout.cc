@@ -16,66 +16,66 @@ namespace {
 constexpr std::string_view kRolloutPrefix = "rollout-";
 
 // A share, and the instances beside it.
-using Reach = std::pair<std::uint32_t, std::uint32_t>;
+using Exposure = std::pair<std::uint32_t, std::uint32_t>;
 
-std::vector<Reach> reach_by_step(const RequiredSteps& steps) {
-  std::vector<Reach> all;
-  if (steps.instances != 0) all.emplace_back(0, steps.instances);
+std::vector<Exposure> step_exposures(const RequiredSteps& steps) {
+  std::vector<Exposure> exposures;
+  if (steps.instances != 0) exposures.emplace_back(0, steps.instances);
   for (const std::uint32_t share : steps.shares)
-    all.emplace_back(share, 0);
-  return all;
+    exposures.emplace_back(share, 0);
+  return exposures;
 }
 
 }  // namespace
 
-RequiredSteps RequiredSteps::of(const GraySteps& steps) {
-  return {.instances = steps.instances, .shares = steps.shares, .every = steps.every};
+RequiredSteps RequiredSteps::from_gray_steps(const GraySteps& steps) {
+  return {.instances = steps.instances, .shares = steps.shares, .interval = steps.interval};
 }
 
-GraySteps RequiredSteps::with_promotion() const {
-  return {.instances = instances, .shares = shares, .every = every, .promote = true};
+GraySteps RequiredSteps::to_gray_steps() const {
+  return {.instances = instances, .shares = shares, .interval = interval, .promote = true};
 }
 
-bool is_as_careful(const RequiredSteps& steps, const RequiredSteps& required) {
-  const std::vector<Reach> given = reach_by_step(steps), limits = reach_by_step(required);
-  if (required.every.count() <= 0) return true;
-  for (std::size_t i = 0; i <= given.size(); ++i) {
-    const auto then = static_cast<std::size_t>(steps.every * static_cast<std::int64_t>(i) / required.every);
-    if (then < limits.size() && (i == given.size() || given[i] > limits[then])) return false;
+bool satisfies_required_steps(const RequiredSteps& steps, const RequiredSteps& required) {
+  const std::vector<Exposure> actual = step_exposures(steps), limits = step_exposures(required);
+  if (required.interval.count() <= 0) return true;
+  for (std::size_t i = 0; i <= actual.size(); ++i) {
+    const auto required_index = static_cast<std::size_t>(steps.interval * static_cast<std::int64_t>(i) / required.interval);
+    if (required_index < limits.size() && (i == actual.size() || actual[i] > limits[required_index])) return false;
   }
   return true;
 }
 
-RequiredSteps steps_for_both(const RequiredSteps& first, const RequiredSteps& second) {
-  if (is_as_careful(first, second)) return first;
-  if (is_as_careful(second, first)) return second;
-  std::vector<Reach> longer = reach_by_step(first), shorter = reach_by_step(second);
+RequiredSteps merge_required_steps(const RequiredSteps& first, const RequiredSteps& second) {
+  if (satisfies_required_steps(first, second)) return first;
+  if (satisfies_required_steps(second, first)) return second;
+  std::vector<Exposure> longer = step_exposures(first), shorter = step_exposures(second);
   if (longer.size() < shorter.size()) longer.swap(shorter);
-  RequiredSteps both{.every = std::max(first.every, second.every)};
+  RequiredSteps merged{.interval = std::max(first.interval, second.interval)};
   for (std::size_t i = 0; i < longer.size(); ++i) {
     const auto [share, instances] = i < shorter.size() ? std::min(longer[i], shorter[i]) : longer[i];
     if (instances != 0) {
-      both.instances = instances;
+      merged.instances = instances;
     } else {
-      both.shares.push_back(share);
+      merged.shares.push_back(share);
     }
   }
-  return both;
+  return merged;
 }
 
 std::string to_string(const RequiredSteps& steps) {
   std::vector<std::string> parts;
   if (steps.instances != 0) parts.push_back(std::to_string(steps.instances));
   for (const std::uint32_t share : steps.shares)
-    parts.push_back(percent_text(share) + "%");
-  return fmt::format("{} every {}", fmt::join(parts, ","), format_duration(steps.every));
+    parts.push_back(format_slot_percent(share) + "%");
+  return fmt::format("{} every {}", fmt::join(parts, ","), format_duration(steps.interval));
 }
 
 std::string rollout_name(std::uint64_t revision) {
   return fmt::format("{}{}", kRolloutPrefix, revision);
 }
 
-std::optional<std::uint64_t> start_of_rollout(std::string_view gray_name) {
+std::optional<std::uint64_t> parse_rollout_revision(std::string_view gray_name) {
   if (!gray_name.starts_with(kRolloutPrefix)) return std::nullopt;
   const std::string_view digits = gray_name.substr(kRolloutPrefix.size());
   std::uint64_t revision = 0;

@@ -17,31 +17,31 @@ struct GraySteps;  // model/gray.h
 struct RequiredSteps {
   std::uint32_t instances = 0;
   std::vector<std::uint32_t> shares{};
-  std::chrono::milliseconds every{0};
+  std::chrono::milliseconds interval{0};
   bool operator==(const RequiredSteps&) const = default;
 
-  static RequiredSteps of(const GraySteps& steps);
-  GraySteps with_promotion() const;
+  static RequiredSteps from_gray_steps(const GraySteps& steps);
+  GraySteps to_gray_steps() const;
 };
 // Whether a content reaches, at each time after the start, no more instances with `steps` than with `required`, and is
 // promoted no earlier.
-bool is_as_careful(const RequiredSteps& steps, const RequiredSteps& required);
+bool satisfies_required_steps(const RequiredSteps& steps, const RequiredSteps& required);
 // Steps that are as careful as each of the two: one of them, if it is.
-RequiredSteps steps_for_both(const RequiredSteps& first, const RequiredSteps& second);
+RequiredSteps merge_required_steps(const RequiredSteps& first, const RequiredSteps& second);
 // "1,10%,50%,100% every 1m"
 std::string to_string(const RequiredSteps& steps);
 
 // "rollout-42", after the revision that starts it. No other gray release can have such a name.
 std::string rollout_name(std::uint64_t revision);
 // That revision; nullopt if the name is not that of a rollout.
-std::optional<std::uint64_t> start_of_rollout(std::string_view gray_name);
+std::optional<std::uint64_t> parse_rollout_revision(std::string_view gray_name);
 
 // What has become of a rollout.
 struct RolloutStatus {
   enum class Phase : unsigned char { rolling_out, paused, published, abandoned };
   struct Config {
-    std::string key;
-    std::uint64_t version = 0;  // of its release; 0 until it is published
+    std::string address;
+    std::uint64_t release_number = 0;  // of its release; 0 until it is published
   };
 
   std::string name{};  // empty after a dry run

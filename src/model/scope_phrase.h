@@ -8,8 +8,8 @@
 namespace cc {
 
 // Scope::to_string() as a value of an error.
-inline ErrorValue scope_phrase(const Scope& scope) {
-  std::vector<Phrase> parts;
+inline ErrorValue localize_scope(const Scope& scope) {
+  std::vector<LocalizedMessage> parts;
   if (!scope.environment.empty()) parts.push_back(errors::NamedEnvironment{.name = scope.environment});
   if (!scope.application.empty()) parts.push_back(errors::NamedApplication{.name = scope.application});
   if (!scope.team.empty()) parts.push_back(errors::NamedTeam{.name = scope.team});

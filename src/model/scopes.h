@@ -11,8 +11,8 @@ namespace cc {
 using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
 
 inline bool is_in_scopes(const Scopes& scopes, std::string_view environment, std::string_view application) {
-  const auto has = [&](std::string_view one, std::string_view other) {
-    return scopes.contains({std::string(one), std::string(other)});
+  const auto has = [&](std::string_view env, std::string_view app) {
+    return scopes.contains({std::string(env), std::string(app)});
   };
   return has("", "") || has(environment, "") || has("", application) || has(environment, application);
 }

@@ -10,40 +10,40 @@
 namespace cc {
 
 // Prefix of encrypted contents. It is invalid UTF-8, so no config begins with it.
-inline constexpr std::string_view kSealedMagic =
+inline constexpr std::string_view kEncryptedMagic =
     "\xff"
     "CCS1";
 
 // Suffix of a config's entity tag in responses that show its encrypted values in the clear. A client that gets the
 // permission later has a tag without it, and so fetches the content again.
-inline constexpr std::string_view kTagOfValues = "-values";
+inline constexpr std::string_view kRevealedEtagSuffix = "-values";
 
-inline bool is_sealed(std::string_view content) {
-  return content.starts_with(kSealedMagic);
+inline bool is_encrypted(std::string_view content) {
+  return content.starts_with(kEncryptedMagic);
 }
 
 // The beginning of a single encrypted value in a document: store/sealing/sealed_values_in_text.h.
-inline constexpr std::string_view kSealedValueBegin = "SEALED(";
-inline constexpr std::string_view kSealedValueCharacters =
+inline constexpr std::string_view kEncryptedValuePrefix = "SEALED(";
+inline constexpr std::string_view kEncryptedValueAlphabet =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-// The next complete encrypted value from `from` on; empty if there is none.
-std::string_view find_sealed_value(std::string_view text, std::size_t from = 0);
+// The next complete encrypted value from `offset` on; empty if there is none.
+std::string_view find_encrypted_value(std::string_view text, std::size_t offset = 0);
 
 // A wrapped keyring begins with this, the number of its keys in one byte, and their ids.
 inline constexpr std::string_view kKeyringMagic = "CCKR2";
 inline constexpr std::size_t kKeyIdSize = 4;
 // The ids of its keys, one after the other; the last key encrypts. Empty if the bytes are no wrapped keyring.
-std::string_view key_ids_in(std::string_view wrapped);
+std::string_view keyring_key_ids(std::string_view wrapped_keyring);
 bool has_key_id(std::string_view ids, std::string_view id);
 
 // Bytes are encrypted for a place, and can be decrypted only for the same one. The place of a content is the key of its
 // config. The text before the first slash selects the data key: that of an environment, or that of the voters.
-inline constexpr std::string_view kVotersOnly = ".";  // no environment can have this name
-inline constexpr std::string_view kPlaceOfGuard = "./guard";
-std::string place_of_password(std::string_view user);
-std::string place_of_receiver(std::string_view subscription, std::string_view part);
+inline constexpr std::string_view kVotersOnlyKeyScope = ".";  // no environment can have this name
+inline constexpr std::string_view kGuardEncryptionContext = "./guard";
+std::string password_encryption_context(std::string_view user);
+std::string receiver_encryption_context(std::string_view subscription, std::string_view field);
 // Observers get only access keys that can do nothing but read what they serve. `environment`: "" for all.
-std::string place_of_access_key(std::string_view id, std::string_view environment, bool only_reads);
+std::string access_key_encryption_context(std::string_view id, std::string_view environment, bool read_only);
 
 // Stored bytes that are encrypted, or a document that may have encrypted values.
 struct EncryptedItem {
@@ -65,7 +65,7 @@ struct EncryptedItem {
   Kind kind = Kind::release;
   std::string key, name;  // with `number`, they identify the item among those of its kind
   std::uint64_t number = 0;
-  std::string place, bytes;
+  std::string encryption_context, bytes;
 };
 
 }  // namespace cc

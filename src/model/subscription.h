@@ -14,7 +14,7 @@
 namespace cc {
 
 // The kind of receiver, which defines the format of messages: docs/users/notifications.md.
-enum class MessageForm {
+enum class ReceiverType {
   webhook,
   slack,
   teams,
@@ -25,8 +25,8 @@ enum class MessageForm {
   spring_refresh,
   spring_bus_refresh,
 };
-std::string_view to_string(MessageForm form) noexcept;  // "spring-refresh"
-Result<MessageForm> parse_message_form(std::string_view text);
+std::string_view to_string(ReceiverType receiver_type) noexcept;  // "spring-refresh"
+Result<ReceiverType> parse_receiver_type(std::string_view text);
 
 enum class Language { english, chinese };
 std::string_view to_string(Language language) noexcept;  // "en", "zh"
@@ -36,22 +36,22 @@ struct Subscription {
   std::string name{};
   std::string environment{}, application{};  // empty for all
   std::vector<std::string> events{};         // event groups, see server/notifications/events.h
-  MessageForm form = MessageForm::webhook;
+  ReceiverType receiver_type = ReceiverType::webhook;
   Language language = Language::english;
-  bool shows_values = true;         // messages contain the values of changed keys, not only the names
+  bool include_values = true;         // messages contain the values of changed keys, not only the names
   std::string address{}, secret{};  // encrypted; the secret can be empty
   std::string created_by{};
-  Wall created{};
+  Timestamp created_at{};
   Revision revision = 0;  // revision of its latest change
-  Revision made = 0;      // revision of its creation: distinguishes it from an earlier one with the same name
+  Revision create_revision = 0;      // revision of its creation: distinguishes it from an earlier one with the same name
 
-  std::uint64_t position = 0;  // audit records up to this id are delivered, failed or do not match
-  std::uint64_t until = 0;     // set after its scope was deleted: the last record that it gets; 0 if there is no end
+  std::uint64_t audit_position = 0;  // audit records up to this id are delivered, failed or do not match
+  std::uint64_t end_position = 0;     // set after its scope was deleted: the last record that it gets; 0 if there is no end
 
   // The failures of the current message.
   struct Failure {
     std::uint64_t attempts = 0;  // 0 if there was no failure
-    Wall since{};
+    Timestamp since{};
     std::string reason{};
     bool operator==(const Failure&) const = default;
   } failure;
@@ -63,15 +63,15 @@ struct Subscription {
 struct Delivery {
   // waiting: the receiver does not accept it at the moment, or a user has requested a retry.
   enum class State { delivered, failed, waiting, unknown };  // unknown: only in a client, from a newer server
-  std::uint64_t first = 0, last = 0;                         // range of its audit records
-  std::uint64_t changes = 1;                                 // number of changes in the message
+  std::uint64_t first_audit_id = 0, last_audit_id = 0;                         // range of its audit records
+  std::uint64_t change_count = 1;                                 // number of changes in the message
   std::string action{}, target{};                            // action and target of the first change
   State state = State::delivered;
-  Wall time{};
+  Timestamp time{};
   std::uint64_t attempts = 1;
   unsigned status = 0;                // status code of HTTP or SMTP; 0 if there was no response
-  std::chrono::milliseconds took{0};  // duration of the last attempt
-  std::string answer{};               // beginning of the response, or the reason why there was none
+  std::chrono::milliseconds duration{0};  // duration of the last attempt
+  std::string response{};               // beginning of the response, or the reason why there was none
 };
 std::string_view to_string(Delivery::State state) noexcept;
 Result<Delivery::State> parse_delivery_state(std::string_view text);

@@ -5,32 +5,32 @@
 
 namespace cc {
 
-Grant administrator_of(const std::string& team) {
+Grant team_admin_grant(const std::string& team) {
   return {.role = Role::admin, .scope = {.environment = {}, .application = {}, .team = team}};
 }
 
-std::vector<Grant> grants_of_member(const Team& team, bool admin) {
+std::vector<Grant> team_member_grants(const Team& team, bool admin) {
   std::vector<Grant> grants = team.grants;
-  if (admin) grants.push_back(administrator_of(team.name));
+  if (admin) grants.push_back(team_admin_grant(team.name));
   return grants;
 }
 
-std::string_view team_with_rules_for(const ConfigTeams& owners, const std::string& config) {
-  if (const auto own = owners.find(config); own != owners.end()) return own->second;
-  const auto stem_of = [](std::string_view name) { return name.substr(0, name.rfind('.')); };
-  const std::string_view stem = stem_of(config);
+std::string_view find_governing_team(const ConfigTeams& owners, const std::string& config) {
+  if (const auto exact = owners.find(config); exact != owners.end()) return exact->second;
+  const auto strip_extension = [](std::string_view name) { return name.substr(0, name.rfind('.')); };
+  const std::string_view stem = strip_extension(config);
   std::string_view team;
-  std::size_t longest = 0;
+  std::size_t best_length = 0;
   for (const auto& [name, owner] : owners) {
-    const std::string_view owned = stem_of(name);
-    if (owned.size() <= longest || !stem.starts_with(owned) || (stem != owned && stem[owned.size()] != '-')) continue;
+    const std::string_view owned = strip_extension(name);
+    if (owned.size() <= best_length || !stem.starts_with(owned) || (stem != owned && stem[owned.size()] != '-')) continue;
     team = owner;
-    longest = owned.size();
+    best_length = owned.size();
   }
   return team;
 }
 
-Memberships::Memberships(const std::vector<Team>& teams) {
+MembershipIndex::MembershipIndex(const std::vector<Team>& teams) {
   for (const Team& team : teams) {
     for (const TeamMember& member : team.members)
       by_user_[member.name].push_back({.team = &team, .group = {}, .admin = member.admin});
@@ -39,33 +39,33 @@ Memberships::Memberships(const std::vector<Team>& teams) {
   }
 }
 
-std::vector<Memberships::One> Memberships::of(const User& user) const {
-  std::vector<One> found;
-  if (const auto at = by_user_.find(user.name); at != by_user_.end()) found = at->second;
+std::vector<MembershipIndex::Membership> MembershipIndex::find_memberships(const User& user) const {
+  std::vector<Membership> found;
+  if (const auto it = by_user_.find(user.name); it != by_user_.end()) found = it->second;
   for (const std::string& group : user.groups) {
-    if (const auto at = by_group_.find(group); at != by_group_.end())
-      found.insert(found.end(), at->second.begin(), at->second.end());
+    if (const auto it = by_group_.find(group); it != by_group_.end())
+      found.insert(found.end(), it->second.begin(), it->second.end());
   }
   return found;
 }
 
-std::vector<HeldGrant> Memberships::held_by(const User& user) const {
-  std::vector<HeldGrant> held;
-  held.reserve(user.grants.size());
+std::vector<GrantWithSource> MembershipIndex::grants_with_sources(const User& user) const {
+  std::vector<GrantWithSource> grants;
+  grants.reserve(user.grants.size());
   for (const Grant& grant : user.grants)
-    held.push_back({.grant = grant});
-  for (const One& one : of(user)) {
-    for (Grant& grant : grants_of_member(*one.team, one.admin))
-      held.push_back({.grant = std::move(grant), .team = one.team->name, .group = std::string(one.group)});
+    grants.push_back({.grant = grant});
+  for (const Membership& membership : find_memberships(user)) {
+    for (Grant& grant : team_member_grants(*membership.team, membership.admin))
+      grants.push_back({.grant = std::move(grant), .team = membership.team->name, .group = std::string(membership.group)});
   }
-  return held;
+  return grants;
 }
 
-std::vector<Grant> Memberships::effective_grants(const User& user) const {
+std::vector<Grant> MembershipIndex::effective_grants(const User& user) const {
   std::vector<Grant> grants;
-  std::set<Grant> known;
-  for (HeldGrant& held : held_by(user)) {
-    if (known.insert(held.grant).second) grants.push_back(std::move(held.grant));
+  std::set<Grant> seen;
+  for (GrantWithSource& entry : grants_with_sources(user)) {
+    if (seen.insert(entry.grant).second) grants.push_back(std::move(entry.grant));
   }
   return grants;
 }

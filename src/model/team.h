@@ -19,7 +19,7 @@ namespace cc {
 // A user, or a group of the directory or the provider. Names are compared exactly.
 struct TeamMember {
   std::string name;
-  bool admin = false;  // runs the team: has administrator_of() it
+  bool admin = false;  // runs the team: has team_admin_grant() it
   auto operator<=>(const TeamMember&) const = default;
 };
 
@@ -42,49 +42,49 @@ struct Team {
   std::vector<Grant> grants{};        // all members have them; the scope need not be the team
   std::vector<TeamRules> rules{};     // by environment; only those that require something
   Revision revision = 0;
-  Wall created{};
+  Timestamp created_at{};
   bool operator==(const Team&) const = default;
 };
 
 // The role admin for the applications of the team, in all environments.
-Grant administrator_of(const std::string& team);
+Grant team_admin_grant(const std::string& team);
 
 // What a member of the team has by being one.
-std::vector<Grant> grants_of_member(const Team& team, bool admin);
+std::vector<Grant> team_member_grants(const Team& team, bool admin);
 
 // The team whose rules apply to the shared config with this name; empty: none. A config without an owner has the rules
 // of the one that it can override for clients: "redis-prod.yaml" and "redis.properties" those of "redis.yaml".
-std::string_view team_with_rules_for(const ConfigTeams& owners, const std::string& config);
+std::string_view find_governing_team(const ConfigTeams& owners, const std::string& config);
 
 // A grant, and why a user has it.
-struct HeldGrant {
+struct GrantWithSource {
   Grant grant;
   std::string team{};   // empty: it is the user's own
   std::string group{};  // that makes the user a member of the team; empty: the team names the user
-  auto operator<=>(const HeldGrant&) const = default;
+  auto operator<=>(const GrantWithSource&) const = default;
 };
 
 // Finds the teams of users, at a cost that does not depend on the number of teams. Does not look at User::disabled.
-class Memberships {
+class MembershipIndex {
  public:
-  struct One {
+  struct Membership {
     const Team* team = nullptr;
     std::string_view group{};  // empty: the team names the user
     bool admin = false;
   };
 
   // requires: `teams` outlives this object, unchanged
-  explicit Memberships(const std::vector<Team>& teams);
+  explicit MembershipIndex(const std::vector<Team>& teams);
 
   // A team occurs once for each way in which the user belongs to it.
-  std::vector<One> of(const User& user) const;
+  std::vector<Membership> find_memberships(const User& user) const;
   // The user's own grants, then those of its teams. A grant occurs once for each reason.
-  std::vector<HeldGrant> held_by(const User& user) const;
+  std::vector<GrantWithSource> grants_with_sources(const User& user) const;
   // The same without reasons, each once. All permissions of a user follow from these.
   std::vector<Grant> effective_grants(const User& user) const;
 
  private:
-  std::unordered_map<std::string_view, std::vector<One>> by_user_, by_group_;
+  std::unordered_map<std::string_view, std::vector<Membership>> by_user_, by_group_;
 };
 
 }  // namespace cc

@@ -15,17 +15,17 @@ TEST(Memberships, GiveTheRolesOfTeamsByNameAndByGroup) {
                                  .members = {TeamMember{.name = "li"}},
                                  .groups = {TeamMember{.name = "leads", .admin = true}},
                                  .grants = {develops}}};
-  const Memberships memberships(teams);
+  const MembershipIndex memberships(teams);
   User user{.name = "li", .grants = {own}};
   EXPECT_THAT(memberships.effective_grants(user), ElementsAre(own, develops));
   user.groups = {"leads"};
-  EXPECT_THAT(memberships.effective_grants(user), ElementsAre(own, develops, administrator_of("sales")));
-  EXPECT_EQ(memberships.held_by(user).back().group, "leads");
+  EXPECT_THAT(memberships.effective_grants(user), ElementsAre(own, develops, team_admin_grant("sales")));
+  EXPECT_EQ(memberships.grants_with_sources(user).back().group, "leads");
 }
 
 TEST(Memberships, DoNotTakeAUserForAGroupWithItsName) {
   const std::vector<Team> teams{{.name = "sales", .groups = {TeamMember{.name = "leads", .admin = true}}}};
-  EXPECT_THAT(Memberships(teams).effective_grants(User{.name = "leads"}), IsEmpty());
+  EXPECT_THAT(MembershipIndex(teams).effective_grants(User{.name = "leads"}), IsEmpty());
 }
 
 }  // namespace

@@ -6,23 +6,23 @@
 
 namespace cc {
 
-Result<std::vector<UtcOffset>> utc_offsets(const std::string& zone, Wall since) {
-  constexpr auto kKnownFor = absl::Hours(20 * 366 * 24);
-  absl::TimeZone known;
-  if (zone.empty() || !absl::LoadTimeZone(zone, &known)) {
+Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone, Timestamp since) {
+  constexpr auto kHorizon = absl::Hours(20 * 366 * 24);
+  absl::TimeZone time_zone;
+  if (zone.empty() || !absl::LoadTimeZone(zone, &time_zone)) {
     return fail(errors::TimeZoneUnknownOnNode{.zone = zone});
   }
   const absl::Time begin = absl::FromUnixMillis(since.time_since_epoch().count());
   const auto offset_at = [&](absl::Time time) {
-    return UtcOffset{.from = Wall(std::chrono::milliseconds(absl::ToUnixMillis(time))),
-                     .ahead = std::chrono::seconds(known.At(time).offset)};
+    return UtcOffset{.starts_at = Timestamp(std::chrono::milliseconds(absl::ToUnixMillis(time))),
+                     .offset = std::chrono::seconds(time_zone.At(time).offset)};
   };
   std::vector<UtcOffset> offsets{offset_at(begin)};
-  absl::Time at = begin;
-  for (absl::TimeZone::CivilTransition change; known.NextTransition(at, &change);) {
-    at = known.At(change.to).trans;
-    if (at > begin + kKnownFor) break;
-    offsets.push_back(offset_at(at));
+  absl::Time transition_time = begin;
+  for (absl::TimeZone::CivilTransition change; time_zone.NextTransition(transition_time, &change);) {
+    transition_time = time_zone.At(change.to).trans;
+    if (transition_time > begin + kHorizon) break;
+    offsets.push_back(offset_at(transition_time));
   }
   return offsets;
 }

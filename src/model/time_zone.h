@@ -13,13 +13,13 @@ namespace cc {
 
 // The offset of a zone from UTC, starting at a time.
 struct UtcOffset {
-  Wall from{};
-  std::chrono::seconds ahead{0};
+  Timestamp starts_at{};
+  std::chrono::seconds offset{0};
   bool operator==(const UtcOffset&) const = default;
 };
 
 // The offsets of a zone such as "Europe/Berlin" for twenty years after `since`, from the database of this machine.
 // Returns invalid_argument if the zone is unknown.
-Result<std::vector<UtcOffset>> utc_offsets(const std::string& zone, Wall since);
+Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone, Timestamp since);
 
 }  // namespace cc

@@ -15,9 +15,9 @@
 namespace cc {
 namespace {
 
-constexpr std::size_t kLongestSegment = 255;  // limit of file systems for a file name
+constexpr std::size_t kMaxSegmentBytes = 255;  // limit of file systems for a file name
 
-bool is_blank_character(char32_t c) {
+bool is_whitespace(char32_t c) {
   return c == 0x20 || c == 0xA0 || c == 0x1680 || (c >= 0x2000 && c <= 0x200A) || c == 0x202F || c == 0x205F ||
          c == 0x3000;
 }
@@ -51,31 +51,31 @@ bool is_nacos_type(std::string_view type) noexcept {
   return std::ranges::find(kTypes, type) != kTypes.end();
 }
 
-Result<> check_declared(std::string_view declared_type, std::string_view encrypted_data_key) {
-  constexpr std::size_t kLongestType = 64, kLongestKey = 1024;  // as in the tables of Nacos
-  const auto check_one = [](std::string_view name, std::string_view text, std::size_t limit) -> Result<> {
+Result<> validate_nacos_metadata(std::string_view declared_type, std::string_view encrypted_data_key) {
+  constexpr std::size_t kMaxTypeBytes = 64, kMaxKeyBytes = 1024;  // as in the tables of Nacos
+  const auto validate_field = [](std::string_view name, std::string_view text, std::size_t max_bytes) -> Result<> {
     const auto is_plain = [](char c) { return c > ' ' && c <= '~' && c != '"' && c != '\\'; };
-    if (text.size() <= limit && std::ranges::all_of(text, is_plain)) return {};
-    return fail(errors::InvalidDeclaredValue{.name = name, .limit = limit});
+    if (text.size() <= max_bytes && std::ranges::all_of(text, is_plain)) return {};
+    return fail(errors::InvalidDeclaredValue{.name = name, .limit = max_bytes});
   };
-  TRYV(check_one("type", declared_type, kLongestType));
-  return check_one("encryptedDataKey", encrypted_data_key, kLongestKey);
+  TRYV(validate_field("type", declared_type, kMaxTypeBytes));
+  return validate_field("encryptedDataKey", encrypted_data_key, kMaxKeyBytes);
 }
 
-Format format_of_name(std::string_view config_name) noexcept {
+Format format_from_extension(std::string_view config_name) noexcept {
   const std::size_t dot = config_name.rfind('.');
   if (dot == std::string_view::npos) return Format::text;
   const std::string_view extension = config_name.substr(dot + 1);
-  if (equal_ignoring_case(extension, "yml")) return Format::yaml;
+  if (equals_ignore_case(extension, "yml")) return Format::yaml;
   for (const auto& [format, name] : kFormats) {
-    if (equal_ignoring_case(extension, name)) return format;
+    if (equals_ignore_case(extension, name)) return format;
   }
   return Format::text;
 }
 
-Format binding_format_of_name(std::string_view config_name) noexcept {
-  const Format named = format_of_name(config_name);
-  return named == Format::env ? Format::text : named;
+Format infer_enforced_format(std::string_view config_name) noexcept {
+  const Format inferred = format_from_extension(config_name);
+  return inferred == Format::env ? Format::text : inferred;
 }
 
 std::vector<std::string> format_names() {
@@ -105,56 +105,56 @@ std::string_view media_type(Format format) noexcept {
   return "text/plain; charset=utf-8";
 }
 
-Result<> check_label(std::string_view text, std::string_view what) {
-  if (const std::size_t at = find_invalid_utf8(text); at != std::string_view::npos) {
-    return fail(errors::NameNotUtf8{.what = noun(what), .name = text, .byte = at + 1});
+Result<> validate_label(std::string_view text, std::string_view subject) {
+  if (const std::size_t pos = find_invalid_utf8(text); pos != std::string_view::npos) {
+    return fail(errors::NameNotUtf8{.what = localize_noun(subject), .name = text, .byte = pos + 1});
   }
-  for (std::size_t at = 0; at < text.size();) {
-    const auto [c, bytes] = first_character(text.substr(at));
+  for (std::size_t pos = 0; pos < text.size();) {
+    const auto [c, bytes] = decode_first_char(text.substr(pos));
     if (is_control(c) || is_invisible(c)) {
       const std::string character = fmt::format("U+{:04X}", static_cast<std::uint32_t>(c));
       if (is_control(c))
         return fail(
-            errors::NameHasControlCharacter{.what = noun(what), .name = text, .character = character, .byte = at + 1});
+            errors::NameHasControlCharacter{.what = localize_noun(subject), .name = text, .character = character, .byte = pos + 1});
       return fail(
-          errors::NameHasInvisibleCharacter{.what = noun(what), .name = text, .character = character, .byte = at + 1});
+          errors::NameHasInvisibleCharacter{.what = localize_noun(subject), .name = text, .character = character, .byte = pos + 1});
     }
-    at += bytes;
+    pos += bytes;
   }
   return {};
 }
 
-Result<> check_name(std::string_view name, std::string_view what, std::size_t limit) {
-  if (name.empty()) return fail(errors::NameEmpty{.what = noun(what)});
-  if (name.size() > limit) {
-    return fail(errors::NameTooLong{.what = noun(what), .name = name, .size = name.size(), .limit = limit});
+Result<> validate_name(std::string_view name, std::string_view subject, std::size_t max_bytes) {
+  if (name.empty()) return fail(errors::NameEmpty{.what = localize_noun(subject)});
+  if (name.size() > max_bytes) {
+    return fail(errors::NameTooLong{.what = localize_noun(subject), .name = name, .size = name.size(), .limit = max_bytes});
   }
   if (name == "." || name == "..") {
-    return fail(errors::NameOnlyDots{.what = noun(what), .name = name});
+    return fail(errors::NameOnlyDots{.what = localize_noun(subject), .name = name});
   }
   // Each read checks names, and most are of this kind.
   if (std::ranges::all_of(name, [](char c) { return c > ' ' && c <= '~' && c != '/'; })) return {};
-  TRYV(check_label(name, what));
+  TRYV(validate_label(name, subject));
   char32_t last = 0;
-  for (std::size_t at = 0; at < name.size();) {
-    const auto [c, bytes] = first_character(name.substr(at));
-    if (c == '/') return fail(errors::NameHasSlash{.what = noun(what), .name = name});
-    if (at == 0 && is_blank_character(c)) {
-      return fail(errors::NameBeginsWithBlank{.what = noun(what), .name = name});
+  for (std::size_t pos = 0; pos < name.size();) {
+    const auto [c, bytes] = decode_first_char(name.substr(pos));
+    if (c == '/') return fail(errors::NameHasSlash{.what = localize_noun(subject), .name = name});
+    if (pos == 0 && is_whitespace(c)) {
+      return fail(errors::NameBeginsWithBlank{.what = localize_noun(subject), .name = name});
     }
     last = c;
-    at += bytes;
+    pos += bytes;
   }
-  if (is_blank_character(last)) {
-    return fail(errors::NameEndsWithBlank{.what = noun(what), .name = name});
+  if (is_whitespace(last)) {
+    return fail(errors::NameEndsWithBlank{.what = localize_noun(subject), .name = name});
   }
   return {};
 }
 
-Result<> check_config_name(std::string_view name) {
+Result<> validate_config_name(std::string_view name) {
   if (name.empty()) return fail(errors::ConfigNameEmpty{});
-  if (const std::size_t limit = Limits{}.config_name; name.size() > limit) {
-    return fail(errors::ConfigNameTooLong{.name = name, .size = name.size(), .limit = limit});
+  if (const std::size_t max_bytes = Limits{}.max_config_name_bytes; name.size() > max_bytes) {
+    return fail(errors::ConfigNameTooLong{.name = name, .size = name.size(), .limit = max_bytes});
   }
   for (std::size_t from = 0; from <= name.size();) {
     const std::size_t to = std::min(name.find('/', from), name.size());
@@ -163,47 +163,47 @@ Result<> check_config_name(std::string_view name) {
     if (segment.empty()) {
       return fail(errors::ConfigNameEmptySegment{.name = name});
     }
-    TRYV(check_name(segment, "segment of the config name", kLongestSegment));
+    TRYV(validate_name(segment, "segment of the config name", kMaxSegmentBytes));
   }
   return {};
 }
 
-Result<> check(const ConfigKey& key) {
-  TRYV(check_name(key.environment, "environment"));
-  TRYV(check_name(key.application, "application"));
-  TRYV(check_name(key.cluster, "cluster"));
-  return check_config_name(key.name);
+Result<> validate(const ConfigAddress& address) {
+  TRYV(validate_name(address.environment, "environment"));
+  TRYV(validate_name(address.application, "application"));
+  TRYV(validate_name(address.cluster, "cluster"));
+  return validate_config_name(address.name);
 }
 
-KeyParts parts_of(std::string_view key) noexcept {
-  KeyParts parts;
+AddressParts split_address(std::string_view address) noexcept {
+  AddressParts parts;
   for (std::string_view* part : {&parts.environment, &parts.application, &parts.cluster}) {
-    const std::size_t slash = key.find('/');
+    const std::size_t slash = address.find('/');
     if (slash == std::string_view::npos) break;
-    *part = key.substr(0, slash);
-    key.remove_prefix(slash + 1);
+    *part = address.substr(0, slash);
+    address.remove_prefix(slash + 1);
   }
-  parts.name = key;
+  parts.name = address;
   return parts;
 }
 
-Result<ConfigKey> ConfigKey::parse(std::string_view text) {
+Result<ConfigAddress> ConfigAddress::parse(std::string_view text) {
   if (std::ranges::count(text, '/') < 3) {
     return fail(errors::InvalidConfigKey{.text = text});
   }
-  ConfigKey key = of(parts_of(text));
-  TRYV(check(key));
-  return key;
+  ConfigAddress address = from_parts(split_address(text));
+  TRYV(validate(address));
+  return address;
 }
 
-ConfigKey ConfigKey::of(const KeyParts& parts) {
+ConfigAddress ConfigAddress::from_parts(const AddressParts& parts) {
   return {.environment = std::string(parts.environment),
           .application = std::string(parts.application),
           .cluster = std::string(parts.cluster),
           .name = std::string(parts.name)};
 }
 
-std::string ConfigKey::to_string() const {
+std::string ConfigAddress::to_string() const {
   std::string text;
   text.reserve(environment.size() + application.size() + cluster.size() + name.size() + 3);
   for (const std::string* part : {&environment, &application, &cluster})

@@ -13,11 +13,11 @@ namespace cc {
 namespace {
 
 std::string name_verdict(std::string_view name) {
-  const Result<> checked = check_name(name, "application");
+  const Result<> checked = validate_name(name, "application");
   return checked ? "accepted" : checked.error().message;
 }
 std::string config_name_verdict(std::string_view name) {
-  const Result<> checked = check_config_name(name);
+  const Result<> checked = validate_config_name(name);
   return checked ? "accepted" : checked.error().message;
 }
 
@@ -29,16 +29,16 @@ TEST(Names, AcceptAnyPrintableUtf8) {
 }
 
 TEST(Names, RejectEmptyTextAndDots) {
-  EXPECT_EQ(name_verdict(""), message_for(errors::NameEmpty{.what = noun("application")}));
-  EXPECT_EQ(name_verdict("."), message_for(errors::NameOnlyDots{.what = noun("application"), .name = "."}));
-  EXPECT_EQ(name_verdict(".."), message_for(errors::NameOnlyDots{.what = noun("application"), .name = ".."}));
+  EXPECT_EQ(name_verdict(""), english_message(errors::NameEmpty{.what = localize_noun("application")}));
+  EXPECT_EQ(name_verdict("."), english_message(errors::NameOnlyDots{.what = localize_noun("application"), .name = "."}));
+  EXPECT_EQ(name_verdict(".."), english_message(errors::NameOnlyDots{.what = localize_noun("application"), .name = ".."}));
 }
 
 TEST(Names, RejectSlashesAndControlCharacters) {
-  EXPECT_EQ(name_verdict("a/b"), message_for(errors::NameHasSlash{.what = noun("application"), .name = "a/b"}));
+  EXPECT_EQ(name_verdict("a/b"), english_message(errors::NameHasSlash{.what = localize_noun("application"), .name = "a/b"}));
   const auto control = [](std::string_view name, std::string_view character, int byte) {
-    return message_for(errors::NameHasControlCharacter{
-        .what = noun("application"), .name = name, .character = character, .byte = byte});
+    return english_message(errors::NameHasControlCharacter{
+        .what = localize_noun("application"), .name = name, .character = character, .byte = byte});
   };
   EXPECT_EQ(name_verdict("a\nb"), control("a\nb", "U+000A", 2));
   EXPECT_EQ(name_verdict(std::string_view("a\0", 2)), control(std::string_view("a\0", 2), "U+0000", 2));
@@ -50,40 +50,40 @@ TEST(Names, RejectInvisibleCharacters) {
   for (const auto& [character, code] : {std::pair("\u200B", "U+200B"), std::pair("\u202E", "U+202E"),
                                         std::pair("\uFEFF", "U+FEFF"), std::pair("\u2028", "U+2028")}) {
     const std::string name = "a" + std::string(character) + "b";
-    EXPECT_EQ(name_verdict(name), message_for(errors::NameHasInvisibleCharacter{
-                                      .what = noun("application"), .name = name, .character = code, .byte = 2}));
+    EXPECT_EQ(name_verdict(name), english_message(errors::NameHasInvisibleCharacter{
+                                      .what = localize_noun("application"), .name = name, .character = code, .byte = 2}));
   }
 }
 
 TEST(Names, RejectBlanksAtTheBeginningAndEnd) {
-  EXPECT_EQ(name_verdict(" a"), message_for(errors::NameBeginsWithBlank{.what = noun("application"), .name = " a"}));
-  EXPECT_EQ(name_verdict("a "), message_for(errors::NameEndsWithBlank{.what = noun("application"), .name = "a "}));
+  EXPECT_EQ(name_verdict(" a"), english_message(errors::NameBeginsWithBlank{.what = localize_noun("application"), .name = " a"}));
+  EXPECT_EQ(name_verdict("a "), english_message(errors::NameEndsWithBlank{.what = localize_noun("application"), .name = "a "}));
   EXPECT_EQ(name_verdict("a\u3000"),
-            message_for(errors::NameEndsWithBlank{.what = noun("application"), .name = "a\u3000"}));
+            english_message(errors::NameEndsWithBlank{.what = localize_noun("application"), .name = "a\u3000"}));
   EXPECT_EQ(name_verdict("\u00A0"),
-            message_for(errors::NameBeginsWithBlank{.what = noun("application"), .name = "\u00A0"}));
+            english_message(errors::NameBeginsWithBlank{.what = localize_noun("application"), .name = "\u00A0"}));
 }
 
 TEST(Names, RejectInvalidUtf8) {
   EXPECT_EQ(name_verdict("a\xFFz"),
-            message_for(errors::NameNotUtf8{.what = noun("application"), .name = "a\xFFz", .byte = 2}));
+            english_message(errors::NameNotUtf8{.what = localize_noun("application"), .name = "a\xFFz", .byte = 2}));
   EXPECT_EQ(name_verdict("\xED\xA0\x80"),
-            message_for(errors::NameNotUtf8{.what = noun("application"), .name = "\xED\xA0\x80", .byte = 1}));
+            english_message(errors::NameNotUtf8{.what = localize_noun("application"), .name = "\xED\xA0\x80", .byte = 1}));
 }
 
 TEST(Names, LimitBytes) {
   EXPECT_EQ(name_verdict(std::string(128, 'a')), "accepted");
   const std::string name(129, 'a');
   EXPECT_EQ(name_verdict(name),
-            message_for(errors::NameTooLong{.what = noun("application"), .name = name, .size = 129, .limit = 128}));
-  EXPECT_TRUE(check_name(std::string(300, 'a'), "comment", 300));
+            english_message(errors::NameTooLong{.what = localize_noun("application"), .name = name, .size = 129, .limit = 128}));
+  EXPECT_TRUE(validate_name(std::string(300, 'a'), "comment", 300));
 }
 
 TEST(Labels, AcceptAnyVisibleTextOnOneLine) {
   for (const char* fine : {"", "Li Lei / 李雷", " team a ", ".", "a\"b"})
-    EXPECT_TRUE(check_label(fine, "owner")) << fine;
-  for (const char* wrong : {"a\nb", "\x1b[31mred", "\x7f", "\xc2\x9b", "\xe2\x80\xae", "\xff"}) {
-    const auto refused = check_label(wrong, "owner");
+    EXPECT_TRUE(validate_label(fine, "owner")) << fine;
+  for (const char* invalid : {"a\nb", "\x1b[31mred", "\x7f", "\xc2\x9b", "\xe2\x80\xae", "\xff"}) {
+    const auto refused = validate_label(invalid, "owner");
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, Code::invalid_argument);
   }
@@ -92,24 +92,24 @@ TEST(Labels, AcceptAnyVisibleTextOnOneLine) {
 TEST(ConfigNames, ConsistOfSegmentsBetweenSlashes) {
   EXPECT_EQ(config_name_verdict("application.yaml"), "accepted");
   EXPECT_EQ(config_name_verdict("conf.d/数据库/pool size.toml"), "accepted");
-  EXPECT_EQ(config_name_verdict(""), message_for(errors::ConfigNameEmpty{}));
+  EXPECT_EQ(config_name_verdict(""), english_message(errors::ConfigNameEmpty{}));
   for (const std::string_view name : {"/a", "a/", "a//b", "/"}) {
-    EXPECT_EQ(config_name_verdict(name), message_for(errors::ConfigNameEmptySegment{.name = name}));
+    EXPECT_EQ(config_name_verdict(name), english_message(errors::ConfigNameEmptySegment{.name = name}));
   }
   EXPECT_EQ(config_name_verdict("a/../b"),
-            message_for(errors::NameOnlyDots{.what = noun("segment of the config name"), .name = ".."}));
+            english_message(errors::NameOnlyDots{.what = localize_noun("segment of the config name"), .name = ".."}));
   EXPECT_EQ(config_name_verdict("a /b"),
-            message_for(errors::NameEndsWithBlank{.what = noun("segment of the config name"), .name = "a "}));
+            english_message(errors::NameEndsWithBlank{.what = localize_noun("segment of the config name"), .name = "a "}));
 }
 
 TEST(ConfigNames, LimitBytes) {
   const std::string segment(255, 'a');
   EXPECT_EQ(config_name_verdict(segment + "/" + segment), "accepted");
   const std::string name = segment + "/" + segment + "/bc";
-  EXPECT_EQ(config_name_verdict(name), message_for(errors::ConfigNameTooLong{.name = name, .size = 514, .limit = 512}));
+  EXPECT_EQ(config_name_verdict(name), english_message(errors::ConfigNameTooLong{.name = name, .size = 514, .limit = 512}));
   EXPECT_EQ(config_name_verdict(segment + "b"),
-            message_for(errors::NameTooLong{
-                .what = noun("segment of the config name"), .name = segment + "b", .size = 256, .limit = 255}));
+            english_message(errors::NameTooLong{
+                .what = localize_noun("segment of the config name"), .name = segment + "b", .size = 256, .limit = 255}));
 }
 
 TEST(Names, AreEscapedAndShortenedInErrors) {
@@ -124,30 +124,30 @@ TEST(Names, AreEscapedAndShortenedInErrors) {
 }
 
 TEST(ConfigKeys, HaveFourPartsWithSlashesOnlyInTheName) {
-  const Result<ConfigKey> key = ConfigKey::parse("prod/order-service/default/conf.d/application.yaml");
-  ASSERT_TRUE(key) << key.error().message;
-  EXPECT_EQ(key->environment, "prod");
-  EXPECT_EQ(key->application, "order-service");
-  EXPECT_EQ(key->cluster, "default");
-  EXPECT_EQ(key->name, "conf.d/application.yaml");
-  EXPECT_EQ(key->to_string(), "prod/order-service/default/conf.d/application.yaml");
-  EXPECT_EQ(ConfigKey::parse(key->to_string()), *key);
+  const Result<ConfigAddress> address = ConfigAddress::parse("prod/order-service/default/conf.d/application.yaml");
+  ASSERT_TRUE(address) << address.error().message;
+  EXPECT_EQ(address->environment, "prod");
+  EXPECT_EQ(address->application, "order-service");
+  EXPECT_EQ(address->cluster, "default");
+  EXPECT_EQ(address->name, "conf.d/application.yaml");
+  EXPECT_EQ(address->to_string(), "prod/order-service/default/conf.d/application.yaml");
+  EXPECT_EQ(ConfigAddress::parse(address->to_string()), *address);
 }
 
 TEST(ConfigKeys, ReportTheInvalidPart) {
   const auto message = [](std::string_view text) {
-    const Result<ConfigKey> key = ConfigKey::parse(text);
-    if (!key) {
-      EXPECT_EQ(key.error().code, Code::invalid_argument);
+    const Result<ConfigAddress> address = ConfigAddress::parse(text);
+    if (!address) {
+      EXPECT_EQ(address.error().code, Code::invalid_argument);
     }
-    return key ? "accepted" : key.error().message;
+    return address ? "accepted" : address.error().message;
   };
-  EXPECT_EQ(message("prod/shop/default"), message_for(errors::InvalidConfigKey{.text = "prod/shop/default"}));
-  EXPECT_EQ(message("/shop/default/a"), message_for(errors::NameEmpty{.what = noun("environment")}));
-  EXPECT_EQ(message("prod//default/a"), message_for(errors::NameEmpty{.what = noun("application")}));
-  EXPECT_EQ(message("prod/shop/../a"), message_for(errors::NameOnlyDots{.what = noun("cluster"), .name = ".."}));
-  EXPECT_EQ(message("prod/shop/default/"), message_for(errors::ConfigNameEmpty{}));
-  EXPECT_EQ(message("prod/shop/default//a"), message_for(errors::ConfigNameEmptySegment{.name = "/a"}));
+  EXPECT_EQ(message("prod/shop/default"), english_message(errors::InvalidConfigKey{.text = "prod/shop/default"}));
+  EXPECT_EQ(message("/shop/default/a"), english_message(errors::NameEmpty{.what = localize_noun("environment")}));
+  EXPECT_EQ(message("prod//default/a"), english_message(errors::NameEmpty{.what = localize_noun("application")}));
+  EXPECT_EQ(message("prod/shop/../a"), english_message(errors::NameOnlyDots{.what = localize_noun("cluster"), .name = ".."}));
+  EXPECT_EQ(message("prod/shop/default/"), english_message(errors::ConfigNameEmpty{}));
+  EXPECT_EQ(message("prod/shop/default//a"), english_message(errors::ConfigNameEmptySegment{.name = "/a"}));
 }
 
 TEST(Formats, HaveNamesThatParse) {
@@ -157,22 +157,22 @@ TEST(Formats, HaveNamesThatParse) {
   }
   const Result<Format> none = parse_format("YAML");
   ASSERT_FALSE(none);
-  EXPECT_EQ(none.error().message, message_for(errors::UnknownConfigFormat{.format = "YAML"}));
+  EXPECT_EQ(none.error().message, english_message(errors::UnknownConfigFormat{.format = "YAML"}));
 }
 
 TEST(Formats, FollowFromTheLastExtension) {
-  EXPECT_EQ(format_of_name("application.yaml"), Format::yaml);
-  EXPECT_EQ(format_of_name("application.yml"), Format::yaml);
-  EXPECT_EQ(format_of_name("a.b/c.json"), Format::json);
+  EXPECT_EQ(format_from_extension("application.yaml"), Format::yaml);
+  EXPECT_EQ(format_from_extension("application.yml"), Format::yaml);
+  EXPECT_EQ(format_from_extension("a.b/c.json"), Format::json);
   for (const char* name : {"a.YAML", "a.Yml", "APP.YML"})
-    EXPECT_EQ(format_of_name(name), Format::yaml) << name;
-  EXPECT_EQ(format_of_name("Pool.Properties"), Format::properties);
-  EXPECT_EQ(format_of_name("APP.JSON"), Format::json);
-  EXPECT_EQ(format_of_name("a.xml.toml"), Format::toml);
-  EXPECT_EQ(format_of_name("logback.xml"), Format::xml);
-  EXPECT_EQ(format_of_name("a.properties"), Format::properties);
+    EXPECT_EQ(format_from_extension(name), Format::yaml) << name;
+  EXPECT_EQ(format_from_extension("Pool.Properties"), Format::properties);
+  EXPECT_EQ(format_from_extension("APP.JSON"), Format::json);
+  EXPECT_EQ(format_from_extension("a.xml.toml"), Format::toml);
+  EXPECT_EQ(format_from_extension("logback.xml"), Format::xml);
+  EXPECT_EQ(format_from_extension("a.properties"), Format::properties);
   for (const std::string_view name : {"", "README", "nginx.conf", "a.json/readme", "a.", "yaml"}) {
-    EXPECT_EQ(format_of_name(name), Format::text) << name;
+    EXPECT_EQ(format_from_extension(name), Format::text) << name;
   }
 }
 

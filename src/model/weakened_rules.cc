@@ -12,14 +12,14 @@ bool has_same_times(const Freeze& a, const Freeze& b) {
 
 }  // namespace
 
-std::vector<std::string> weakened_rules(const Environment& before, const Environment& after, Wall now) {
+std::vector<std::string> find_weakened_rules(const Environment& before, const Environment& after, Timestamp now) {
   const auto is_lifted = [&](const Freeze& freeze) {
     return (freeze.weekly || freeze.until > now) &&
-           std::ranges::none_of(after.freezes, [&](const Freeze& kept) { return has_same_times(freeze, kept); });
+           std::ranges::none_of(after.freezes, [&](const Freeze& remaining) { return has_same_times(freeze, remaining); });
   };
   const auto is_accepted = [&](const std::string& code) {
     return std::ranges::none_of(after.refuse_warnings,
-                                [&](const std::string& kept) { return kept == code || kept == "all"; });
+                                [&](const std::string& remaining) { return remaining == code || remaining == "all"; });
   };
   std::vector<std::string> rules;
   if (after.approvals < before.approvals) rules.emplace_back("approvals");
@@ -27,10 +27,10 @@ std::vector<std::string> weakened_rules(const Environment& before, const Environ
   if (std::ranges::any_of(before.refuse_warnings, is_accepted)) rules.emplace_back("refuse_warnings");
   if (!before.steps) return rules;
   const auto is_new = [&](const std::string& application) {
-    return std::ranges::find(before.exempt, application) == before.exempt.end();
+    return std::ranges::find(before.exempt_applications, application) == before.exempt_applications.end();
   };
-  if (!after.steps || !is_as_careful(*after.steps, *before.steps)) rules.emplace_back("steps");
-  if (after.steps && std::ranges::any_of(after.exempt, is_new)) rules.emplace_back("exempt");
+  if (!after.steps || !satisfies_required_steps(*after.steps, *before.steps)) rules.emplace_back("steps");
+  if (after.steps && std::ranges::any_of(after.exempt_applications, is_new)) rules.emplace_back("exempt");
   return rules;
 }
 

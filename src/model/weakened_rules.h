@@ -10,6 +10,6 @@ namespace cc {
 
 // Of "approvals", "freezes", "refuse_warnings", "steps" and "exempt", those that permit more afterwards. Freeze times
 // that are over at `now` do not count; one that is replaced by another does.
-std::vector<std::string> weakened_rules(const Environment& before, const Environment& after, Wall now);
+std::vector<std::string> find_weakened_rules(const Environment& before, const Environment& after, Timestamp now);
 
 }  // namespace cc

@@ -9,24 +9,24 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr Wall kRulesChangedAt{std::chrono::hours(1000)};
+constexpr Timestamp kRulesChangedAt{std::chrono::hours(1000)};
 
 TEST(WeakenedRules, AreThoseThatPermitMore) {
-  const Freeze weekend{.weekly = parse_weekly("Fri 16:00-Mon 08:00").value()};
+  const Freeze weekend{.weekly = parse_weekly_range("Fri 16:00-Mon 08:00").value()};
   const Environment strict{.refuse_warnings = {"all"}, .approvals = 2, .freezes = {weekend}};
   const Environment lax{.refuse_warnings = {"duplicate-key"}, .approvals = 1};
-  EXPECT_THAT(weakened_rules(strict, lax, kRulesChangedAt), ElementsAre("approvals", "freezes", "refuse_warnings"));
-  EXPECT_THAT(weakened_rules(lax, strict, kRulesChangedAt), IsEmpty());
-  EXPECT_THAT(weakened_rules(strict, strict, kRulesChangedAt), IsEmpty());
+  EXPECT_THAT(find_weakened_rules(strict, lax, kRulesChangedAt), ElementsAre("approvals", "freezes", "refuse_warnings"));
+  EXPECT_THAT(find_weakened_rules(lax, strict, kRulesChangedAt), IsEmpty());
+  EXPECT_THAT(find_weakened_rules(strict, strict, kRulesChangedAt), IsEmpty());
 }
 
 TEST(WeakenedRules, IgnoreReasonsAndFreezeTimesThatAreOver) {
-  const Wall end = kRulesChangedAt + std::chrono::hours(1);
+  const Timestamp end = kRulesChangedAt + std::chrono::hours(1);
   const Environment frozen{.freezes = {{.from = kRulesChangedAt, .until = end, .reason = "sale"}}};
   const Environment renamed{.freezes = {{.from = kRulesChangedAt, .until = end, .reason = "big sale"}}};
-  EXPECT_THAT(weakened_rules(frozen, renamed, kRulesChangedAt), IsEmpty());
-  EXPECT_THAT(weakened_rules(frozen, {}, kRulesChangedAt), ElementsAre("freezes"));
-  EXPECT_THAT(weakened_rules(frozen, {}, end), IsEmpty());
+  EXPECT_THAT(find_weakened_rules(frozen, renamed, kRulesChangedAt), IsEmpty());
+  EXPECT_THAT(find_weakened_rules(frozen, {}, kRulesChangedAt), ElementsAre("freezes"));
+  EXPECT_THAT(find_weakened_rules(frozen, {}, end), IsEmpty());
 }
 
 }  // namespace

@@ -6,12 +6,12 @@
 
 namespace cc {
 
-boost::json::object stored_form(const WorkloadRule& rule) {
+boost::json::object encode_workload_rule(const WorkloadRule& rule) {
   return {{"issuer", rule.issuer}, {"claims", boost::json::value_from(rule.claims)}};
 }
 
-std::optional<WorkloadRule> stored_workload_rule(std::string_view secret_hash) {
-  if (!is_stored_workload_rule(secret_hash)) return std::nullopt;
+std::optional<WorkloadRule> decode_workload_rule(std::string_view secret_hash) {
+  if (!is_encoded_workload_rule(secret_hash)) return std::nullopt;
   try {
     const boost::json::value stored = boost::json::parse(secret_hash);
     return WorkloadRule{.issuer = std::string(stored.at("issuer").as_string()),
@@ -21,9 +21,9 @@ std::optional<WorkloadRule> stored_workload_rule(std::string_view secret_hash) {
   }
 }
 
-std::string audit_message(std::string_view refusal, std::string_view workload) {
-  if (workload.empty()) return std::string(refusal);
-  return std::string("workload ").append(workload).append(refusal.empty() ? "" : ": ").append(refusal);
+std::string format_audit_message(std::string_view error_message, std::string_view workload) {
+  if (workload.empty()) return std::string(error_message);
+  return std::string("workload ").append(workload).append(error_message.empty() ? "" : ": ").append(error_message);
 }
 
 }  // namespace cc

@@ -18,14 +18,14 @@ struct WorkloadRule {
 };
 
 // As text, this is the AccessKey::secret_hash of a key with the rule. No secret has such a hash.
-boost::json::object stored_form(const WorkloadRule& rule);
-inline bool is_stored_workload_rule(std::string_view secret_hash) {
+boost::json::object encode_workload_rule(const WorkloadRule& rule);
+inline bool is_encoded_workload_rule(std::string_view secret_hash) {
   return secret_hash.starts_with('{');
 }
 // Nothing for the hash of a secret.
-std::optional<WorkloadRule> stored_workload_rule(std::string_view secret_hash);
+std::optional<WorkloadRule> decode_workload_rule(std::string_view secret_hash);
 
 // AuditRecord::message: the message of a refusal and the workload, either of which may be empty.
-std::string audit_message(std::string_view refusal, std::string_view workload);
+std::string format_audit_message(std::string_view error_message, std::string_view workload);
 
 }  // namespace cc

@@ -28,7 +28,7 @@ using etcdserverpb::PutResponse;
 using etcdserverpb::RangeRequest;
 using etcdserverpb::RangeResponse;
 
-std::string key_of(std::size_t client) {
+std::string client_key(std::size_t client) {
   return "bench/load/default/" + std::to_string(client);
 }
 
@@ -38,7 +38,7 @@ class Client {
   Client(std::size_t number, const std::shared_ptr<grpc::Channel>& channel, grpc::CompletionQueue& queue, bool put,
          std::size_t size)
       : stub_(KV::NewStub(channel)), queue_(queue), put_(put) {
-    put_request_.set_key(key_of(number));
+    put_request_.set_key(client_key(number));
     put_request_.set_value(std::string(size, 'x'));
     range_request_.set_key(put_request_.key());
     range_request_.set_serializable(true);
@@ -56,7 +56,7 @@ class Client {
     }
   }
 
-  bool done_well() const { return status_.ok() && (put_ || range_response_.kvs_size() == 1); }
+  bool succeeded() const { return status_.ok() && (put_ || range_response_.kvs_size() == 1); }
   const grpc::Status& status() const { return status_; }
   std::chrono::nanoseconds took() const { return Clock::now() - sent_; }
   const PutRequest& put_request() const { return put_request_; }
@@ -77,7 +77,7 @@ class Client {
   Clock::time_point sent_;
 };
 
-double milliseconds_at(const std::vector<std::chrono::nanoseconds>& sorted, double share) {
+double quantile_ms(const std::vector<std::chrono::nanoseconds>& sorted, double share) {
   if (sorted.empty()) return 0;
   const auto at = static_cast<std::size_t>(share * static_cast<double>(sorted.size() - 1));
   return std::chrono::duration<double, std::milli>(sorted.at(at)).count();
@@ -128,7 +128,7 @@ int run(std::map<std::string, std::string> options) {
   void* tag = nullptr;
   for (bool ok = false; in_flight > 0 && queue.Next(&tag, &ok);) {
     Client& client = *static_cast<Client*>(tag);
-    if (ok && client.done_well()) {
+    if (ok && client.succeeded()) {
       took.push_back(client.took());
     } else if (++failed == 1) {
       std::fprintf(stderr, "etcd_load: %s\n", client.status().error_message().c_str());
@@ -146,7 +146,7 @@ int run(std::map<std::string, std::string> options) {
       "{\"operation\": \"%s\", \"clients\": %zu, \"seconds\": %.3f, \"done\": %zu, \"failed\": %zu, "
       "\"per_second\": %.1f, \"p50_ms\": %.3f, \"p90_ms\": %.3f, \"p99_ms\": %.3f, \"max_ms\": %.3f}\n",
       options["operation"].c_str(), clients, seconds, took.size(), failed, static_cast<double>(took.size()) / seconds,
-      milliseconds_at(took, 0.5), milliseconds_at(took, 0.9), milliseconds_at(took, 0.99), milliseconds_at(took, 1));
+      quantile_ms(took, 0.5), quantile_ms(took, 0.9), quantile_ms(took, 0.99), quantile_ms(took, 1));
   return failed == 0 ? 0 : 1;
 }
 

@@ -16,40 +16,40 @@ namespace {
 
 using namespace cc;
 
-class Counter final : public consensus::StateMachine {
+class CountingStateMachine final : public consensus::StateMachine {
  public:
-  Applied applied() const override { return {}; }  // starts with an empty state
-  std::string group() const override { return {}; }
+  AppliedPosition last_applied() const override { return {}; }  // starts with an empty state
+  std::string cluster_id() const override { return {}; }
   Result<std::string> apply(consensus::Index index, std::string_view) override {
     applied_.index = index;
     return std::string();
   }
-  Result<> deliver(std::move_only_function<void()> then) override {
+  Result<> deliver(std::move_only_function<void()> callback) override {
     ++batches;
-    then();
+    callback();
     return {};
   }
   Result<> commit() override { return {}; }
   void roll_back() override {}
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override {
-    struct Empty final : Snapshot {
-      explicit Empty(Applied applied) : applied_(applied) {}
-      Applied applied() const override { return applied_; }
-      std::uint64_t bytes() const override { return 0; }
+    struct EmptySnapshot final : Snapshot {
+      explicit EmptySnapshot(AppliedPosition applied) : applied_(applied) {}
+      AppliedPosition last_applied() const override { return applied_; }
+      std::uint64_t size_bytes() const override { return 0; }
       Result<> write(const Path& file) override { return write_file(file, "nothing"); }
-      Result<> secure() override { return {}; }
-      Applied applied_;
+      Result<> sync_in_place() override { return {}; }
+      AppliedPosition applied_;
     };
-    return std::make_unique<Empty>(applied_);
+    return std::make_unique<EmptySnapshot>(applied_);
   }
   Result<> restore(const Path&) override { return {}; }
   std::atomic<std::uint64_t> batches = 0;
 
  private:
-  Applied applied_;
+  AppliedPosition applied_;
 };
 
-std::string resident() {
+std::string resident_memory() {
   std::ifstream status("/proc/self/status");
   for (std::string line; std::getline(status, line);) {
     if (line.starts_with("RssAnon:")) return line.substr(8);
@@ -64,16 +64,16 @@ int main(int argc, char** argv) {
     fmt::print(stderr, "usage: {} FOLDER [SECONDS] [IN_FLIGHT] [BYTES]\n", argv[0]);
     return 2;
   }
-  const auto number = [&](int at, int otherwise) { return argc > at ? std::atoi(argv[at]) : otherwise; };
+  const auto number = [&](int index, int fallback) { return argc > index ? std::atoi(argv[index]) : fallback; };
   const int seconds = number(2, 5);
   const int in_flight = number(3, 64);
   const std::string command(static_cast<std::size_t>(number(4, 100)), 'x');
 
   set_log_level(LogLevel::warn);
-  Counter machine;
+  CountingStateMachine machine;
   consensus::Options options;
   options.directory = argv[1];
-  const std::string before = resident();
+  const std::string before = resident_memory();
   const auto opening = std::chrono::steady_clock::now();
   auto log = consensus::Log::open(options, machine);
   if (!log) {
@@ -81,7 +81,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   const std::chrono::duration<double, std::milli> opened = std::chrono::steady_clock::now() - opening;
-  fmt::print("opened in {:.0f} ms; resident before {}, after {}\n", opened.count(), before, resident());
+  fmt::print("opened in {:.0f} ms; resident before {}, after {}\n", opened.count(), before, resident_memory());
 
   std::atomic<std::uint64_t> done = 0;
   std::atomic<std::uint64_t> failed = 0;
@@ -109,6 +109,6 @@ int main(int argc, char** argv) {
   fmt::print("{} commits/s of {} bytes with {} in flight, {:.1f} in a batch, {} failed, {} snapshots; resident {}\n",
              commits / static_cast<std::uint64_t>(seconds), command.size(), in_flight,
              static_cast<double>(commits) / static_cast<double>(batches), failed.load(), status.snapshots_taken,
-             resident());
+             resident_memory());
   return 0;
 }

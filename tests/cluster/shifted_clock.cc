@@ -40,8 +40,8 @@ timespec now(clockid_t clock) {
   constexpr std::int64_t kSecond = 1'000'000'000;
   const std::int64_t real = time.tv_sec * kSecond + time.tv_nsec;
   const std::int64_t drifting = std::max<std::int64_t>(0, std::min(real - shift->from, shift->until - real));
-  const std::int64_t shown = real + drifting * shift->percent / 100;
-  return {shown / kSecond, shown % kSecond};
+  const std::int64_t shifted = real + drifting * shift->percent / 100;
+  return {shifted / kSecond, shifted % kSecond};
 }
 
 }  // namespace
@@ -58,8 +58,8 @@ extern "C" int gettimeofday(timeval* time, void*) noexcept {
   return 0;
 }
 
-extern "C" std::time_t time(std::time_t* also) noexcept {
+extern "C" std::time_t time(std::time_t* out) noexcept {
   const std::time_t seconds = now(CLOCK_REALTIME).tv_sec;
-  if (also != nullptr) *also = seconds;
+  if (out != nullptr) *out = seconds;
   return seconds;
 }

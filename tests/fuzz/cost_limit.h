@@ -16,19 +16,19 @@ namespace cc::fuzz {
 // Measures all threads of the process from its construction to its destruction.
 class CostLimit {
  public:
-  explicit CostLimit(std::chrono::milliseconds time = std::chrono::seconds(1), std::int64_t mebibytes = 128)
-      : max_time_(time * kSlowdown), max_kib_(mebibytes * 1024 * kMemoryFactor) {}
+  explicit CostLimit(std::chrono::milliseconds max_cpu_time = std::chrono::seconds(1), std::int64_t max_memory_mib = 128)
+      : max_time_(max_cpu_time * kSlowdown), max_kib_(max_memory_mib * 1024 * kMemoryFactor) {}
   CostLimit(const CostLimit&) = delete;
   CostLimit& operator=(const CostLimit&) = delete;
 
   ~CostLimit() {
-    const std::chrono::milliseconds used = processor_time() - time_before_;
-    must(used <= max_time_, "an input takes at most " + std::to_string(max_time_.count()) +
+    const std::chrono::milliseconds used = cpu_time() - time_before_;
+    require(used <= max_time_, "an input takes at most " + std::to_string(max_time_.count()) +
                                 " ms of processor time, not " + std::to_string(used.count()));
     // The peak is that of the process. If it has not risen, this input needed less than an earlier one.
     const std::int64_t peak = peak_kib();
     const std::int64_t grown = peak > peak_before_ ? peak - resident_before_ : 0;
-    must(grown <= max_kib_,
+    require(grown <= max_kib_,
          "an input takes at most " + std::to_string(max_kib_) + " KiB of memory, not " + std::to_string(grown));
   }
 
@@ -40,7 +40,7 @@ class CostLimit {
   static constexpr int kSlowdown = 1, kMemoryFactor = 1;
 #endif
 
-  static std::chrono::milliseconds processor_time() {
+  static std::chrono::milliseconds cpu_time() {
     timespec now{};
     ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
     return std::chrono::milliseconds(now.tv_sec * 1000 + now.tv_nsec / 1'000'000);
@@ -59,7 +59,7 @@ class CostLimit {
   const std::chrono::milliseconds max_time_;
   const std::int64_t max_kib_;
   const std::int64_t resident_before_ = resident_kib(), peak_before_ = peak_kib();
-  const std::chrono::milliseconds time_before_ = processor_time();
+  const std::chrono::milliseconds time_before_ = cpu_time();
 };
 
 }  // namespace cc::fuzz

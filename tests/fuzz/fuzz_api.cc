@@ -37,122 +37,122 @@
 namespace {
 
 using namespace cc;
-using fuzz::must;
+using fuzz::require;
 
 // A few hundred inputs share a node, so a single input usually reproduces an error.
 constexpr int kInputsPerNode = 256;
 
-class World {
+class Harness {
  public:
-  World() {
+  Harness() {
     api::native::add_all_routes(router_, node_.context());
     api::apollo::add_routes(router_, node_.context());
     api::apollo::add_open_api_routes(router_, node_.context());
     api::spring::add_routes(router_, node_.context());
-    node_.user("zhang", {{.role = Role::viewer, .scope = {.environment = "prod"}}});
+    node_.create_user("zhang", {{.role = Role::viewer, .scope = {.environment = "prod"}}});
     for (int version = 1; version <= 3; ++version)
       publish("prod/order-service/default/application.yaml", "pool:\n  size: " + std::to_string(version) + "\n");
     publish("prod/shop/default/a.txt", "text");
     const auto draft = node_.run(service::save_draft(
         node_.context(), admin(),
-        {.key = ConfigKey::parse("prod/order-service/default/application.yaml").value(), .content = "pool: {}\n"}));
-    must(draft.has_value(), "a draft is saved");
+        {.address = ConfigAddress::parse("prod/order-service/default/application.yaml").value(), .content = "pool: {}\n"}));
+    require(draft.has_value(), "a draft is saved");
   }
 
   void send(std::string_view request) {
     node_.clock().advance(std::chrono::milliseconds(1));
     unsigned status = 0;
-    std::string answer = answer_to(message_of(request), status);
-    const bool lacks_keyring = answer.contains("encrypted yet");  // these nodes have none
-    must(status != 500 && (status != 503 || lacks_keyring), "the node does not fail: " + answer);
-    if (answer.contains("\r\nContent-Type: application/json\r\n")) {
-      const std::string_view body = std::string_view(answer).substr(answer.find("\r\n\r\n") + 4);
-      boost::system::error_code broken;
-      if (!body.empty()) boost::json::parse(body, broken);
-      must(!broken && find_invalid_utf8(body) == std::string_view::npos, "what is said to be JSON is JSON: " + answer);
+    std::string response = round_trip(build_http_request(request), status);
+    const bool missing_keyring = response.contains("encrypted yet");  // these nodes have none
+    require(status != 500 && (status != 503 || missing_keyring), "the node does not fail: " + response);
+    if (response.contains("\r\nContent-Type: application/json\r\n")) {
+      const std::string_view body = std::string_view(response).substr(response.find("\r\n\r\n") + 4);
+      boost::system::error_code parse_error;
+      if (!body.empty()) boost::json::parse(body, parse_error);
+      require(!parse_error && find_invalid_utf8(body) == std::string_view::npos, "what is said to be JSON is JSON: " + response);
     }
   }
 
   // The log still works, and everything that has been committed can be applied again.
-  void goes_on() {
+  void check_still_writable() {
     publish("prod/shop/default/a.txt", "text");
-    must(node_.context().log.status().error.empty(), "the log is in no trouble");
+    require(node_.context().log.status().error.empty(), "the log is in no trouble");
   }
 
  private:
-  service::Call admin() { return node_.admin(); }
+  service::RequestContext admin() { return node_.admin_context(); }
 
-  void publish(const std::string& key, std::string content) {
+  void publish(const std::string& address, std::string content) {
     const auto call = admin();
     const auto done = node_.run(service::publish(
         node_.context(), call,
-        {.key = ConfigKey::parse(key).value(), .content = std::move(content), .format = Format::yaml}));
-    must(done.has_value(), done ? "" : "a config is published: " + done.error().message);
+        {.address = ConfigAddress::parse(address).value(), .content = std::move(content), .format = Format::yaml}));
+    require(done.has_value(), done ? "" : "a config is published: " + done.error().message);
   }
 
-  std::string message_of(std::string_view request) {
+  std::string build_http_request(std::string_view request) {
     const auto take = [&](std::string_view end) {
-      const std::size_t at = request.find(end);
-      const std::string_view taken = request.substr(0, at);
-      request.remove_prefix(at == std::string_view::npos ? request.size() : at + end.size());
+      const std::size_t offset = request.find(end);
+      const std::string_view taken = request.substr(0, offset);
+      request.remove_prefix(offset == std::string_view::npos ? request.size() : offset + end.size());
       return taken;
     };
-    const std::string_view who = take(" ");
+    const std::string_view caller = take(" ");
     std::string message(take("\n"));
     message += " HTTP/1.1\r\nHost: x\r\n";
-    if (who == "admin" || who == "zhang") message += "Authorization: " + node_.token(std::string(who)) + "\r\n";
+    if (caller == "admin" || caller == "zhang") message += "Authorization: " + node_.make_bearer_token(std::string(caller)) + "\r\n";
     for (std::string_view line = take("\n"); !line.empty(); line = take("\n"))
       message.append(line) += "\r\n";
     if (!request.empty()) message += "Content-Length: " + std::to_string(request.size()) + "\r\n";
     return message.append("\r\n").append(request);
   }
 
-  std::string answer_to(std::string_view message, unsigned& status) {
+  std::string round_trip(std::string_view message, unsigned& status) {
     http::ResourceUsage usage;
     http::Server::Options options;
     options.guard_secrets = [&](const http::Request& request, http::Response& response) {
       return api::guard_secrets(node_.context(), request, response);
     };
-    options.on_answered = [&](std::string_view, http::Method, unsigned answered,
-                              std::optional<std::chrono::nanoseconds>) { status = answered; };
+    options.on_response = [&](std::string_view, http::Method, unsigned response_status,
+                              std::optional<std::chrono::nanoseconds>) { status = response_status; };
     int sockets[2];
-    must(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) == 0, "there are sockets");
+    require(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) == 0, "there are sockets");
     const int client = sockets[1];
-    std::string answer;
+    std::string response;
     {
       http::ConnectionManager connections(node_.context().io, options, router_, usage, node_.clock());
       http::Socket served(node_.context().io);
       served.assign(asio::ip::tcp::v4(), sockets[0]);
       connections.add(std::move(served), "10.0.0.1");
       bool sent = false;
-      const auto turn = [&] {
-        const ssize_t put = ::send(client, message.data(), message.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-        if (put > 0) message.remove_prefix(static_cast<std::size_t>(put));
+      const auto pump = [&] {
+        const ssize_t written = ::send(client, message.data(), message.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+        if (written > 0) message.remove_prefix(static_cast<std::size_t>(written));
         // Only once: each call wakes the node, which would then never wait.
         if (message.empty() && !std::exchange(sent, true)) ::shutdown(client, SHUT_WR);
         char buffer[65536];
-        for (ssize_t got = 0; (got = ::recv(client, buffer, sizeof buffer, MSG_DONTWAIT)) > 0;)
-          answer.append(buffer, static_cast<std::size_t>(got));
-        return connections.size() == 0 || node_.view().waiters() != 0;
+        for (ssize_t bytes_read = 0; (bytes_read = ::recv(client, buffer, sizeof buffer, MSG_DONTWAIT)) > 0;)
+          response.append(buffer, static_cast<std::size_t>(bytes_read));
+        return connections.size() == 0 || node_.view().waiter_count() != 0;
       };
-      turn();
-      node_.until(turn);
+      pump();
+      node_.run_until(pump);
       // Watchers are waiting, or have received everything: then the client disconnects.
-      node_.settle();
-      turn();
-      const auto stopped = node_.start([](http::ConnectionManager& all) -> Task<bool> {
-        co_await all.stop(Mono{});
+      node_.run_until_idle();
+      pump();
+      const auto stopped = node_.start([](http::ConnectionManager& manager) -> Task<bool> {
+        co_await manager.stop(SteadyTime{});
         co_return true;
       }(connections));
       static_cast<void>(stopped->value());
-      turn();
+      pump();
     }
     ::close(client);
-    must(usage.connections == 0, "connections are counted down");
-    must(node_.view().waiters() == 0, "no request is waiting");
-    for (const service::QueuePlaces& working : node_.context().working)
-      must(working.taken == 0, "no work is left");
-    return answer;
+    require(usage.connections == 0, "connections are counted down");
+    require(node_.view().waiter_count() == 0, "no request is waiting");
+    for (const service::QueueUsage& working : node_.context().worker_queues)
+      require(working.used_slots == 0, "no work is left");
+    return response;
   }
 
   service::TestNode node_;
@@ -162,16 +162,16 @@ class World {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  static std::unique_ptr<World> world;
+  static std::unique_ptr<Harness> harness;
   static int inputs = 0;
   if (inputs++ % kInputsPerNode == 0) {
-    world.reset();
-    world = std::make_unique<World>();
+    harness.reset();
+    harness = std::make_unique<Harness>();
   }
   const fuzz::CostLimit cost_limit(std::chrono::seconds(2));  // requests may hash passwords
   std::string_view input(reinterpret_cast<const char*>(data), size);
   for (const std::string_view request : split(input, '\x1E'))
-    world->send(request);
-  world->goes_on();
+    harness->send(request);
+  harness->check_still_writable();
   return 0;
 }

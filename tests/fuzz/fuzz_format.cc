@@ -20,10 +20,10 @@
 
 namespace {
 
-using cc::fuzz::must;
+using cc::fuzz::require;
 
 // Number of columns of each line, counted independently of the checkers: one more than its characters.
-std::vector<std::int64_t> columns_of(std::string_view content) {
+std::vector<std::int64_t> count_columns(std::string_view content) {
   std::vector<std::int64_t> columns{1};
   for (std::size_t i = 0; i < content.size(); ++i) {
     const auto byte = static_cast<unsigned char>(content[i]);
@@ -37,42 +37,42 @@ std::vector<std::int64_t> columns_of(std::string_view content) {
   return columns;
 }
 
-void read_as_keys(cc::Format format, std::string_view content) {
+void check_flattening(cc::Format format, std::string_view content) {
   const auto documents = cc::flatten(format, content);
   if (!documents) {
-    must(documents.error().code == cc::Code::exhausted, "accepted content has keys, or too many");
+    require(documents.error().code == cc::Code::exhausted, "accepted content has keys, or too many");
     return;
   }
   cc::FlatKeys keys;
-  cc::merge(keys, *documents, std::vector<std::string>{"default"});
+  cc::merge_keys(keys, *documents, std::vector<std::string>{"default"});
   boost::json::error_code failed;
-  boost::json::parse(cc::flat_json(keys), failed);
-  must(!failed, "flat keys are JSON");
-  boost::json::parse(cc::nested_json(keys), failed, {}, {.max_depth = 1000});
-  must(!failed, "nested keys are JSON: " + cc::nested_json(keys));
-  must(cc::check_format(cc::Format::properties, cc::properties_text(keys)).has_value(), "flat keys are properties");
+  boost::json::parse(cc::to_flat_json(keys), failed);
+  require(!failed, "flat keys are JSON");
+  boost::json::parse(cc::to_nested_json(keys), failed, {}, {.max_depth = 1000});
+  require(!failed, "nested keys are JSON: " + cc::to_nested_json(keys));
+  require(cc::check_format(cc::Format::properties, cc::format_properties(keys)).has_value(), "flat keys are properties");
   static_cast<void>(cc::resolve_placeholders(keys));
-  static_cast<void>(cc::nested_yaml(keys));
+  static_cast<void>(cc::to_nested_yaml(keys));
 }
 
 // The positions of keys and warnings must exist in the document: search results and editors use them.
-void find_places(cc::Format format, std::string_view content) {
-  const std::size_t lines = columns_of(content).size();
-  cc::each_key(format, content, [&](const cc::KeyPosition& key) {
-    must(key.line >= 1 && key.line <= lines, "a key stands on a line of the content");
-    must(key.own <= key.path.size(), "a key's own part is in its path");
-    must(cc::find_invalid_utf8(key.path) == std::string_view::npos, "a key is valid UTF-8");
+void check_positions(cc::Format format, std::string_view content) {
+  const std::size_t lines = count_columns(content).size();
+  cc::for_each_key(format, content, [&](const cc::KeyPosition& key) {
+    require(key.line >= 1 && key.line <= lines, "a key stands on a line of the content");
+    require(key.segment_offset <= key.path.size(), "a key's own part is in its path");
+    require(cc::find_invalid_utf8(key.path) == std::string_view::npos, "a key is valid UTF-8");
   });
   const std::vector<cc::lint::Problem> problems = cc::lint::check(format, content);
   for (const cc::lint::Problem& problem : problems)
-    must(problem.line >= 1 && problem.line <= lines, "a problem stands on a line of the content");
-  must(cc::lint::correct(format, content).changes == 0 || !problems.empty(), "nothing is corrected without a problem");
+    require(problem.line >= 1 && problem.line <= lines, "a problem stands on a line of the content");
+  require(cc::lint::apply_fixes(format, content).fix_count == 0 || !problems.empty(), "nothing is corrected without a problem");
   const cc::TextSearch search("a.b");
-  auto matches = search.lines(content);
-  cc::add_keys(matches, format, content);
-  for (const auto& found : {matches, search.keys(format, content)}) {
+  auto matches = search.find_lines(content);
+  cc::annotate_with_keys(matches, format, content);
+  for (const auto& found : {matches, search.find_keys(format, content)}) {
     for (const cc::TextMatch& match : found)
-      must(cc::find_invalid_utf8(match.text + match.key) == std::string_view::npos, "what is shown is valid UTF-8");
+      require(cc::find_invalid_utf8(match.text + match.key) == std::string_view::npos, "what is shown is valid UTF-8");
   }
 }
 
@@ -86,34 +86,34 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string content(reinterpret_cast<const char*>(data) + 1, size - 1);
   const cc::Result<> checked = cc::check_format(format, content);
   if (checked) {
-    must(cc::check_format(format, content).has_value(), "accepted content is accepted again");
+    require(cc::check_format(format, content).has_value(), "accepted content is accepted again");
     if (!content.starts_with(kByteOrderMark)) {
-      must(cc::check_format(format, std::string(kByteOrderMark) + content).has_value(),
+      require(cc::check_format(format, std::string(kByteOrderMark) + content).has_value(),
            "accepted content is accepted after a byte order mark");
     }
-    read_as_keys(format, content);
-    find_places(format, content);
+    check_flattening(format, content);
+    check_positions(format, content);
     return 0;
   }
   const cc::Error& error = checked.error();
-  must(error.code == cc::Code::invalid_argument, "a refusal is an invalid argument");
-  must(cc::find_invalid_utf8(error.message) == std::string_view::npos, "a message is valid UTF-8");
-  must(error.message.find('\n') == std::string::npos, "a message is one line: " + error.message);
+  require(error.code == cc::Code::invalid_argument, "a refusal is an invalid argument");
+  require(cc::find_invalid_utf8(error.message) == std::string_view::npos, "a message is valid UTF-8");
+  require(error.message.find('\n') == std::string::npos, "a message is one line: " + error.message);
   boost::json::error_code failed;
   const boost::json::value details = boost::json::parse(error.details, failed);
-  must(!failed, "details are JSON: " + error.details);
+  require(!failed, "details are JSON: " + error.details);
   const std::int64_t line = details.at("line").as_int64();
   const std::int64_t column = details.at("column").as_int64();
   const std::string reason(details.at("reason").as_string());
-  must(!reason.empty(), "a refusal has a reason");
-  must(error.message == "line " + std::to_string(line) + ", column " + std::to_string(column) + ": " + reason,
+  require(!reason.empty(), "a refusal has a reason");
+  require(error.message == "line " + std::to_string(line) + ", column " + std::to_string(column) + ": " + reason,
        "message and details say the same: " + error.message);
   const std::string_view body =
       std::string_view(content).substr(content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0);
-  const std::vector<std::int64_t> columns = columns_of(body);
-  must(line >= 1 && line <= static_cast<std::int64_t>(columns.size()),
+  const std::vector<std::int64_t> columns = count_columns(body);
+  require(line >= 1 && line <= static_cast<std::int64_t>(columns.size()),
        "the line is one of the content: " + error.message);
-  must(column >= 1 && column <= columns[static_cast<std::size_t>(line - 1)],
+  require(column >= 1 && column <= columns[static_cast<std::size_t>(line - 1)],
        "the column is one of its line: " + error.message);
   return 0;
 }

@@ -12,73 +12,73 @@
 namespace {
 
 using namespace cc::grpc;
-using cc::fuzz::must;
+using cc::fuzz::require;
 
 // Returns the first message of each request, and records the calls of the server.
-class Echo final : public Http2::Handler {
+class EchoHandler final : public Http2Session::Handler {
  public:
   struct Call final : Stream {
     using Stream::Stream;
     MessageReader reader;
   };
 
-  explicit Echo(const Http2::Options& options) : http2(*this, options) {}
+  explicit EchoHandler(const Http2Session::Options& options) : http2(*this, options) {}
 
   std::unique_ptr<Stream> make_stream(std::int32_t id) override { return std::make_unique<Call>(id); }
   void on_request(Stream& stream, const RequestHead& head) override {
-    must(!head.method.empty() && (!head.path.empty() || head.method == "CONNECT"), "a request has a method and a path");
-    note("request", stream, head.path);
+    require(!head.method.empty() && (!head.path.empty() || head.method == "CONNECT"), "a request has a method and a path");
+    record_event("request", stream, head.path);
     http2.respond(stream, {{":status", "200"}});
   }
   void on_data(Stream& stream, std::string_view data) override {
-    note("data", stream, data);
+    record_event("data", stream, data);
     auto& reader = static_cast<Call&>(stream).reader;
-    if (reader.whole() || reader.take(data, 10'000) != MessageReader::Progress::whole) return;
-    must(reader.received().size() == reader.announced(), "a whole message has the size that was announced");
-    http2.send(stream, framed(reader.release()));
+    if (reader.is_complete() || reader.consume(data, 10'000) != MessageReader::Progress::complete) return;
+    require(reader.received().size() == reader.declared_size(), "a whole message has the size that was announced");
+    http2.send(stream, frame_message(reader.take_message()));
   }
   void on_end(Stream& stream) override {
-    note("end", stream, "");
-    http2.finish(stream, {{"grpc-status", "0"}, {"grpc-message", percent_encoded(events)}});
+    record_event("end", stream, "");
+    http2.finish(stream, {{"grpc-status", "0"}, {"grpc-message", encode_status_message(events)}});
   }
-  void on_reset(Stream& stream) override { note("reset", stream, ""); }
+  void on_reset(Stream& stream) override { record_event("reset", stream, ""); }
 
   std::string events;
-  Http2 http2;
+  Http2Session http2;
 
  private:
-  void note(std::string_view what, const Stream& stream, std::string_view more) {
-    must(http2.find(stream.id()) != nullptr || what == "reset", "events are of streams that there are");
-    events.append(what).append(std::to_string(stream.id())).append(more).append("\n");
+  void record_event(std::string_view event, const Stream& stream, std::string_view detail) {
+    require(http2.find(stream.id()) != nullptr || event == "reset", "events are of streams that there are");
+    events.append(event).append(std::to_string(stream.id())).append(detail).append("\n");
   }
 };
 
-void check_output(Http2& http2) {
+void check_output(Http2Session& http2) {
   for (std::string out;; out.clear()) {
     http2.take_output(out, 1'000);
     if (out.empty()) return;
     if (out == "an answer for HTTP/1") continue;
     std::size_t size = 0;
-    for (const Frame& each : parse_frames(out)) {
-      must(each.payload.size() <= 16u << 10, "the output has frames of the usual size");
-      size += Frame::kHeaderSize + each.payload.size();
+    for (const Frame& parsed : parse_frames(out)) {
+      require(parsed.payload.size() <= 16u << 10, "the output has frames of the usual size");
+      size += Frame::kHeaderSize + parsed.payload.size();
     }
-    must(size == out.size(), "the output has whole frames");
+    require(size == out.size(), "the output has whole frames");
   }
 }
 
-// `answers`: between two pieces.
-std::string events_of(std::string_view bytes, std::size_t step, bool answers) {
-  const Http2::Options options{.text_for_http1 = "an answer for HTTP/1"};
-  Echo echo(options);
+// `drain_output`: between two pieces.
+std::string collect_events(std::string_view bytes, std::size_t step, bool drain_output) {
+  const Http2Session::Options options{.http1_response = "an answer for HTTP/1"};
+  EchoHandler echo(options);
   std::string pending;
-  for (std::size_t at = 0; at < bytes.size() && !echo.http2.over(); at += step) {
-    pending += bytes.substr(at, step);
+  for (std::size_t offset = 0; offset < bytes.size() && !echo.http2.is_terminated(); offset += step) {
+    pending += bytes.substr(offset, step);
     const std::size_t used = echo.http2.receive(pending);
-    must(used <= pending.size(), "no more is taken than there is");
+    require(used <= pending.size(), "no more is taken than there is");
     pending.erase(0, used);
-    must(pending.size() < Frame::kHeaderSize + (16u << 10), "no more is kept than a frame");
-    if (answers) check_output(echo.http2);
+    require(pending.size() < Frame::kHeaderSize + (16u << 10), "no more is kept than a frame");
+    if (drain_output) check_output(echo.http2);
   }
   check_output(echo.http2);
   return echo.events;
@@ -89,9 +89,9 @@ std::string events_of(std::string_view bytes, std::size_t step, bool answers) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const cc::fuzz::CostLimit cost_limit;
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  for (const std::string& all : {std::string(bytes), kBegin + std::string(bytes)}) {
-    must(events_of(all, all.size() + 1, false) == events_of(all, 11, false), "it does not matter how bytes are cut");
-    events_of(all, 100, true);
+  for (const std::string& input : {std::string(bytes), kClientPreface + std::string(bytes)}) {
+    require(collect_events(input, input.size() + 1, false) == collect_events(input, 11, false), "it does not matter how bytes are cut");
+    collect_events(input, 100, true);
   }
   return 0;
 }

@@ -8,12 +8,12 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const cc::fuzz::CostLimit cost_limit;
-  using cc::fuzz::must;
+  using cc::fuzz::require;
   const std::string text(reinterpret_cast<const char*>(data), size);
-  if (const auto dn = cc::ldap::normal_dn(text)) must(!dn->contains('\n'), "a DN is one line");
-  const std::string value = cc::ldap::escape(text);
-  must(value.find_first_of(std::string("*()\0", 4)) == std::string::npos, "a value cannot change its filter");
-  must(cc::ldap::check_filter("(uid=" + value + ")").has_value(), "a value gives one filter");
+  if (const auto dn = cc::ldap::normalize_dn(text)) require(!dn->contains('\n'), "a DN is one line");
+  const std::string value = cc::ldap::escape_filter_value(text);
+  require(value.find_first_of(std::string("*()\0", 4)) == std::string::npos, "a value cannot change its filter");
+  require(cc::ldap::validate_filter("(uid=" + value + ")").has_value(), "a value gives one filter");
   static_cast<void>(cc::ldap::parse_servers(text));
   return 0;
 }

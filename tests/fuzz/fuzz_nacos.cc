@@ -12,30 +12,30 @@
 namespace {
 
 using namespace cc;
-using fuzz::must;
+using fuzz::require;
 
 void read_message(std::string_view message) {
   const auto payload = api::nacos::parse_payload(message);
   if (!payload) return;
-  must(message.contains(payload->type) && message.contains(payload->json), "what is read was sent");
-  must(payload->credentials == api::nacos::credentials_in(message),
+  require(message.contains(payload->type) && message.contains(payload->json), "what is read was sent");
+  require(payload->credentials == api::nacos::peek_credentials(message),
        "the credentials are the same before the message is whole");
-  const std::string again = api::nacos::make_payload(payload->type, payload->json);
-  const auto same = api::nacos::parse_payload(again);
-  must(same && same->type == payload->type && same->json == payload->json, "what is written is read again");
+  const std::string encoded = api::nacos::encode_payload(payload->type, payload->json);
+  const auto reparsed = api::nacos::parse_payload(encoded);
+  require(reparsed && reparsed->type == payload->type && reparsed->json == payload->json, "what is written is read again");
 }
 
 void read_list(std::string_view text) {
-  const auto listened = api::nacos::parse_listened(text);
+  const auto listened = api::nacos::parse_listening_configs(text);
   if (!listened) return;
-  must(!listened->empty(), "a list names something");
-  for (const api::nacos::ListenedConfig& one : *listened)
-    must(!api::nacos::encode_changed(one).contains('\n'), "an answer has one line");
+  require(!listened->empty(), "a list names something");
+  for (const api::nacos::ListeningConfig& config : *listened)
+    require(!api::nacos::encode_changed_config(config).contains('\n'), "an answer has one line");
 }
 
 void read_form(std::string_view body) {
-  const auto query = api::nacos::multipart_as_query("multipart/form-data; boundary=b", body);
-  must(!query || body.contains("--b--"), "a form that is cut off is refused");
+  const auto query = api::nacos::multipart_to_query("multipart/form-data; boundary=b", body);
+  require(!query || body.contains("--b--"), "a form that is cut off is refused");
 }
 
 }  // namespace

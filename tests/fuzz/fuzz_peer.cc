@@ -12,29 +12,29 @@
 namespace {
 
 using namespace cc::consensus;
-using cc::fuzz::must;
+using cc::fuzz::require;
 
 void check_records(std::string_view bytes, std::size_t step) {
   RecordReader reader;
-  std::string again;
-  for (std::size_t at = 0; at < bytes.size(); at += step) {
-    reader.input() += bytes.substr(at, step);
+  std::string reencoded;
+  for (std::size_t offset = 0; offset < bytes.size(); offset += step) {
+    reader.input() += bytes.substr(offset, step);
     for (;;) {
       const auto record = reader.next();
       if (!record) return;
       if (!*record) break;
-      append_record((*record)->type, (*record)->content, again);
+      append_record((*record)->type, (*record)->content, reencoded);
       const auto hello = decode_hello((*record)->content);
-      if (hello) must(decode_hello(encode(*hello)).has_value(), "a hello survives being passed on");
+      if (hello) require(decode_hello(encode(*hello)).has_value(), "a hello survives being passed on");
       const auto error = decode_error((*record)->content);
-      if (error) must(cc::printable(error->message) == error->message, "a refusal can be shown");
+      if (error) require(cc::escape_unprintable(error->message) == error->message, "a refusal can be shown");
       const auto message = decode((*record)->content);
-      if (const auto* report = message ? std::get_if<ProgressReport>(&message->what) : nullptr)
-        must(std::get<ProgressReport>(decode(encode(*report)).value().what) == *report, "a report survives being sent");
+      if (const auto* report = message ? std::get_if<ProgressReport>(&message->content) : nullptr)
+        require(std::get<ProgressReport>(decode(encode(*report)).value().content) == *report, "a report survives being sent");
       static_cast<void>(SnapshotMessage::decode((*record)->content));
     }
   }
-  must(bytes.starts_with(again), "records are what the stream holds");
+  require(bytes.starts_with(reencoded), "records are what the stream holds");
 }
 
 }  // namespace

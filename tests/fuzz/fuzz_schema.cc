@@ -12,7 +12,7 @@
 #include "documents/schema/schema.h"
 #include "must.h"
 
-using cc::fuzz::must;
+using cc::fuzz::require;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const cc::fuzz::CostLimit cost_limit(std::chrono::seconds(3));  // two checks, each with its budget
@@ -25,18 +25,18 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const bool is_document = cc::check_format(format, content).has_value();
   if (const auto schema = cc::schema::Schema::parse(rest.substr(0, end)); schema && is_document) {
     for (const cc::lint::Problem& problem : schema->check(format, content)) {
-      must(problem.offset <= content.size() && problem.line >= 1 && problem.column >= 1, "a problem has a place");
-      must(!problem.message.empty(), "a problem has a message");
-      must(cc::find_invalid_utf8(problem.message) == std::string_view::npos, "a message is valid UTF-8");
+      require(problem.offset <= content.size() && problem.line >= 1 && problem.column >= 1, "a problem has a place");
+      require(!problem.message.empty(), "a problem has a message");
+      require(cc::find_invalid_utf8(problem.message) == std::string_view::npos, "a message is valid UTF-8");
     }
   }
-  if (!is_document || !cc::schema::has_schema(format)) return 0;
+  if (!is_document || !cc::schema::supports_schema(format)) return 0;
   const cc::schema::Sample sample{.format = format, .content = content};
-  if (const auto proposed = cc::schema::propose({&sample, 1})) {
+  if (const auto proposed = cc::schema::infer_schema({&sample, 1})) {
     const auto schema = cc::schema::Schema::parse(*proposed);
-    must(schema.has_value(), "a proposed schema is one: " + *proposed);
+    require(schema.has_value(), "a proposed schema is one: " + *proposed);
     const auto problems = schema->check(format, content);
-    must(problems.empty(), "its sample satisfies it: " + (problems.empty() ? "" : problems[0].message) + *proposed);
+    require(problems.empty(), "its sample satisfies it: " + (problems.empty() ? "" : problems[0].message) + *proposed);
   }
   return 0;
 }

@@ -20,7 +20,7 @@ cc::Result<cc::node::Settings> load(std::string_view yaml) {
   if (::ftruncate(file, 0) != 0 || ::pwrite(file, yaml.data(), yaml.size(), 0) != static_cast<ssize_t>(yaml.size()))
     std::abort();
   return cc::node::load_settings(
-      {.config_path = path, .flags = {}, .environment = [](const char*) -> const char* { return nullptr; }});
+      {.config_path = path, .flags = {}, .get_env = [](const char*) -> const char* { return nullptr; }});
 }
 
 }  // namespace
@@ -32,8 +32,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (settings.error().message.empty() || settings.error().code != cc::Code::invalid_argument) std::abort();
     return 0;
   }
-  const std::string shown = cc::node::show_settings(*settings);
-  if (!settings->security.jwt_secret.empty() && shown.find("jwt_secret: \"***\"") == std::string::npos) std::abort();
-  if (!load(shown)) std::abort();
+  const std::string formatted = cc::node::format_settings(*settings);
+  if (!settings->security.jwt_secret.empty() && formatted.find("jwt_secret: \"***\"") == std::string::npos) std::abort();
+  if (!load(formatted)) std::abort();
   return 0;
 }

@@ -7,9 +7,9 @@
 
 namespace cc::fuzz {
 
-inline void must(bool holds, const std::string& what) {
-  if (holds) return;
-  std::fprintf(stderr, "broken: %s\n", what.c_str());
+inline void require(bool condition, const std::string& description) {
+  if (condition) return;
+  std::fprintf(stderr, "broken: %s\n", description.c_str());
   std::abort();
 }
 

@@ -26,10 +26,10 @@ extern "C" void __sanitizer_set_death_callback(void (*callback)()) __attribute__
 
 namespace {
 
-constexpr unsigned kLongestRun = 60;  // seconds
-constexpr std::size_t kLargestInput = 16 * 1024;
+constexpr unsigned kTimeoutSeconds = 60;  // seconds
+constexpr std::size_t kMaxInputBytes = 16 * 1024;
 
-constexpr std::array<std::string_view, 32> kPieces{"\n",
+constexpr std::array<std::string_view, 32> kDictionary{"\n",
                                                    "\r\n",
                                                    " ",
                                                    "\t",
@@ -62,41 +62,41 @@ constexpr std::array<std::string_view, 32> kPieces{"\n",
                                                    "0",
                                                    "9999999999999999999"};
 
-const std::string* running = nullptr;
-std::string failed;  // path of the failed input
+const std::string* current_input = nullptr;
+std::string failed_input_path;  // path of the failed input
 std::string notice;
 
 // Uses only functions that are allowed in a signal handler.
-void leave_input() {
-  if (running == nullptr) return;
-  const int file = ::open(failed.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+void save_input() {
+  if (current_input == nullptr) return;
+  const int file = ::open(failed_input_path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
   if (file < 0) return;
-  if (::write(file, running->data(), running->size()) >= 0) {
+  if (::write(file, current_input->data(), current_input->size()) >= 0) {
     static_cast<void>(!::write(STDERR_FILENO, notice.data(), notice.size()));
   }
   ::close(file);
 }
 
-void leave_input_and_die(int signal) {
-  leave_input();
+void save_input_and_die(int signal) {
+  save_input();
   ::signal(signal, SIG_DFL);
   ::raise(signal);
 }
 
-void leave_input_when_it_dies() {
-  failed = std::filesystem::read_symlink("/proc/self/exe").string() + ".failed";
-  notice = "the input is in " + failed + "\n";
-  std::filesystem::remove(failed);
+void install_crash_handlers() {
+  failed_input_path = std::filesystem::read_symlink("/proc/self/exe").string() + ".failed";
+  notice = "the input is in " + failed_input_path + "\n";
+  std::filesystem::remove(failed_input_path);
   // After a stack overflow, the handler needs its own stack.
   static std::array<char, 64 * 1024> stack;
   const stack_t other{.ss_sp = stack.data(), .ss_flags = 0, .ss_size = stack.size()};
   ::sigaltstack(&other, nullptr);
   struct sigaction action{};
-  action.sa_handler = leave_input_and_die;
+  action.sa_handler = save_input_and_die;
   action.sa_flags = SA_ONSTACK;
   std::vector<int> signals{SIGABRT, SIGALRM};
   if (__sanitizer_set_death_callback != nullptr) {
-    __sanitizer_set_death_callback(leave_input);  // they handle the other signals themselves
+    __sanitizer_set_death_callback(save_input);  // they handle the other signals themselves
   } else {
     signals.insert(signals.end(), {SIGSEGV, SIGBUS, SIGILL, SIGFPE});
   }
@@ -105,11 +105,11 @@ void leave_input_when_it_dies() {
 }
 
 void run(const std::string& input) {
-  running = &input;
-  ::alarm(kLongestRun);
+  current_input = &input;
+  ::alarm(kTimeoutSeconds);
   LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(input.data()), input.size());
   ::alarm(0);
-  running = nullptr;
+  current_input = nullptr;
 }
 
 class Mutator {
@@ -117,47 +117,47 @@ class Mutator {
   Mutator(std::vector<std::string> seeds, std::uint64_t random_seed) : seeds_(std::move(seeds)), random_(random_seed) {}
 
   std::string next() {
-    std::string input = any(seeds_);
-    for (std::size_t changes = 1 + below(4); changes > 0; --changes)
-      change(input);
-    if (input.size() > kLargestInput) input.resize(kLargestInput);
+    std::string input = pick(seeds_);
+    for (std::size_t changes = 1 + random_below(4); changes > 0; --changes)
+      mutate(input);
+    if (input.size() > kMaxInputBytes) input.resize(kMaxInputBytes);
     return input;
   }
 
  private:
-  std::size_t below(std::size_t bound) { return static_cast<std::size_t>(random_() % bound); }
+  std::size_t random_below(std::size_t bound) { return static_cast<std::size_t>(random_() % bound); }
   template <class List>
-  const typename List::value_type& any(const List& list) {
-    return list[below(list.size())];
+  const typename List::value_type& pick(const List& list) {
+    return list[random_below(list.size())];
   }
 
-  void change(std::string& input) {
-    const std::size_t at = below(input.size() + 1);
-    const std::size_t length = std::min(input.size() - at, 1 + below(16));
-    switch (below(6)) {
+  void mutate(std::string& input) {
+    const std::size_t offset = random_below(input.size() + 1);
+    const std::size_t length = std::min(input.size() - offset, 1 + random_below(16));
+    switch (random_below(6)) {
       case 0:
-        input.insert(at, any(kPieces));
+        input.insert(offset, pick(kDictionary));
         break;
       case 1:
-        input.erase(at, length);
+        input.erase(offset, length);
         break;
       case 2:
-        input.insert(at, input.substr(at, length));
+        input.insert(offset, input.substr(offset, length));
         break;
       case 3:
-        if (at < input.size()) input[at] = static_cast<char>(below(256));
+        if (offset < input.size()) input[offset] = static_cast<char>(random_below(256));
         break;
       case 4: {  // the end of another seed
-        const std::string& other = any(seeds_);
-        input.replace(at, std::string::npos, other, below(other.size() + 1));
+        const std::string& other = pick(seeds_);
+        input.replace(offset, std::string::npos, other, random_below(other.size() + 1));
         break;
       }
       default: {  // nests the input more deeply
-        const std::string_view piece = any(kPieces);
-        std::string many;
-        for (std::size_t times = 1 + below(200); times > 0; --times)
-          many += piece;
-        input.insert(at, many);
+        const std::string_view token = pick(kDictionary);
+        std::string repeated;
+        for (std::size_t times = 1 + random_below(200); times > 0; --times)
+          repeated += token;
+        input.insert(offset, repeated);
       }
     }
   }
@@ -190,7 +190,7 @@ int main(int argc, char** argv) {
   std::printf("%zu seeds, %lu mutations, random seed %llu\n", paths.size(), mutations, random_seed);
   std::fflush(stdout);
 
-  leave_input_when_it_dies();
+  install_crash_handlers();
   std::vector<std::string> seeds;
   for (const std::filesystem::path& path : paths) {
     std::ifstream file(path, std::ios::binary);

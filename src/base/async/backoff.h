@@ -12,18 +12,18 @@ namespace cc {
 
 class Backoff {
  public:
-  void reset() { next_ = kFirst; }
+  void reset() { next_delay_ = kInitialDelay; }
   // Returns early when a stop is requested.
   void wait(const std::stop_token& stop) {
-    const auto half = next_ / 2;
-    const std::chrono::milliseconds pause = half + half * random_() / decltype(random_)::max();
-    next_ = std::min(2 * next_, kLast);
-    interruptible_sleep(pause, stop);
+    const auto half = next_delay_ / 2;
+    const std::chrono::milliseconds delay = half + half * random_() / decltype(random_)::max();
+    next_delay_ = std::min(2 * next_delay_, kMaxDelay);
+    interruptible_sleep(delay, stop);
   }
 
  private:
-  static constexpr std::chrono::milliseconds kFirst{100}, kLast{2000};
-  std::chrono::milliseconds next_ = kFirst;
+  static constexpr std::chrono::milliseconds kInitialDelay{100}, kMaxDelay{2000};
+  std::chrono::milliseconds next_delay_ = kInitialDelay;
   std::minstd_rand random_{std::random_device()()};
 };
 

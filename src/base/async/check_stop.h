@@ -9,7 +9,7 @@
 namespace cc {
 
 // unavailable once a stop is requested.
-inline Result<> check_stop(const std::stop_token& stop) {
+inline Result<> check_not_stopped(const std::stop_token& stop) {
   if (!stop.stop_requested()) return {};
   return fail(errors::StopRequested{});
 }

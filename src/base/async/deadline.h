@@ -13,15 +13,15 @@ class Deadline {
  public:
   Deadline() = default;  // never passes
   // `clock` must outlive the deadline.
-  Deadline(const Clock& clock, Mono at, std::stop_token stop = {});
+  Deadline(const Clock& clock, SteadyTime expires_at, std::stop_token stop = {});
 
-  bool passed() const;
+  bool is_expired() const;
   // The longest time to wait for something: zero if the deadline has passed, a day if there is none.
-  std::chrono::milliseconds left() const;
+  std::chrono::milliseconds remaining() const;
 
  private:
   const Clock* clock_ = nullptr;
-  Mono at_ = Mono::max();
+  SteadyTime expires_at_ = SteadyTime::max();
   std::stop_token stop_;
 };
 

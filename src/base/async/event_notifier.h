@@ -25,11 +25,11 @@ class EventNotifier {
     return count_;
   }
 
-  // Waits until there were more notifications than `heard`, for `limit`, or until a stop is requested. Returns the
+  // Waits until there were more notifications than `last_seen_count`, for `timeout`, or until a stop is requested. Returns the
   // number of notifications; pass it to the next call, so that none is missed.
-  std::uint64_t wait(std::uint64_t heard, std::chrono::milliseconds limit, const std::stop_token& stop) {
+  std::uint64_t wait(std::uint64_t last_seen_count, std::chrono::milliseconds timeout, const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
-    notified_.wait_for(lock, stop, limit, [&] { return count_ > heard; });
+    notified_.wait_for(lock, stop, timeout, [&] { return count_ > last_seen_count; });
     return count_;
   }
 

@@ -14,34 +14,34 @@ namespace cc {
 template <class Message>
 class Inbox {
  public:
-  // `take` runs on the I/O thread, for each message in the order of put(). requires: the io_context no longer runs when
+  // `on_message` runs on the I/O thread, for each message in the order of post(). requires: the io_context no longer runs when
   // the inbox is destroyed
-  Inbox(boost::asio::io_context& io, std::function<void(Message)> take) : io_(io), take_(std::move(take)) {}
+  Inbox(boost::asio::io_context& io, std::function<void(Message)> on_message) : io_(io), on_message_(std::move(on_message)) {}
   Inbox(const Inbox&) = delete;
   Inbox& operator=(const Inbox&) = delete;
 
-  void put(Message message) {  // thread-safe
+  void post(Message message) {  // thread-safe
     {
       const std::lock_guard lock(mutex_);
       messages_.push_back(std::move(message));
-      if (messages_.size() > 1) return;  // the first message has already posted take_all()
+      if (messages_.size() > 1) return;  // the first message has already posted drain()
     }
-    boost::asio::post(io_, [this] { take_all(); });
+    boost::asio::post(io_, [this] { drain(); });
   }
 
  private:
-  void take_all() {
-    std::vector<Message> taken;
+  void drain() {
+    std::vector<Message> batch;
     {
       const std::lock_guard lock(mutex_);
-      taken.swap(messages_);
+      batch.swap(messages_);
     }
-    for (Message& message : taken)
-      take_(std::move(message));
+    for (Message& message : batch)
+      on_message_(std::move(message));
   }
 
   boost::asio::io_context& io_;
-  std::function<void(Message)> take_;
+  std::function<void(Message)> on_message_;
   std::mutex mutex_;
   std::vector<Message> messages_;  // guarded by mutex_
 };

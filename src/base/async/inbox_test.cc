@@ -14,7 +14,7 @@ TEST(Inbox, WakesTheIoThreadOnceForSeveralMessages) {
   std::string taken;
   Inbox<char> inbox(io, [&](char message) { taken += message; });
   for (const char message : std::string_view("in order"))
-    inbox.put(message);
+    inbox.post(message);
   EXPECT_EQ(taken, "") << "not on the thread that has them";
   EXPECT_EQ(io.poll(), 1U);
   EXPECT_EQ(taken, "in order");
@@ -25,9 +25,9 @@ TEST(Inbox, AcceptsMessagesFromAHandler) {
   int taken = 0;
   Inbox<int> inbox(io, [&](int message) {
     ++taken;
-    if (message > 0) inbox.put(message - 1);
+    if (message > 0) inbox.post(message - 1);
   });
-  inbox.put(3);
+  inbox.post(3);
   io.run();
   EXPECT_EQ(taken, 4);
 }
@@ -43,7 +43,7 @@ TEST(Inbox, LosesNoMessageOfAnyThread) {
   for (int i = 0; i < 4; ++i) {
     threads.emplace_back([&] {
       for (int n = 0; n < 1000; ++n)
-        inbox.put(n);
+        inbox.post(n);
     });
   }
   io.run();

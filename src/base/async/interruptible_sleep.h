@@ -8,11 +8,11 @@
 
 namespace cc {
 
-inline void interruptible_sleep(std::chrono::milliseconds how_long, const std::stop_token& stop) {
+inline void interruptible_sleep(std::chrono::milliseconds duration, const std::stop_token& stop) {
   std::mutex mutex;
   std::condition_variable_any stopped;
   std::unique_lock lock(mutex);
-  stopped.wait_for(lock, stop, how_long, [] { return false; });
+  stopped.wait_for(lock, stop, duration, [] { return false; });
 }
 
 }  // namespace cc

@@ -17,7 +17,7 @@ namespace {
 const Logger kLog{"task"};
 
 // "" if the task was cancelled, which is not an error.
-std::string reason(const std::exception_ptr& exception) {
+std::string exception_message(const std::exception_ptr& exception) {
   try {
     std::rethrow_exception(exception);
   } catch (const boost::system::system_error& e) {
@@ -41,8 +41,8 @@ void TaskGroup::spawn(std::string_view name, Task<> task) {
   asio::co_spawn(
       executor_, std::move(task),
       asio::bind_cancellation_slot(signal->slot(), [this, signal, name](const std::exception_ptr& exception) {
-        const std::string why = exception ? reason(exception) : "";
-        if (!why.empty()) kLog.error("a task ended with an exception", {{"task", name}, {"reason", why}});
+        const std::string reason = exception ? exception_message(exception) : "";
+        if (!reason.empty()) kLog.error("a task ended with an exception", {{"task", name}, {"reason", reason}});
         tasks_.erase(signal);
         if (tasks_.empty()) empty_.cancel();
       }));
@@ -50,8 +50,8 @@ void TaskGroup::spawn(std::string_view name, Task<> task) {
 
 void TaskGroup::cancel() {
   // A cancelled task may end within emit(), and remove itself from the list.
-  for (auto at = tasks_.begin(); at != tasks_.end();)
-    (at++)->emit(asio::cancellation_type::terminal);
+  for (auto it = tasks_.begin(); it != tasks_.end();)
+    (it++)->emit(asio::cancellation_type::terminal);
 }
 
 Task<> TaskGroup::join() {
@@ -61,14 +61,14 @@ Task<> TaskGroup::join() {
   }
 }
 
-Task<> run_on(asio::any_io_executor where, std::function<void()> work) {
+Task<> run_on(asio::any_io_executor executor, std::function<void()> work) {
   // The handler `caller` owns the frame of this coroutine, so the references stay valid.
   co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
       [&](auto caller) {
-        asio::post(where, [&work, caller = std::move(caller)]() mutable {
+        asio::post(executor, [&work, caller = std::move(caller)]() mutable {
           work();
-          const auto home = asio::get_associated_executor(caller);
-          asio::post(home, [caller = std::move(caller)]() mutable { std::move(caller)(); });
+          const auto caller_executor = asio::get_associated_executor(caller);
+          asio::post(caller_executor, [caller = std::move(caller)]() mutable { std::move(caller)(); });
         });
       },
       asio::use_awaitable);

@@ -49,16 +49,16 @@ class TaskGroup {
 };
 
 // offload() without a result. It is no template, so that the handlers of Asio are compiled once, not for each caller.
-Task<> run_on(asio::any_io_executor where, std::function<void()> work);
+Task<> run_on(asio::any_io_executor executor, std::function<void()> work);
 
-// Runs `work` on `where`, a thread pool for blocking work (SQL, password hashing, files) or the io_context of another
+// Runs `work` on `context`, a thread pool for blocking work (SQL, password hashing, files) or the io_context of another
 // I/O thread, and resumes on the caller's executor. `work` must not throw. A cancelled caller still waits until `work`
 // is done.
-template <class Where, class Work>
-Task<std::invoke_result_t<Work&>> offload(Where& where, Work work) {
-  std::optional<std::invoke_result_t<Work&>> answer;
-  co_await run_on(where.get_executor(), [&] { answer.emplace(work()); });
-  co_return std::move(*answer);
+template <class ExecutionContext, class Work>
+Task<std::invoke_result_t<Work&>> offload(ExecutionContext& context, Work work) {
+  std::optional<std::invoke_result_t<Work&>> result;
+  co_await run_on(context.get_executor(), [&] { result.emplace(work()); });
+  co_return std::move(*result);
 }
 
 }  // namespace cc

@@ -20,12 +20,12 @@ struct TaskTest : ::testing::Test {
 TEST_F(TaskTest, OffloadRunsOnThePoolAndResumesTheCallerOnItsThread) {
   std::thread::id worked, resumed;
   int result = 0;
-  tasks.spawn("caller", [](TaskTest& test, auto& where, auto& then, int& out) -> Task<> {
-    out = co_await offload(test.pool, [&where] {
-      where = std::this_thread::get_id();
+  tasks.spawn("caller", [](TaskTest& test, auto& ran_on, auto& resumed_on, int& out) -> Task<> {
+    out = co_await offload(test.pool, [&ran_on] {
+      ran_on = std::this_thread::get_id();
       return 42;
     });
-    then = std::this_thread::get_id();
+    resumed_on = std::this_thread::get_id();
   }(*this, worked, resumed, result));
   io.run();
   EXPECT_EQ(result, 42);
@@ -38,9 +38,9 @@ TEST_F(TaskTest, OffloadRunsOnAnotherIoThread) {
   auto work = asio::make_work_guard(other);
   std::thread thread([&] { other.run(); });
   std::thread::id worked, resumed;
-  tasks.spawn("caller", [](asio::io_context& there, auto& where, auto& then) -> Task<> {
-    where = co_await offload(there, [] { return std::this_thread::get_id(); });
-    then = std::this_thread::get_id();
+  tasks.spawn("caller", [](asio::io_context& other_context, auto& ran_on, auto& resumed_on) -> Task<> {
+    ran_on = co_await offload(other_context, [] { return std::this_thread::get_id(); });
+    resumed_on = std::this_thread::get_id();
   }(other, worked, resumed));
   io.run();
   EXPECT_EQ(worked, thread.get_id());
@@ -60,25 +60,25 @@ TEST_F(TaskTest, OffloadReturnsAMoveOnlyResult) {
 }
 
 TEST_F(TaskTest, ACancelledCallerExistsUntilItsWorkIsDone) {
-  std::latch began(1), may_end(1);
+  std::latch started(1), can_end(1);
   bool finished = false;
   std::thread::id unwound;
-  tasks.spawn("caller", [](TaskTest& test, auto& start, auto& end, bool& flag, auto& where) -> Task<> {
+  tasks.spawn("caller", [](TaskTest& test, auto& start, auto& end, bool& flag, auto& ran_on) -> Task<> {
     struct Unwound {
-      std::thread::id& where;
-      ~Unwound() { where = std::this_thread::get_id(); }
-    } at_the_end{where};
+      std::thread::id& ran_on;
+      ~Unwound() { ran_on = std::this_thread::get_id(); }
+    } at_the_end{ran_on};
     std::string owned = "of the caller";
     flag = co_await offload(test.pool, [&] {
       start.count_down();
       end.wait();
       return owned == "of the caller";
     });
-  }(*this, began, may_end, finished, unwound));
+  }(*this, started, can_end, finished, unwound));
   asio::post(io, [&] {
-    began.wait();
+    started.wait();
     tasks.cancel();
-    may_end.count_down();
+    can_end.count_down();
   });
   io.run();
   EXPECT_TRUE(finished);

@@ -11,44 +11,44 @@
 
 namespace cc {
 
-struct TurnQueue::Rounds {
+struct TimeSliceLimiter::State {
   asio::io_context& context;
   const Clock& clock;
-  const std::chrono::microseconds per_round;
-  std::optional<Mono> began{};  // of this round; nothing if no work has asked for a turn in it
-  std::deque<std::move_only_function<void()>> waiting{};
+  const std::chrono::microseconds budget_per_round;
+  std::optional<SteadyTime> round_started_at{};  // of this round; nothing if no work has asked for a turn in it
+  std::deque<std::move_only_function<void()>> waiters{};
 
-  bool has_time() const { return clock.now() - *began < per_round; }
+  bool has_budget() const { return clock.now() - *round_started_at < budget_per_round; }
 
   // A posted handler runs after those that are ready now, and after the loop has looked for new events.
-  static void begin(const std::shared_ptr<Rounds>& rounds) {
-    rounds->began = rounds->clock.now();
-    asio::post(rounds->context, [weak = std::weak_ptr(rounds)] {
+  static void start_round(const std::shared_ptr<State>& state) {
+    state->round_started_at = state->clock.now();
+    asio::post(state->context, [weak = std::weak_ptr(state)] {
       const auto self = weak.lock();
       if (!self) return;
-      if (self->waiting.empty()) return self->began.reset();
-      begin(self);
+      if (self->waiters.empty()) return self->round_started_at.reset();
+      start_round(self);
       do {
-        auto resume = std::move(self->waiting.front());
-        self->waiting.pop_front();
+        auto resume = std::move(self->waiters.front());
+        self->waiters.pop_front();
         resume();
-      } while (!self->waiting.empty() && self->has_time());
+      } while (!self->waiters.empty() && self->has_budget());
     });
   }
 };
 
-TurnQueue::TurnQueue(asio::io_context& context, const Clock& clock, std::chrono::microseconds per_round)
-    : rounds_(new Rounds{.context = context, .clock = clock, .per_round = per_round}) {}
+TimeSliceLimiter::TimeSliceLimiter(asio::io_context& context, const Clock& clock, std::chrono::microseconds budget_per_round)
+    : state_(new State{.context = context, .clock = clock, .budget_per_round = budget_per_round}) {}
 
-bool TurnQueue::try_take() {
-  if (rounds_->began) return rounds_->waiting.empty() && rounds_->has_time();
-  Rounds::begin(rounds_);
+bool TimeSliceLimiter::try_acquire() {
+  if (state_->round_started_at) return state_->waiters.empty() && state_->has_budget();
+  State::start_round(state_);
   return true;
 }
 
-Task<> TurnQueue::take() {
+Task<> TimeSliceLimiter::acquire() {
   return asio::async_initiate<const asio::use_awaitable_t<>, void()>(
-      [rounds = rounds_.get()](auto resume) { rounds->waiting.emplace_back(std::move(resume)); }, asio::use_awaitable);
+      [state = state_.get()](auto resume) { state->waiters.emplace_back(std::move(resume)); }, asio::use_awaitable);
 }
 
 }  // namespace cc

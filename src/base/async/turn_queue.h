@@ -1,7 +1,7 @@
 // Limits the time that one kind of work takes in each round of an event loop. A round serves each ready connection, so
 // without it the hundred uploads of one client would all be ahead of each read of another.
 //
-//   if (!turns.try_take()) co_await turns.take();
+//   if (!turns.try_acquire()) co_await turns.acquire();
 //
 // Only for the thread of its io_context.
 #pragma once
@@ -16,19 +16,19 @@
 
 namespace cc {
 
-class TurnQueue {
+class TimeSliceLimiter {
  public:
-  // A piece of work lasts from its turn until its coroutine next waits. The last one of a round can exceed `per_round`.
-  TurnQueue(asio::io_context& context, const Clock& clock, std::chrono::microseconds per_round);
+  // A piece of work lasts from its turn until its coroutine next waits. The last one of a round can exceed `budget_per_round`.
+  TimeSliceLimiter(asio::io_context& context, const Clock& clock, std::chrono::microseconds budget_per_round);
 
   // Whether this round has time left, and nobody waits.
-  bool try_take();
-  // Waits for a later round, in order of arrival. It cannot be cancelled. requires: try_take() has just failed
-  Task<> take();
+  bool try_acquire();
+  // Waits for a later round, in order of arrival. It cannot be cancelled. requires: try_acquire() has just failed
+  Task<> acquire();
 
  private:
-  struct Rounds;
-  std::shared_ptr<Rounds> rounds_;
+  struct State;
+  std::shared_ptr<State> state_;
 };
 
 }  // namespace cc

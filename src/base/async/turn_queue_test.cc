@@ -13,10 +13,10 @@ namespace {
 TEST(TurnQueue, LetsOtherWorkGoBetweenItsRounds) {
   asio::io_context context;
   ManualClock clock;
-  TurnQueue turns(context, clock, std::chrono::microseconds(2000));
+  TimeSliceLimiter turns(context, clock, std::chrono::microseconds(2000));
   std::string order;
   const auto work = [&](char name) -> Task<> {
-    if (!turns.try_take()) co_await turns.take();
+    if (!turns.try_acquire()) co_await turns.acquire();
     order += name;
     clock.advance(std::chrono::milliseconds(1));
     if (name == 'a' || name == 'c') asio::post(context, [&] { order += '-'; });
@@ -25,7 +25,7 @@ TEST(TurnQueue, LetsOtherWorkGoBetweenItsRounds) {
     asio::co_spawn(context, work(name), asio::detached);
   context.run();
   EXPECT_EQ(order, "abcd-ef-g");
-  EXPECT_TRUE(turns.try_take());
+  EXPECT_TRUE(turns.try_acquire());
 }
 
 }  // namespace

@@ -10,9 +10,9 @@ namespace cc {
 // failed. What the condition reads may change at any time, so it must read each value once.
 template <class Condition>
 bool eventually(Condition condition) {
-  const auto limit = std::chrono::steady_clock::now() + std::chrono::seconds(150);
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(150);
   while (!condition()) {
-    if (std::chrono::steady_clock::now() > limit) return false;
+    if (std::chrono::steady_clock::now() > deadline) return false;
     std::this_thread::sleep_for(std::chrono::microseconds(500));
   }
   return true;

@@ -16,58 +16,58 @@
 namespace cc {
 namespace {
 
-std::optional<Wall> wall_of(const ASN1_TIME* time) {
+std::optional<Timestamp> to_timestamp(const ASN1_TIME* time) {
   std::tm parts{};
   if (ASN1_TIME_to_tm(time, &parts) != 1) return std::nullopt;
   return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&parts)));
 }
 
-const X509* certificate_of(const ssl_ctx_st* context) {
+const X509* get_certificate(const ssl_ctx_st* context) {
   return context == nullptr ? nullptr : SSL_CTX_get0_certificate(context);
 }
 
 // Why the certificate is not valid at that time; "" if it is valid.
-Result<> check_valid_at(const X509* certificate, Wall now) {
-  const auto from = wall_of(X509_get0_notBefore(certificate)), until = wall_of(X509_get0_notAfter(certificate));
-  if (until && *until <= now) return fail(errors::NewCertificateExpired{.time = format_time(*until)});
-  if (from && *from > now) return fail(errors::NewCertificateNotYetValid{.time = format_time(*from)});
+Result<> check_valid_at(const X509* certificate, Timestamp now) {
+  const auto not_before = to_timestamp(X509_get0_notBefore(certificate)), not_after = to_timestamp(X509_get0_notAfter(certificate));
+  if (not_after && *not_after <= now) return fail(errors::NewCertificateExpired{.time = format_time(*not_after)});
+  if (not_before && *not_before > now) return fail(errors::NewCertificateNotYetValid{.time = format_time(*not_before)});
   return {};
 }
 
-std::vector<std::string> subject_entries(const X509* certificate, int kind) {
-  std::vector<std::string> all;
+std::vector<std::string> subject_entries(const X509* certificate, int nid) {
+  std::vector<std::string> entries;
   const X509_NAME* const subject = X509_get_subject_name(certificate);
-  for (int at = X509_NAME_get_index_by_NID(subject, kind, -1); at >= 0;
-       at = X509_NAME_get_index_by_NID(subject, kind, at)) {
+  for (int index = X509_NAME_get_index_by_NID(subject, nid, -1); index >= 0;
+       index = X509_NAME_get_index_by_NID(subject, nid, index)) {
     unsigned char* text = nullptr;
-    const int size = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
-    if (size >= 0) all.emplace_back(reinterpret_cast<const char*>(text), static_cast<std::size_t>(size));
+    const int size = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, index)));
+    if (size >= 0) entries.emplace_back(reinterpret_cast<const char*>(text), static_cast<std::size_t>(size));
     OPENSSL_free(text);
   }
-  return all;
+  return entries;
 }
 
 }  // namespace
 
 bool CertificateInfo::has_name(std::string_view name) const {
-  return name == common_name || std::ranges::find(names, name) != names.end();
+  return name == common_name || std::ranges::find(alt_names, name) != alt_names.end();
 }
 
-bool CertificateInfo::is_for(std::string_view host) const {
-  return std::ranges::any_of(names, [&](std::string_view name) {
-    if (!name.starts_with("*.")) return equal_ignoring_case(name, host);
+bool CertificateInfo::matches_host(std::string_view host) const {
+  return std::ranges::any_of(alt_names, [&](std::string_view name) {
+    if (!name.starts_with("*.")) return equals_ignore_case(name, host);
     const std::size_t dot = host.find('.');
-    return dot != std::string_view::npos && dot > 0 && equal_ignoring_case(name.substr(1), host.substr(dot));
+    return dot != std::string_view::npos && dot > 0 && equals_ignore_case(name.substr(1), host.substr(dot));
   });
 }
 
 CertificateInfo certificate_info(const x509_st* certificate) {
-  CertificateInfo facts{.from = wall_of(X509_get0_notBefore(certificate)),
-                        .until = wall_of(X509_get0_notAfter(certificate)),
-                        .names = {},
-                        .units = subject_entries(certificate, NID_organizationalUnitName)};
+  CertificateInfo info{.not_before = to_timestamp(X509_get0_notBefore(certificate)),
+                        .not_after = to_timestamp(X509_get0_notAfter(certificate)),
+                        .alt_names = {},
+                        .organizational_units = subject_entries(certificate, NID_organizationalUnitName)};
   if (const auto common = subject_entries(certificate, NID_commonName); !common.empty())
-    facts.common_name = common.back();
+    info.common_name = common.back();
   const std::unique_ptr<GENERAL_NAMES, void (*)(GENERAL_NAMES*)> names(
       static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)),
       GENERAL_NAMES_free);
@@ -79,44 +79,44 @@ CertificateInfo certificate_info(const x509_st* certificate) {
     const unsigned char* const bytes = ASN1_STRING_get0_data(value);
     const auto size = static_cast<std::size_t>(ASN1_STRING_length(value));
     if (!is_address) {
-      facts.names.emplace_back(reinterpret_cast<const char*>(bytes), size);
+      info.alt_names.emplace_back(reinterpret_cast<const char*>(bytes), size);
       continue;
     }
     std::array<char, INET6_ADDRSTRLEN> text{};
     if ((size == 4 || size == 16) &&
         ::inet_ntop(size == 4 ? AF_INET : AF_INET6, bytes, text.data(), text.size()) != nullptr)
-      facts.names.emplace_back(text.data());
+      info.alt_names.emplace_back(text.data());
   }
-  return facts;
+  return info;
 }
 
 std::optional<CertificateInfo> certificate_info(const ssl_ctx_st* context) {
-  const X509* certificate = certificate_of(context);
+  const X509* certificate = get_certificate(context);
   if (certificate == nullptr) return std::nullopt;
   return certificate_info(certificate);
 }
 
-std::optional<Wall> expiry_of(const ssl_ctx_st* context) {
-  const X509* certificate = certificate_of(context);
-  return certificate == nullptr ? std::nullopt : wall_of(X509_get0_notAfter(certificate));
+std::optional<Timestamp> certificate_expiry(const ssl_ctx_st* context) {
+  const X509* certificate = get_certificate(context);
+  return certificate == nullptr ? std::nullopt : to_timestamp(X509_get0_notAfter(certificate));
 }
 
-Result<> check_renewed(std::optional<Wall> in_use_expires, const ssl_ctx_st* next, Wall now) {
-  const X509* certificate = certificate_of(next);
-  if (certificate == nullptr || !in_use_expires || *in_use_expires <= now) return {};
+Result<> validate_renewal_period(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed, Timestamp now) {
+  const X509* certificate = get_certificate(renewed);
+  if (certificate == nullptr || !current_expires_at || *current_expires_at <= now) return {};
   return check_valid_at(certificate, now);
 }
 
-Result<> check_names(const CertificateInfo& in_use, const CertificateInfo& next,
+Result<> validate_renewal_names(const CertificateInfo& current, const CertificateInfo& renewed,
                      const std::vector<std::string>& hosts) {
-  const auto is_for_one = [&](const CertificateInfo& facts) {
-    return std::ranges::any_of(hosts, [&](const std::string& host) { return facts.is_for(host); });
+  const auto matches_any_host = [&](const CertificateInfo& info) {
+    return std::ranges::any_of(hosts, [&](const std::string& host) { return info.matches_host(host); });
   };
-  const auto is_kept = [&](const std::string& name) { return std::ranges::find(next.names, name) != next.names.end(); };
-  if (!is_for_one(in_use) || is_for_one(next) || std::ranges::any_of(in_use.names, is_kept)) return {};
+  const auto is_retained = [&](const std::string& name) { return std::ranges::find(renewed.alt_names, name) != renewed.alt_names.end(); };
+  if (!matches_any_host(current) || matches_any_host(renewed) || std::ranges::any_of(current.alt_names, is_retained)) return {};
   return fail(errors::NewCertificateHasOtherNames{
-      .names = next.names.empty() ? ErrorValue(errors::CertificateNamesNone{}) : ErrorValue(next.names),
-      .names_in_use = in_use.names});
+      .names = renewed.alt_names.empty() ? ErrorValue(errors::CertificateNamesNone{}) : ErrorValue(renewed.alt_names),
+      .names_in_use = current.alt_names});
 }
 
 }  // namespace cc

@@ -20,58 +20,58 @@ namespace cc {
 namespace {
 
 template <auto kFree>
-struct FreeWith {
+struct OpenSslDeleter {
   template <class T>
   void operator()(T* object) const {
     kFree(object);
   }
 };
-using CertificatePointer = std::unique_ptr<X509, FreeWith<X509_free>>;
-using KeyPointer = std::unique_ptr<EVP_PKEY, FreeWith<EVP_PKEY_free>>;
-using BioPointer = std::unique_ptr<BIO, FreeWith<BIO_free>>;
-using NamesPointer = std::unique_ptr<GENERAL_NAMES, FreeWith<GENERAL_NAMES_free>>;
+using X509Ptr = std::unique_ptr<X509, OpenSslDeleter<X509_free>>;
+using PrivateKeyPtr = std::unique_ptr<EVP_PKEY, OpenSslDeleter<EVP_PKEY_free>>;
+using BioPtr = std::unique_ptr<BIO, OpenSslDeleter<BIO_free>>;
+using GeneralNamesPtr = std::unique_ptr<GENERAL_NAMES, OpenSslDeleter<GENERAL_NAMES_free>>;
 
-constexpr std::chrono::hours kClockDifference{1};
+constexpr std::chrono::hours kMaxClockSkew{1};
 
-std::unexpected<Error> openssl_failed(std::string_view doing) {
+std::unexpected<Error> openssl_error(std::string_view operation) {
   std::array<char, 256> reason{"unknown"};
   if (const unsigned long code = ERR_get_error(); code != 0) ERR_error_string_n(code, reason.data(), reason.size());
   ERR_clear_error();
-  return fail(Code::internal, fmt::format("{}: {}", doing, reason.data()));
+  return fail(Code::internal, fmt::format("{}: {}", operation, reason.data()));
 }
 
-BioPointer reader_of(std::string_view text) {
-  return BioPointer(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
+BioPtr make_memory_bio(std::string_view text) {
+  return BioPtr(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
 }
-CertificatePointer certificate_in(std::string_view pem) {
-  CertificatePointer certificate(PEM_read_bio_X509(reader_of(pem).get(), nullptr, nullptr, nullptr));
+X509Ptr decode_certificate(std::string_view pem) {
+  X509Ptr certificate(PEM_read_bio_X509(make_memory_bio(pem).get(), nullptr, nullptr, nullptr));
   ERR_clear_error();
   return certificate;
 }
-KeyPointer key_in(std::string_view pem) {
-  KeyPointer key(PEM_read_bio_PrivateKey(reader_of(pem).get(), nullptr, nullptr, nullptr));
+PrivateKeyPtr decode_private_key(std::string_view pem) {
+  PrivateKeyPtr key(PEM_read_bio_PrivateKey(make_memory_bio(pem).get(), nullptr, nullptr, nullptr));
   ERR_clear_error();
   return key;
 }
 
 template <class Write>
-std::string pem_by(const Write& write) {
-  const BioPointer memory(BIO_new(BIO_s_mem()));
+std::string write_pem(const Write& write) {
+  const BioPtr memory(BIO_new(BIO_s_mem()));
   write(memory.get());
   char* text = nullptr;
   const long size = BIO_get_mem_data(memory.get(), &text);
   return size > 0 ? std::string(text, static_cast<std::size_t>(size)) : std::string();
 }
 
-KeyPair pem_of(X509* certificate, EVP_PKEY* key) {
-  return {.certificate = pem_by([&](BIO* to) { PEM_write_bio_X509(to, certificate); }),
-          .key = pem_by([&](BIO* to) { PEM_write_bio_PrivateKey(to, key, nullptr, nullptr, 0, nullptr, nullptr); })};
+CertificateAndKey encode_pem(X509* certificate, EVP_PKEY* key) {
+  return {.certificate = write_pem([&](BIO* bio) { PEM_write_bio_X509(bio, certificate); }),
+          .key = write_pem([&](BIO* bio) { PEM_write_bio_PrivateKey(bio, key, nullptr, nullptr, 0, nullptr, nullptr); })};
 }
 
-bool extend(X509* certificate, X509* issuer, int kind, const char* value) {
+bool add_extension(X509* certificate, X509* issuer, int nid, const char* value) {
   X509V3_CTX context;
   X509V3_set_ctx(&context, issuer, certificate, nullptr, nullptr, 0);
-  X509_EXTENSION* extension = X509V3_EXT_conf_nid(nullptr, &context, kind, value);
+  X509_EXTENSION* extension = X509V3_EXT_conf_nid(nullptr, &context, nid, value);
   const bool added = extension != nullptr && X509_add_ext(certificate, extension, -1) == 1;
   X509_EXTENSION_free(extension);
   return added;
@@ -79,9 +79,9 @@ bool extend(X509* certificate, X509* issuer, int kind, const char* value) {
 
 // Sets the names directly. OpenSSL would parse a text, and a crafted name could then add another one.
 bool add_subject_names(X509* certificate, const std::vector<std::string>& names) {
-  const NamesPointer all(GENERAL_NAMES_new());
+  const GeneralNamesPtr alt_names(GENERAL_NAMES_new());
   for (const std::string& name : names) {
-    GENERAL_NAME* one = GENERAL_NAME_new();
+    GENERAL_NAME* alt_name = GENERAL_NAME_new();
     std::array<unsigned char, sizeof(in6_addr)> address{};
     const int size = ::inet_pton(AF_INET, name.c_str(), address.data()) == 1    ? 4
                      : ::inet_pton(AF_INET6, name.c_str(), address.data()) == 1 ? 16
@@ -92,87 +92,87 @@ bool add_subject_names(X509* certificate, const std::vector<std::string>& names)
     } else {
       ASN1_STRING_set(text, name.data(), static_cast<int>(name.size()));
     }
-    GENERAL_NAME_set0_value(one, size != 0 ? GEN_IPADD : GEN_DNS, text);
-    sk_GENERAL_NAME_push(all.get(), one);
+    GENERAL_NAME_set0_value(alt_name, size != 0 ? GEN_IPADD : GEN_DNS, text);
+    sk_GENERAL_NAME_push(alt_names.get(), alt_name);
   }
-  return X509_add1_ext_i2d(certificate, NID_subject_alt_name, all.get(), 0, 0) == 1;
+  return X509_add1_ext_i2d(certificate, NID_subject_alt_name, alt_names.get(), 0, 0) == 1;
 }
 
-void set_time(ASN1_TIME* time, Wall at) {
-  ASN1_TIME_set(time, std::chrono::system_clock::to_time_t(std::chrono::time_point_cast<std::chrono::seconds>(at)));
+void set_time(ASN1_TIME* time, Timestamp timestamp) {
+  ASN1_TIME_set(time, std::chrono::system_clock::to_time_t(std::chrono::time_point_cast<std::chrono::seconds>(timestamp)));
 }
 
 // Everything except the extensions, which differ between an authority and a server.
-CertificatePointer begin_certificate(std::string_view name, EVP_PKEY* key, Wall now, std::chrono::days valid) {
-  CertificatePointer certificate(X509_new());
+X509Ptr make_base_certificate(std::string_view name, EVP_PKEY* key, Timestamp now, std::chrono::days validity) {
+  X509Ptr certificate(X509_new());
   std::array<unsigned char, 16> serial{};
   RAND_bytes(serial.data(), serial.size());
   serial[0] = static_cast<unsigned char>((serial[0] & 0x7f) | 0x40);  // positive, and always 16 bytes long
-  const std::unique_ptr<BIGNUM, FreeWith<BN_free>> number(BN_bin2bn(serial.data(), serial.size(), nullptr));
+  const std::unique_ptr<BIGNUM, OpenSslDeleter<BN_free>> number(BN_bin2bn(serial.data(), serial.size(), nullptr));
   BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate.get()));
   X509_set_version(certificate.get(), X509_VERSION_3);
-  set_time(X509_getm_notBefore(certificate.get()), now - kClockDifference);
-  set_time(X509_getm_notAfter(certificate.get()), now + valid);
+  set_time(X509_getm_notBefore(certificate.get()), now - kMaxClockSkew);
+  set_time(X509_getm_notAfter(certificate.get()), now + validity);
   X509_set_pubkey(certificate.get(), key);
-  constexpr int kLongestName = 64;
+  constexpr int kMaxCommonNameBytes = 64;
   X509_NAME_add_entry_by_NID(X509_get_subject_name(certificate.get()), NID_commonName, MBSTRING_UTF8,
                              reinterpret_cast<const unsigned char*>(name.data()),
-                             std::min(static_cast<int>(name.size()), kLongestName), -1, 0);
+                             std::min(static_cast<int>(name.size()), kMaxCommonNameBytes), -1, 0);
   return certificate;
 }
 
 }  // namespace
 
-Result<KeyPair> make_certificate_authority(std::string_view name, Wall now, std::chrono::days valid,
-                                           std::string_view key) {
-  const KeyPointer own = key.empty() ? KeyPointer(EVP_EC_gen("P-256")) : key_in(key);
-  if (!own) return openssl_failed("create the CA key");
-  const CertificatePointer certificate = begin_certificate(name, own.get(), now, valid);
-  X509* const made = certificate.get();
-  X509_set_issuer_name(made, X509_get_subject_name(made));
-  if (!extend(made, made, NID_basic_constraints, "critical,CA:TRUE,pathlen:0") ||
-      !extend(made, made, NID_key_usage, "critical,keyCertSign,cRLSign") ||
-      !extend(made, made, NID_subject_key_identifier, "hash") || X509_sign(made, own.get(), EVP_sha256()) == 0)
-    return openssl_failed("create the CA certificate");
-  return pem_of(made, own.get());
+Result<CertificateAndKey> make_certificate_authority(std::string_view name, Timestamp now, std::chrono::days validity,
+                                           std::string_view existing_key_pem) {
+  const PrivateKeyPtr private_key = existing_key_pem.empty() ? PrivateKeyPtr(EVP_EC_gen("P-256")) : decode_private_key(existing_key_pem);
+  if (!private_key) return openssl_error("create the CA key");
+  const X509Ptr certificate = make_base_certificate(name, private_key.get(), now, validity);
+  X509* const x509 = certificate.get();
+  X509_set_issuer_name(x509, X509_get_subject_name(x509));
+  if (!add_extension(x509, x509, NID_basic_constraints, "critical,CA:TRUE,pathlen:0") ||
+      !add_extension(x509, x509, NID_key_usage, "critical,keyCertSign,cRLSign") ||
+      !add_extension(x509, x509, NID_subject_key_identifier, "hash") || X509_sign(x509, private_key.get(), EVP_sha256()) == 0)
+    return openssl_error("create the CA certificate");
+  return encode_pem(x509, private_key.get());
 }
 
-Result<KeyPair> issue_certificate(const KeyPair& authority, const std::vector<std::string>& names, Wall now,
-                                  std::chrono::days valid, std::string_view unit) {
-  const CertificatePointer issuer = certificate_in(authority.certificate);
-  const KeyPointer signer = key_in(authority.key), own(EVP_EC_gen("P-256"));
-  if (!issuer || !signer || !own || names.empty()) return openssl_failed("read the CA");
-  const CertificatePointer certificate = begin_certificate(names.front(), own.get(), now, valid);
-  X509* const made = certificate.get();
-  X509_set_issuer_name(made, X509_get_subject_name(issuer.get()));
-  if (!unit.empty() && X509_NAME_add_entry_by_NID(X509_get_subject_name(made), NID_organizationalUnitName,
-                                                  MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(unit.data()),
-                                                  static_cast<int>(unit.size()), -1, 0) != 1)
-    return openssl_failed("make a certificate");
-  if (!extend(made, issuer.get(), NID_basic_constraints, "critical,CA:FALSE") ||
-      !extend(made, issuer.get(), NID_key_usage, "critical,digitalSignature") ||
-      !extend(made, issuer.get(), NID_ext_key_usage, "serverAuth,clientAuth") ||
-      !extend(made, issuer.get(), NID_subject_key_identifier, "hash") ||
-      !extend(made, issuer.get(), NID_authority_key_identifier, "keyid:always") || !add_subject_names(made, names) ||
-      X509_sign(made, signer.get(), EVP_sha256()) == 0)
-    return openssl_failed("make a certificate");
-  return pem_of(made, own.get());
+Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names, Timestamp now,
+                                  std::chrono::days validity, std::string_view organizational_unit) {
+  const X509Ptr issuer = decode_certificate(authority.certificate);
+  const PrivateKeyPtr signer = decode_private_key(authority.key), private_key(EVP_EC_gen("P-256"));
+  if (!issuer || !signer || !private_key || names.empty()) return openssl_error("read the CA");
+  const X509Ptr certificate = make_base_certificate(names.front(), private_key.get(), now, validity);
+  X509* const x509 = certificate.get();
+  X509_set_issuer_name(x509, X509_get_subject_name(issuer.get()));
+  if (!organizational_unit.empty() && X509_NAME_add_entry_by_NID(X509_get_subject_name(x509), NID_organizationalUnitName,
+                                                  MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(organizational_unit.data()),
+                                                  static_cast<int>(organizational_unit.size()), -1, 0) != 1)
+    return openssl_error("make a certificate");
+  if (!add_extension(x509, issuer.get(), NID_basic_constraints, "critical,CA:FALSE") ||
+      !add_extension(x509, issuer.get(), NID_key_usage, "critical,digitalSignature") ||
+      !add_extension(x509, issuer.get(), NID_ext_key_usage, "serverAuth,clientAuth") ||
+      !add_extension(x509, issuer.get(), NID_subject_key_identifier, "hash") ||
+      !add_extension(x509, issuer.get(), NID_authority_key_identifier, "keyid:always") || !add_subject_names(x509, names) ||
+      X509_sign(x509, signer.get(), EVP_sha256()) == 0)
+    return openssl_error("make a certificate");
+  return encode_pem(x509, private_key.get());
 }
 
-Result<CertificateInfo> read_certificate(std::string_view pem) {
-  const CertificatePointer certificate = certificate_in(pem);
+Result<CertificateInfo> parse_certificate(std::string_view pem) {
+  const X509Ptr certificate = decode_certificate(pem);
   if (!certificate) return fail(errors::NoPemCertificate{});
   return certificate_info(certificate.get());
 }
 
-bool is_signed_by(const KeyPair& certificate, std::string_view authority) {
-  const CertificatePointer one = certificate_in(certificate.certificate), issuer = certificate_in(authority);
-  const KeyPointer key = key_in(certificate.key);
-  if (!one || !issuer || !key) return false;
-  const bool is =
-      X509_check_private_key(one.get(), key.get()) == 1 && X509_verify(one.get(), X509_get0_pubkey(issuer.get())) == 1;
+bool is_signed_by(const CertificateAndKey& certificate, std::string_view authority_pem) {
+  const X509Ptr leaf = decode_certificate(certificate.certificate), issuer = decode_certificate(authority_pem);
+  const PrivateKeyPtr key = decode_private_key(certificate.key);
+  if (!leaf || !issuer || !key) return false;
+  const bool verified =
+      X509_check_private_key(leaf.get(), key.get()) == 1 && X509_verify(leaf.get(), X509_get0_pubkey(issuer.get())) == 1;
   ERR_clear_error();
-  return is;
+  return verified;
 }
 
 }  // namespace cc

@@ -17,25 +17,25 @@ namespace cc {
 // system's authorities.
 inline constexpr const char* kInstalledCaFile = "/etc/ssl/config-center/ca.pem";
 
-struct KeyPair {
+struct CertificateAndKey {
   std::string certificate, key;  // PEM
 };
 
-// Makes a self-signed certificate. It is valid from an hour before `now`, since clocks differ. With the `key` of an
+// Makes a self-signed certificate. It is valid from an hour before `now`, since clocks differ. With the `existing_key_pem` of an
 // earlier authority of the same name, certificates signed by either are valid with both, so the authority can be
 // renewed without downtime.
-Result<KeyPair> make_certificate_authority(std::string_view name, Wall now, std::chrono::days valid,
-                                           std::string_view key = "");
+Result<CertificateAndKey> make_certificate_authority(std::string_view name, Timestamp now, std::chrono::days validity,
+                                           std::string_view existing_key_pem = "");
 
 // Signs a certificate for a host, as server and as client. `names`: host names and IP addresses, at least one.
-// `unit`: the OU of its subject; empty: none.
-Result<KeyPair> issue_certificate(const KeyPair& authority, const std::vector<std::string>& names, Wall now,
-                                  std::chrono::days valid, std::string_view unit = "");
+// `organizational_unit`: the OU of its subject; empty: none.
+Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names, Timestamp now,
+                                  std::chrono::days validity, std::string_view organizational_unit = "");
 
 // Reads the first certificate in the text. invalid_argument if there is none.
-Result<CertificateInfo> read_certificate(std::string_view pem);
+Result<CertificateInfo> parse_certificate(std::string_view pem);
 
 // Whether the authority has signed the certificate, and the key belongs to the certificate.
-bool is_signed_by(const KeyPair& certificate, std::string_view authority);
+bool is_signed_by(const CertificateAndKey& certificate, std::string_view authority_pem);
 
 }  // namespace cc

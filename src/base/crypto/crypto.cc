@@ -17,22 +17,22 @@ namespace {
 using DigestContext = std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)>;
 
 // Fetching an algorithm and creating a context costs as much as hashing a small document, so both are kept.
-const EVP_MD* sha256_kind() {
-  static EVP_MD* const kind = EVP_MD_fetch(nullptr, "SHA256", nullptr);
-  return kind;
+const EVP_MD* sha256_algorithm() {
+  static EVP_MD* const algorithm = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  return algorithm;
 }
 
-std::string digest(const EVP_MD* kind, std::string_view bytes) {
+std::string compute_digest(const EVP_MD* algorithm, std::string_view bytes) {
   thread_local const DigestContext context(EVP_MD_CTX_new(), &EVP_MD_CTX_free);
   std::array<unsigned char, EVP_MAX_MD_SIZE> out{};
   unsigned length = 0;
-  EVP_DigestInit_ex2(context.get(), kind, nullptr);
+  EVP_DigestInit_ex2(context.get(), algorithm, nullptr);
   EVP_DigestUpdate(context.get(), bytes.data(), bytes.size());
   EVP_DigestFinal_ex(context.get(), out.data(), &length);
   return {reinterpret_cast<const char*>(out.data()), length};
 }
 
-std::string encoded(std::string_view bytes, int variant) {
+std::string encode_base64(std::string_view bytes, int variant) {
   std::string out(sodium_base64_encoded_len(bytes.size(), variant), '\0');
   sodium_bin2base64(out.data(), out.size(), reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
                     variant);
@@ -40,7 +40,7 @@ std::string encoded(std::string_view bytes, int variant) {
   return out;
 }
 
-std::optional<std::string> decoded(std::string_view text, int variant) {
+std::optional<std::string> decode_base64(std::string_view text, int variant) {
   std::string out(text.size(), '\0');
   std::size_t length = 0;
   if (sodium_base642bin(reinterpret_cast<unsigned char*>(out.data()), out.size(), text.data(), text.size(), nullptr,
@@ -54,14 +54,14 @@ std::optional<std::string> decoded(std::string_view text, int variant) {
 }  // namespace
 
 std::string md5(std::string_view bytes) {
-  static EVP_MD* const kind = EVP_MD_fetch(nullptr, "MD5", nullptr);
-  return digest(kind, bytes);
+  static EVP_MD* const algorithm = EVP_MD_fetch(nullptr, "MD5", nullptr);
+  return compute_digest(algorithm, bytes);
 }
 std::string md5_hex(std::string_view bytes) {
   return to_hex(md5(bytes));
 }
 std::string sha256(std::string_view bytes) {
-  return digest(sha256_kind(), bytes);
+  return compute_digest(sha256_algorithm(), bytes);
 }
 std::string sha256_hex(std::string_view bytes) {
   return to_hex(sha256(bytes));
@@ -71,12 +71,12 @@ struct Digest::Impl {
   DigestContext context{EVP_MD_CTX_new(), &EVP_MD_CTX_free};
 };
 
-Digest::Digest(const char* kind) : impl_(std::make_unique<Impl>()) {
-  EVP_DigestInit_ex2(impl_->context.get(), EVP_get_digestbyname(kind), nullptr);
+Digest::Digest(const char* algorithm) : impl_(std::make_unique<Impl>()) {
+  EVP_DigestInit_ex2(impl_->context.get(), EVP_get_digestbyname(algorithm), nullptr);
 }
 Digest::~Digest() = default;
 
-void Digest::add(std::string_view bytes) {
+void Digest::update(std::string_view bytes) {
   EVP_DigestUpdate(impl_->context.get(), bytes.data(), bytes.size());
 }
 std::string Digest::finish() {
@@ -135,29 +135,29 @@ std::uint64_t keyed_hash64(std::string_view secret, std::string_view bytes) noex
 std::string to_hex(std::string_view bytes) {
   constexpr std::string_view kHex = "0123456789abcdef";
   std::string out(bytes.size() * 2, '\0');
-  char* at = out.data();
+  char* cursor = out.data();
   for (const char c : bytes) {
     const auto byte = static_cast<unsigned char>(c);
-    *at++ = kHex[byte >> 4];
-    *at++ = kHex[byte & 15];
+    *cursor++ = kHex[byte >> 4];
+    *cursor++ = kHex[byte & 15];
   }
   return out;
 }
 
 std::string to_base64(std::string_view bytes) {
-  return encoded(bytes, sodium_base64_VARIANT_ORIGINAL);
+  return encode_base64(bytes, sodium_base64_VARIANT_ORIGINAL);
 }
 std::optional<std::string> from_base64(std::string_view text) {
-  return decoded(text, sodium_base64_VARIANT_ORIGINAL);
+  return decode_base64(text, sodium_base64_VARIANT_ORIGINAL);
 }
 std::string to_base64url(std::string_view bytes) {
-  return encoded(bytes, sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+  return encode_base64(bytes, sodium_base64_VARIANT_URLSAFE_NO_PADDING);
 }
 std::optional<std::string> from_base64url(std::string_view text) {
-  return decoded(text, sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+  return decode_base64(text, sodium_base64_VARIANT_URLSAFE_NO_PADDING);
 }
 
-bool equal_in_constant_time(std::string_view a, std::string_view b) noexcept {
+bool constant_time_equals(std::string_view a, std::string_view b) noexcept {
   return a.size() == b.size() && sodium_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 

@@ -17,11 +17,11 @@ std::string sha256(std::string_view bytes);  // 32 raw bytes
 class Digest {
  public:
   ~Digest();
-  void add(std::string_view bytes);
+  void update(std::string_view bytes);
   std::string finish();  // raw bytes; once
 
  protected:
-  explicit Digest(const char* kind);
+  explicit Digest(const char* algorithm);
 
  private:
   struct Impl;
@@ -63,7 +63,7 @@ std::string to_base64url(std::string_view bytes);  // without padding
 std::optional<std::string> from_base64url(std::string_view text);
 
 // Takes the same time for any difference.
-bool equal_in_constant_time(std::string_view a, std::string_view b) noexcept;
+bool constant_time_equals(std::string_view a, std::string_view b) noexcept;
 
 // Cryptographically secure.
 std::string random_bytes(std::size_t count);

@@ -6,10 +6,10 @@
 
 namespace cc {
 
-std::string public_key_of_secret(std::string_view secret);
+std::string derive_public_key(std::string_view secret);
 // The same bytes always get the same signature.
 std::string sign_with_secret(std::string_view secret, std::string_view bytes);
 // False also for a malformed key or signature, and for another encoding of the same signature.
-bool is_signed_by(std::string_view public_key, std::string_view bytes, std::string_view signature);
+bool verify_signature(std::string_view public_key, std::string_view bytes, std::string_view signature);
 
 }  // namespace cc

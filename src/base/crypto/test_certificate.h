@@ -10,24 +10,24 @@ struct x509_st;
 
 namespace cc {
 
-class TestAuthority {
+class TestCertificateAuthority {
  public:
-  explicit TestAuthority(Path directory);
-  ~TestAuthority();
-  TestAuthority(const TestAuthority&) = delete;
-  TestAuthority& operator=(const TestAuthority&) = delete;
+  explicit TestCertificateAuthority(Path directory);
+  ~TestCertificateAuthority();
+  TestCertificateAuthority(const TestCertificateAuthority&) = delete;
+  TestCertificateAuthority& operator=(const TestCertificateAuthority&) = delete;
 
   std::string ca_file() const { return (directory_ / "ca.pem").string(); }
   // Writes <name>.pem and <name>.key for 127.0.0.1 and localhost, replacing existing files. Valid from an hour ago
-  // until in `seconds`. `unit`: the OU of the subject.
+  // until in `validity_seconds`. `organizational_unit`: the OU of the subject.
   std::string certificate_file(const std::string& name) const { return (directory_ / (name + ".pem")).string(); }
   std::string key_file(const std::string& name) const { return (directory_ / (name + ".key")).string(); }
-  void issue(const std::string& name, const std::string& names = "IP:127.0.0.1,DNS:localhost", long seconds = 3600,
-             const std::string& unit = "");
+  void issue(const std::string& name, const std::string& alt_names = "IP:127.0.0.1,DNS:localhost", long validity_seconds = 3600,
+             const std::string& organizational_unit = "");
 
  private:
-  x509_st* make(const std::string& name, evp_pkey_st* key, evp_pkey_st* signer, x509_st* issuer,
-                const std::string& names, long seconds, const std::string& unit);
+  x509_st* make_certificate(const std::string& name, evp_pkey_st* key, evp_pkey_st* signer, x509_st* issuer,
+                const std::string& alt_names, long validity_seconds, const std::string& organizational_unit);
 
   Path directory_;
   evp_pkey_st* key_;

@@ -8,14 +8,14 @@
 namespace cc {
 
 // Closes the descriptor when it is destroyed. A negative one, as from a failed call, is left alone. Movable.
-class Descriptor {
+class UniqueFd {
  public:
-  explicit Descriptor(int fd = -1) : fd_(fd) {}
-  ~Descriptor() {
+  explicit UniqueFd(int fd = -1) : fd_(fd) {}
+  ~UniqueFd() {
     if (fd_ >= 0) ::close(fd_);
   }
-  Descriptor(Descriptor&& other) noexcept : fd_(other.release()) {}
-  Descriptor& operator=(Descriptor&& other) noexcept {
+  UniqueFd(UniqueFd&& other) noexcept : fd_(other.release()) {}
+  UniqueFd& operator=(UniqueFd&& other) noexcept {
     std::swap(fd_, other.fd_);
     return *this;
   }

@@ -10,24 +10,24 @@
 
 namespace cc {
 
-// A pointer to each text, and a null pointer at the end. Valid while `texts` is unchanged.
-inline std::vector<char*> null_terminated_array(std::vector<std::string>& texts) {
+// A pointer to each text, and a null pointer at the end. Valid while `strings` is unchanged.
+inline std::vector<char*> make_argv(std::vector<std::string>& strings) {
   std::vector<char*> pointers;
-  pointers.reserve(texts.size() + 1);
-  for (std::string& each : texts)
-    pointers.push_back(each.data());
+  pointers.reserve(strings.size() + 1);
+  for (std::string& entry : strings)
+    pointers.push_back(entry.data());
   pointers.push_back(nullptr);
   return pointers;
 }
 
-// The environment of this process as "NAME=VALUE", with `variables` added; they replace variables of the same name.
-inline std::vector<std::string> environment_with(const std::map<std::string, std::string>& variables) {
+// The environment of this process as "NAME=VALUE", with `overrides` added; they replace variables of the same name.
+inline std::vector<std::string> build_environ(const std::map<std::string, std::string>& overrides) {
   std::vector<std::string> out;
-  for (char** each = environ; *each != nullptr; ++each) {
-    const std::string_view word = *each;
-    if (!variables.contains(std::string(word.substr(0, word.find('='))))) out.emplace_back(word);
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view assignment = *entry;
+    if (!overrides.contains(std::string(assignment.substr(0, assignment.find('='))))) out.emplace_back(assignment);
   }
-  for (const auto& [name, value] : variables)
+  for (const auto& [name, value] : overrides)
     out.emplace_back(name).append("=").append(value);
   return out;
 }

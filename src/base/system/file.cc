@@ -22,7 +22,7 @@ namespace {
 
 // Converts the error of a system call on `path` to an Error.
 template <class Reason>
-std::unexpected<Error> system_failure(const Path& path, int error) {
+std::unexpected<Error> errno_error(const Path& path, int error) {
   Code code = Code::internal;
   if (error == ENOENT) code = Code::not_found;
   if (error == EEXIST) code = Code::already_exists;
@@ -35,33 +35,33 @@ std::unexpected<Error> system_failure(const Path& path, int error) {
 // Returns 0, or the errno of the failed write.
 int write_all(int fd, std::string_view rest) {
   while (!rest.empty()) {
-    const ssize_t put = ::write(fd, rest.data(), rest.size());
-    if (put < 0 && errno == EINTR) continue;
-    if (put < 0) return errno;
-    rest.remove_prefix(static_cast<std::size_t>(put));
+    const ssize_t written = ::write(fd, rest.data(), rest.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return errno;
+    rest.remove_prefix(static_cast<std::size_t>(written));
   }
   return 0;
 }
 
-constexpr std::size_t kWrittenOutAtOnce = 1u << 20;
+constexpr std::size_t kFlushThresholdBytes = 1u << 20;
 
-Result<> write_back(const Path& path, int fd) {
+Result<> flush_dirty_pages(const Path& path, int fd) {
   if (::sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT) == 0) return {};
   if (errno == ENOSYS || errno == EINVAL) return {};  // not supported by this file system
-  return system_failure<errors::FileWriteFailed>(path, errno);
+  return errno_error<errors::FileWriteFailed>(path, errno);
 }
 
-Path folder_of(const Path& path) {
+Path parent_directory(const Path& path) {
   return path.has_parent_path() ? path.parent_path() : Path(".");
 }
 
 // Short enough for any file system that accepts the name of `path`.
-Path new_name_beside(const Path& path) {
-  return folder_of(path) / (".config-center-" + to_hex(random_bytes(6)));
+Path make_sibling_temp_path(const Path& path) {
+  return parent_directory(path) / (".config-center-" + to_hex(random_bytes(6)));
 }
 
 // Follows symbolic links, also to a file that does not exist yet.
-Path behind_links(Path path) {
+Path resolve_symlinks(Path path) {
   constexpr int kMaxLinks = 40;
   std::error_code error;
   for (int i = 0; i < kMaxLinks && std::filesystem::is_symlink(path, error); ++i) {
@@ -72,19 +72,19 @@ Path behind_links(Path path) {
   return path;
 }
 
-// Creates an empty file with the mode and owner of `there`, which can then replace it; -1 if that is not possible.
-int open_twin(const Path& twin, const Path& path, const struct stat& there) {
+// Creates an empty file with the mode and owner of `existing`, which can then replace it; -1 if that is not possible.
+int create_replacement_file(const Path& temp_path, const Path& path, const struct stat& existing) {
   const bool has_acl = ::getxattr(path.c_str(), "system.posix_acl_access", nullptr, 0) > 0;
-  if (!S_ISREG(there.st_mode) || there.st_nlink > 1 || has_acl) return -1;
-  const int fd = ::open(twin.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (!S_ISREG(existing.st_mode) || existing.st_nlink > 1 || has_acl) return -1;
+  const int fd = ::open(temp_path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (fd < 0) return -1;
-  struct stat made{};
-  const bool same_owner = ::fstat(fd, &made) == 0 && made.st_uid == there.st_uid && made.st_gid == there.st_gid;
-  if ((same_owner || ::fchown(fd, there.st_uid, there.st_gid) == 0) && ::fchmod(fd, there.st_mode & 07777) == 0) {
+  struct stat created{};
+  const bool same_owner = ::fstat(fd, &created) == 0 && created.st_uid == existing.st_uid && created.st_gid == existing.st_gid;
+  if ((same_owner || ::fchown(fd, existing.st_uid, existing.st_gid) == 0) && ::fchmod(fd, existing.st_mode & 07777) == 0) {
     return fd;
   }
   ::close(fd);
-  ::unlink(twin.c_str());
+  ::unlink(temp_path.c_str());
   return -1;
 }
 
@@ -92,145 +92,145 @@ int open_twin(const Path& twin, const Path& path, const struct stat& there) {
 
 Result<std::string> read_file(const Path& path) {
   std::string content;
-  TRYV(read_chunks(path, [&](std::string_view piece) { content += piece; }));
+  TRYV(read_chunks(path, [&](std::string_view chunk) { content += chunk; }));
   return content;
 }
 
 Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode) {
   // O_NONBLOCK: a named pipe without a reader is an error, and does not block the thread.
-  const Descriptor file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK | O_CLOEXEC, mode));
-  if (file.get() < 0) return system_failure<errors::FileWriteFailed>(path, errno);
+  const UniqueFd file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK | O_CLOEXEC, mode));
+  if (file.get() < 0) return errno_error<errors::FileWriteFailed>(path, errno);
   const off_t length = ::lseek(file.get(), 0, SEEK_END);
-  if (length < 0) return system_failure<errors::FileWriteFailed>(path, errno);
+  if (length < 0) return errno_error<errors::FileWriteFailed>(path, errno);
   int error = write_all(file.get(), bytes);
   if (error == 0 && ::fdatasync(file.get()) != 0) error = errno;
   if (error != 0) {
-    [[maybe_unused]] const int cut = ::ftruncate(file.get(), length);
-    return system_failure<errors::FileWriteFailed>(path, error);
+    [[maybe_unused]] const int truncated = ::ftruncate(file.get(), length);
+    return errno_error<errors::FileWriteFailed>(path, error);
   }
-  return length == 0 ? sync_directory(folder_of(path)) : Result<>();
+  return length == 0 ? sync_directory(parent_directory(path)) : Result<>();
 }
 
-Result<> read_chunks(const Path& path, const std::function<void(std::string_view piece)>& each,
+Result<> read_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
                      const std::stop_token& stop) {
-  TRY(OpenFile file, OpenFile::open(path));
-  std::vector<char> piece(64 * 1024);
+  TRY(FileReader file, FileReader::open(path));
+  std::vector<char> chunk(64 * 1024);
   for (;;) {
-    TRYV(check_stop(stop));
-    TRY(const std::size_t got, file.read(piece.data(), piece.size()));
-    if (got == 0) return {};
-    each({piece.data(), got});
+    TRYV(check_not_stopped(stop));
+    TRY(const std::size_t bytes_read, file.read(chunk.data(), chunk.size()));
+    if (bytes_read == 0) return {};
+    on_chunk({chunk.data(), bytes_read});
   }
 }
 
-Result<OpenFile> OpenFile::open(const Path& path) {
+Result<FileReader> FileReader::open(const Path& path) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return system_failure<errors::FileReadFailed>(path, errno);
-  return OpenFile(path, fd);
+  if (fd < 0) return errno_error<errors::FileReadFailed>(path, errno);
+  return FileReader(path, fd);
 }
 
-OpenFile::~OpenFile() {
+FileReader::~FileReader() {
   if (fd_ >= 0) ::close(fd_);
 }
 
-Result<std::size_t> OpenFile::read(char* to, std::size_t size) {
+Result<std::size_t> FileReader::read(char* buffer, std::size_t size) {
   for (;;) {
-    const ssize_t got = ::read(fd_, to, size);
-    if (got >= 0) return static_cast<std::size_t>(got);
-    if (errno != EINTR) return system_failure<errors::FileReadFailed>(path_, errno);
+    const ssize_t bytes_read = ::read(fd_, buffer, size);
+    if (bytes_read >= 0) return static_cast<std::size_t>(bytes_read);
+    if (errno != EINTR) return errno_error<errors::FileReadFailed>(path_, errno);
   }
 }
 
-Result<NewFile> NewFile::create(const Path& path, unsigned mode) {
+Result<FileWriter> FileWriter::create(const Path& path, unsigned mode) {
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  if (fd < 0) return system_failure<errors::FileWriteFailed>(path, errno);
-  return NewFile(path, fd);
+  if (fd < 0) return errno_error<errors::FileWriteFailed>(path, errno);
+  return FileWriter(path, fd);
 }
 
-NewFile::~NewFile() {
+FileWriter::~FileWriter() {
   if (fd_ < 0) return;
   ::close(fd_);
   ::unlink(path_.c_str());
 }
 
-Result<> NewFile::write(std::string_view bytes) {
-  if (const int error = write_all(fd_, bytes); error != 0) return system_failure<errors::FileWriteFailed>(path_, error);
-  not_written_back_ += bytes.size();
-  if (not_written_back_ < kWrittenOutAtOnce) return {};
-  not_written_back_ = 0;
-  return write_back(path_, fd_);
+Result<> FileWriter::write(std::string_view bytes) {
+  if (const int error = write_all(fd_, bytes); error != 0) return errno_error<errors::FileWriteFailed>(path_, error);
+  unflushed_bytes_ += bytes.size();
+  if (unflushed_bytes_ < kFlushThresholdBytes) return {};
+  unflushed_bytes_ = 0;
+  return flush_dirty_pages(path_, fd_);
 }
 
-Result<> NewFile::finish() {
-  if (::fsync(fd_) != 0) return system_failure<errors::FileWriteFailed>(path_, errno);
+Result<> FileWriter::finish() {
+  if (::fsync(fd_) != 0) return errno_error<errors::FileWriteFailed>(path_, errno);
   ::close(std::exchange(fd_, -1));
-  auto synced = sync_directory(folder_of(path_));
+  auto synced = sync_directory(parent_directory(path_));
   if (!synced) ::unlink(path_.c_str());
   return synced;
 }
 
 Result<> write_file(const Path& path, std::string_view content, unsigned mode) {
-  const Path beside = new_name_beside(path);
-  const auto give_up = [&](int error) {
-    ::unlink(beside.c_str());
-    return system_failure<errors::FileWriteFailed>(path, error);
+  const Path temp_path = make_sibling_temp_path(path);
+  const auto clean_up_and_fail = [&](int error) {
+    ::unlink(temp_path.c_str());
+    return errno_error<errors::FileWriteFailed>(path, error);
   };
   {
-    const Descriptor file(::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
-    if (file.get() < 0) return system_failure<errors::FileWriteFailed>(path, errno);
-    if (::fchmod(file.get(), mode) != 0) return give_up(errno);
-    if (const int error = write_all(file.get(), content); error != 0) return give_up(error);
-    if (::fsync(file.get()) != 0) return give_up(errno);
+    const UniqueFd file(::open(temp_path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
+    if (file.get() < 0) return errno_error<errors::FileWriteFailed>(path, errno);
+    if (::fchmod(file.get(), mode) != 0) return clean_up_and_fail(errno);
+    if (const int error = write_all(file.get(), content); error != 0) return clean_up_and_fail(error);
+    if (::fsync(file.get()) != 0) return clean_up_and_fail(errno);
   }
-  if (::rename(beside.c_str(), path.c_str()) != 0) return give_up(errno);
-  return sync_directory(folder_of(path));
+  if (::rename(temp_path.c_str(), path.c_str()) != 0) return clean_up_and_fail(errno);
+  return sync_directory(parent_directory(path));
 }
 
-Result<OutputFile> OutputFile::open(const Path& named, unsigned mode) {
-  const Path path = behind_links(named);
-  Path beside = new_name_beside(path);
-  struct stat there{};
-  if (::stat(path.c_str(), &there) != 0) {
-    if (errno != ENOENT) return system_failure<errors::FileWriteFailed>(named, errno);
-    const int fd = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-    if (fd < 0) return system_failure<errors::FileWriteFailed>(named, errno);
-    return OutputFile(path, std::move(beside), fd);
+Result<OutputFile> OutputFile::open(const Path& requested_path, unsigned mode) {
+  const Path path = resolve_symlinks(requested_path);
+  Path temp_path = make_sibling_temp_path(path);
+  struct stat existing{};
+  if (::stat(path.c_str(), &existing) != 0) {
+    if (errno != ENOENT) return errno_error<errors::FileWriteFailed>(requested_path, errno);
+    const int fd = ::open(temp_path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+    if (fd < 0) return errno_error<errors::FileWriteFailed>(requested_path, errno);
+    return OutputFile(path, std::move(temp_path), fd);
   }
-  if (const int fd = open_twin(beside, path, there); fd >= 0) return OutputFile(path, std::move(beside), fd);
+  if (const int fd = create_replacement_file(temp_path, path, existing); fd >= 0) return OutputFile(path, std::move(temp_path), fd);
   const int fd = ::open(path.c_str(), O_WRONLY | O_TRUNC | O_NOCTTY | O_CLOEXEC);
-  if (fd < 0) return system_failure<errors::FileWriteFailed>(named, errno);
+  if (fd < 0) return errno_error<errors::FileWriteFailed>(requested_path, errno);
   return OutputFile(path, {}, fd);
 }
 
 OutputFile::OutputFile(OutputFile&& other) noexcept
-    : path_(std::move(other.path_)), beside_(std::exchange(other.beside_, {})), fd_(std::exchange(other.fd_, -1)) {}
+    : path_(std::move(other.path_)), temp_path_(std::exchange(other.temp_path_, {})), fd_(std::exchange(other.fd_, -1)) {}
 
 OutputFile::~OutputFile() {
   if (fd_ >= 0) ::close(fd_);
-  if (!beside_.empty()) ::unlink(beside_.c_str());
+  if (!temp_path_.empty()) ::unlink(temp_path_.c_str());
 }
 
 Result<> OutputFile::write(std::string_view bytes) {
-  if (const int error = write_all(fd_, bytes); error != 0) return system_failure<errors::FileWriteFailed>(path_, error);
+  if (const int error = write_all(fd_, bytes); error != 0) return errno_error<errors::FileWriteFailed>(path_, error);
   return {};
 }
 
 Result<> OutputFile::finish() {
   const bool synced = ::fsync(fd_) == 0 || errno == EINVAL || errno == EROFS;  // devices and pipes cannot be synced
-  if (!synced || ::close(std::exchange(fd_, -1)) != 0) return system_failure<errors::FileWriteFailed>(path_, errno);
-  if (beside_.empty()) return {};
-  if (::rename(beside_.c_str(), path_.c_str()) == 0) {
-    beside_.clear();
-    return sync_directory(folder_of(path_));
+  if (!synced || ::close(std::exchange(fd_, -1)) != 0) return errno_error<errors::FileWriteFailed>(path_, errno);
+  if (temp_path_.empty()) return {};
+  if (::rename(temp_path_.c_str(), path_.c_str()) == 0) {
+    temp_path_.clear();
+    return sync_directory(parent_directory(path_));
   }
-  if (errno != EBUSY) return system_failure<errors::FileWriteFailed>(path_, errno);
+  if (errno != EBUSY) return errno_error<errors::FileWriteFailed>(path_, errno);
   // A bind-mounted file, as in a container, cannot be replaced: overwrite it.
-  TRY(const std::string content, read_file(beside_));
-  const Descriptor file(::open(path_.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC));
-  if (file.get() < 0) return system_failure<errors::FileWriteFailed>(path_, errno);
+  TRY(const std::string content, read_file(temp_path_));
+  const UniqueFd file(::open(path_.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC));
+  if (file.get() < 0) return errno_error<errors::FileWriteFailed>(path_, errno);
   if (const int error = write_all(file.get(), content); error != 0)
-    return system_failure<errors::FileWriteFailed>(path_, error);
-  if (::fsync(file.get()) != 0) return system_failure<errors::FileWriteFailed>(path_, errno);
+    return errno_error<errors::FileWriteFailed>(path_, error);
+  if (::fsync(file.get()) != 0) return errno_error<errors::FileWriteFailed>(path_, errno);
   return {};
 }
 
@@ -241,12 +241,12 @@ Result<> write_output_file(const Path& path, std::string_view content, unsigned 
 }
 
 Result<> copy_file(const Path& from, const Path& to, unsigned mode, const std::stop_token& stop) {
-  TRY(NewFile copy, NewFile::create(to, mode));
+  TRY(FileWriter copy, FileWriter::create(to, mode));
   Result<> written;
   TRYV(read_chunks(
       from,
-      [&](std::string_view piece) {
-        if (written) written = copy.write(piece);
+      [&](std::string_view chunk) {
+        if (written) written = copy.write(chunk);
       },
       stop));
   TRYV(written);
@@ -254,20 +254,20 @@ Result<> copy_file(const Path& from, const Path& to, unsigned mode, const std::s
 }
 
 Result<> sync_file(const Path& path) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0 || ::fsync(file.get()) != 0) return system_failure<errors::FileSyncFailed>(path, errno);
+  const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.get() < 0 || ::fsync(file.get()) != 0) return errno_error<errors::FileSyncFailed>(path, errno);
   return {};
 }
 
-Result<> write_back(const Path& path) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0) return system_failure<errors::FileWriteFailed>(path, errno);
-  return write_back(path, file.get());
+Result<> flush_dirty_pages(const Path& path) {
+  const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.get() < 0) return errno_error<errors::FileWriteFailed>(path, errno);
+  return flush_dirty_pages(path, file.get());
 }
 
 Result<> move_file(const Path& from, const Path& to) {
-  if (::rename(from.c_str(), to.c_str()) != 0) return system_failure<errors::FileRenameFailed>(from, errno);
-  return sync_directory(folder_of(to));
+  if (::rename(from.c_str(), to.c_str()) != 0) return errno_error<errors::FileRenameFailed>(from, errno);
+  return sync_directory(parent_directory(to));
 }
 
 Result<> remove_tree(const Path& path) {
@@ -282,44 +282,44 @@ Result<> make_directories(const Path& path, unsigned mode) {
   if (std::filesystem::is_directory(path, error)) return {};
   if (path.has_parent_path() && path.parent_path() != path) TRYV(make_directories(path.parent_path(), mode));
   if (::mkdir(path.c_str(), mode) != 0 && errno != EEXIST)
-    return system_failure<errors::FolderCreateFailed>(path, errno);
-  if (!std::filesystem::is_directory(path, error)) return system_failure<errors::FolderCreateFailed>(path, ENOTDIR);
-  return sync_directory(folder_of(path));
+    return errno_error<errors::FolderCreateFailed>(path, errno);
+  if (!std::filesystem::is_directory(path, error)) return errno_error<errors::FolderCreateFailed>(path, ENOTDIR);
+  return sync_directory(parent_directory(path));
 }
 
 Result<> sync_directory(const Path& path) {
-  const Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.get() < 0) return system_failure<errors::FolderOpenFailed>(path, errno);
-  if (::fsync(folder.get()) != 0) return system_failure<errors::FolderSyncFailed>(path, errno);
+  const UniqueFd directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (directory.get() < 0) return errno_error<errors::FolderOpenFailed>(path, errno);
+  if (::fsync(directory.get()) != 0) return errno_error<errors::FolderSyncFailed>(path, errno);
   return {};
 }
 
-Result<std::uint64_t> free_space(const Path& path) {
+Result<std::uint64_t> free_disk_bytes(const Path& path) {
   struct statvfs info{};
-  if (::statvfs(path.c_str(), &info) != 0) return system_failure<errors::FreeDiskSpaceUnknown>(path, errno);
+  if (::statvfs(path.c_str(), &info) != 0) return errno_error<errors::FreeDiskSpaceUnknown>(path, errno);
   return static_cast<std::uint64_t>(info.f_bavail) * info.f_frsize;
 }
 
 std::uint64_t directory_size(const Path& path) noexcept {
   std::uint64_t total = 0;
   std::error_code error;
-  std::filesystem::recursive_directory_iterator at(path, error);
+  std::filesystem::recursive_directory_iterator it(path, error);
   const std::filesystem::recursive_directory_iterator end;
-  while (!error && at != end) {
-    std::error_code gone;  // files may disappear while the folder is read
-    if (at->is_regular_file(gone)) {
-      const auto size = at->file_size(gone);
-      if (!gone) total += size;
+  while (!error && it != end) {
+    std::error_code entry_error;  // files may disappear while the folder is read
+    if (it->is_regular_file(entry_error)) {
+      const auto size = it->file_size(entry_error);
+      if (!entry_error) total += size;
     }
-    at.increment(error);
+    it.increment(error);
   }
   return total;
 }
 
-Result<TempDirectory> TempDirectory::make() {
-  const char* folder = std::getenv("TMPDIR");
-  std::string pattern = Path(folder != nullptr && *folder != '\0' ? folder : "/tmp") / "config-center-XXXXXX";
-  if (::mkdtemp(pattern.data()) == nullptr) return system_failure<errors::FolderCreateFailed>(pattern, errno);
+Result<TempDirectory> TempDirectory::create() {
+  const char* directory = std::getenv("TMPDIR");
+  std::string pattern = Path(directory != nullptr && *directory != '\0' ? directory : "/tmp") / "config-center-XXXXXX";
+  if (::mkdtemp(pattern.data()) == nullptr) return errno_error<errors::FolderCreateFailed>(pattern, errno);
   return TempDirectory(Path(pattern));
 }
 

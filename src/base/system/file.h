@@ -24,50 +24,50 @@ Result<> write_file(const Path& path, std::string_view content, unsigned mode = 
 // Appends to a file, or creates it. Synced. After an error the file has its old length, if the disk permits that.
 Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode);
 
-// For large files: calls `each` with one piece of the content after the other. unavailable once `stop` is requested.
-Result<> read_chunks(const Path& path, const std::function<void(std::string_view piece)>& each,
+// For large files: calls `on_chunk` with one piece of the content after the other. unavailable once `stop` is requested.
+Result<> read_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
                      const std::stop_token& stop = {});
 // Synced; `to` must not exist, and does not exist after an error. unavailable once `stop` is requested.
 Result<> copy_file(const Path& from, const Path& to, unsigned mode = 0644, const std::stop_token& stop = {});
 
 // A file opened for reading. It stays readable when it is removed or replaced. Movable.
-class OpenFile {
+class FileReader {
  public:
-  static Result<OpenFile> open(const Path& path);
-  ~OpenFile();
-  OpenFile(OpenFile&& other) noexcept : path_(std::move(other.path_)), fd_(std::exchange(other.fd_, -1)) {}
-  OpenFile& operator=(OpenFile&&) = delete;
+  static Result<FileReader> open(const Path& path);
+  ~FileReader();
+  FileReader(FileReader&& other) noexcept : path_(std::move(other.path_)), fd_(std::exchange(other.fd_, -1)) {}
+  FileReader& operator=(FileReader&&) = delete;
 
-  Result<std::size_t> read(char* to, std::size_t size);  // 0 at the end of the file
+  Result<std::size_t> read(char* buffer, std::size_t size);  // 0 at the end of the file
 
  private:
-  OpenFile(Path path, int fd) : path_(std::move(path)), fd_(fd) {}
+  FileReader(Path path, int fd) : path_(std::move(path)), fd_(fd) {}
   Path path_;
   int fd_;
 };
 
-// A new file for large content. Written data is flushed to the disk continuously, as by write_back(). Movable.
-class NewFile {
+// A new file for large content. Written data is flushed to the disk continuously, as by flush_dirty_pages(). Movable.
+class FileWriter {
  public:
-  static Result<NewFile> create(const Path& path, unsigned mode = 0644);  // already_exists
-  ~NewFile();                                                             // removes the file unless finish() was called
-  NewFile(NewFile&& other) noexcept : path_(std::move(other.path_)), fd_(std::exchange(other.fd_, -1)) {}
-  NewFile& operator=(NewFile&&) = delete;
+  static Result<FileWriter> create(const Path& path, unsigned mode = 0644);  // already_exists
+  ~FileWriter();                                                             // removes the file unless finish() was called
+  FileWriter(FileWriter&& other) noexcept : path_(std::move(other.path_)), fd_(std::exchange(other.fd_, -1)) {}
+  FileWriter& operator=(FileWriter&&) = delete;
 
   Result<> write(std::string_view bytes);
   Result<> finish();  // syncs the file; call it once, at the end
 
  private:
-  NewFile(Path path, int fd) : path_(std::move(path)), fd_(fd) {}
+  FileWriter(Path path, int fd) : path_(std::move(path)), fd_(fd) {}
   Path path_;
   int fd_;
-  std::size_t not_written_back_ = 0;  // bytes
+  std::size_t unflushed_bytes_ = 0;  // bytes
 };
 
 Result<> sync_file(const Path& path);
 // Starts writing the file's data to the disk, and waits for it. Call it after each part of a large file: one sync at
 // the end would block other writers for long. It does not make the data durable: see sync_file().
-Result<> write_back(const Path& path);
+Result<> flush_dirty_pages(const Path& path);
 Result<> move_file(const Path& from, const Path& to);  // within one file system; replaces `to`; synced
 
 // An output file that the user has named. A regular file is replaced atomically, as by write_file(), and keeps its mode
@@ -85,9 +85,9 @@ class OutputFile {
   Result<> finish();  // call it once, at the end
 
  private:
-  OutputFile(Path path, Path beside, int fd) : path_(std::move(path)), beside_(std::move(beside)), fd_(fd) {}
+  OutputFile(Path path, Path temp_path, int fd) : path_(std::move(path)), temp_path_(std::move(temp_path)), fd_(fd) {}
   Path path_;    // with links followed
-  Path beside_;  // the temporary file that will replace it; empty if it is written in place
+  Path temp_path_;  // the temporary file that will replace it; empty if it is written in place
   int fd_;
 };
 Result<> write_output_file(const Path& path, std::string_view content, unsigned mode = 0666);
@@ -98,14 +98,14 @@ Result<> remove_tree(const Path& path);
 // Creates all missing folders, and syncs each.
 Result<> make_directories(const Path& path, unsigned mode = 0755);
 Result<> sync_directory(const Path& path);
-Result<std::uint64_t> free_space(const Path& path);       // bytes available to an unprivileged process
+Result<std::uint64_t> free_disk_bytes(const Path& path);       // bytes available to an unprivileged process
 std::uint64_t directory_size(const Path& path) noexcept;  // total size of the files in it; 0 if it does not exist
 
 // A new folder under $TMPDIR. The destructor removes it with its content. Movable.
 class TempDirectory {
  public:
-  static Result<TempDirectory> make();
-  TempDirectory() : TempDirectory(make().value()) {}  // throws; for tests
+  static Result<TempDirectory> create();
+  TempDirectory() : TempDirectory(create().value()) {}  // throws; for tests
   ~TempDirectory();
   TempDirectory(TempDirectory&& other) noexcept : path_(std::exchange(other.path_, {})) {}
   TempDirectory& operator=(TempDirectory&&) = delete;

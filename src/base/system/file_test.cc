@@ -12,19 +12,19 @@
 namespace cc {
 namespace {
 
-std::size_t files_in(const Path& folder) {
+std::size_t files_in(const Path& directory) {
   return static_cast<std::size_t>(
-      std::distance(std::filesystem::directory_iterator(folder), std::filesystem::directory_iterator()));
+      std::distance(std::filesystem::directory_iterator(directory), std::filesystem::directory_iterator()));
 }
 
-struct stat status_of(const Path& path) {
+struct stat stat_file(const Path& path) {
   struct stat status{};
   EXPECT_EQ(::lstat(path.c_str(), &status), 0) << path;
   return status;
 }
 
-unsigned mode_of(const Path& path) {
-  return status_of(path).st_mode & 07777;
+unsigned file_mode(const Path& path) {
+  return stat_file(path).st_mode & 07777;
 }
 
 class Umask {
@@ -39,39 +39,39 @@ class Umask {
 };
 
 TEST(File, IsReplacedAtomicallyWithTheGivenMode) {
-  const TempDirectory folder;
-  const Path file = folder.path() / "a";
+  const TempDirectory directory;
+  const Path file = directory.path() / "a";
   ASSERT_TRUE(write_file(file, "one", 0600));
   ASSERT_TRUE(write_file(file, "two", 0600));
   EXPECT_EQ(read_file(file).value(), "two");
-  EXPECT_EQ(mode_of(file), 0600u);
-  EXPECT_EQ(directory_size(folder.path()), 3u);
-  EXPECT_EQ(files_in(folder.path()), 1u) << "nothing is left beside it";
-  const auto missing = read_file(folder.path() / "none");
+  EXPECT_EQ(file_mode(file), 0600u);
+  EXPECT_EQ(directory_size(directory.path()), 3u);
+  EXPECT_EQ(files_in(directory.path()), 1u) << "nothing is left beside it";
+  const auto missing = read_file(directory.path() / "none");
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, Code::not_found);
   EXPECT_NE(missing.error().message.find("none"), std::string::npos);
 }
 
 TEST(OutputFile, UsesTheUmaskForNewFiles) {
-  const TempDirectory folder;
+  const TempDirectory directory;
   const Umask mask(027);
-  ASSERT_TRUE(write_output_file(folder.path() / "a", "x"));
-  ASSERT_TRUE(write_output_file(folder.path() / "b", "x", 0600));
-  EXPECT_EQ(mode_of(folder.path() / "a"), 0640u);
-  EXPECT_EQ(mode_of(folder.path() / "b"), 0600u);
-  EXPECT_EQ(files_in(folder.path()), 2u);
+  ASSERT_TRUE(write_output_file(directory.path() / "a", "x"));
+  ASSERT_TRUE(write_output_file(directory.path() / "b", "x", 0600));
+  EXPECT_EQ(file_mode(directory.path() / "a"), 0640u);
+  EXPECT_EQ(file_mode(directory.path() / "b"), 0600u);
+  EXPECT_EQ(files_in(directory.path()), 2u);
 }
 
 TEST(OutputFile, KeepsModeAndOwnerAndReplacesAtomically) {
-  const TempDirectory folder;
-  const Path file = folder.path() / "a";
+  const TempDirectory directory;
+  const Path file = directory.path() / "a";
   ASSERT_TRUE(write_file(file, "old", 0604));
   const bool root = ::geteuid() == 0;
   if (root) ASSERT_EQ(::chown(file.c_str(), 65534, 65534), 0);
-  const struct stat before = status_of(file);
+  const struct stat before = stat_file(file);
   ASSERT_TRUE(write_output_file(file, "new"));
-  const struct stat after = status_of(file);
+  const struct stat after = stat_file(file);
   EXPECT_EQ(read_file(file).value(), "new");
   EXPECT_EQ(after.st_mode, before.st_mode);
   EXPECT_EQ(after.st_uid, before.st_uid);
@@ -80,8 +80,8 @@ TEST(OutputFile, KeepsModeAndOwnerAndReplacesAtomically) {
 }
 
 TEST(OutputFile, FollowsLinksAlsoToMissingFiles) {
-  const TempDirectory folder;
-  const Path target = folder.path() / "target", link = folder.path() / "link", relative = folder.path() / "relative";
+  const TempDirectory directory;
+  const Path target = directory.path() / "target", link = directory.path() / "link", relative = directory.path() / "relative";
   std::filesystem::create_symlink("target", relative);
   std::filesystem::create_symlink(relative, link);
   ASSERT_TRUE(write_output_file(link, "one"));
@@ -89,12 +89,12 @@ TEST(OutputFile, FollowsLinksAlsoToMissingFiles) {
   ASSERT_TRUE(write_output_file(link, "two"));
   EXPECT_EQ(read_file(target).value(), "two");
   EXPECT_TRUE(std::filesystem::is_symlink(link) && std::filesystem::is_symlink(relative));
-  EXPECT_EQ(files_in(folder.path()), 3u);
+  EXPECT_EQ(files_in(directory.path()), 3u);
 }
 
 TEST(OutputFile, IsOverwrittenInPlaceIfItHasHardLinks) {
-  const TempDirectory folder;
-  const Path file = folder.path() / "a", other = folder.path() / "b";
+  const TempDirectory directory;
+  const Path file = directory.path() / "a", other = directory.path() / "b";
   ASSERT_TRUE(write_file(file, "something long"));
   std::filesystem::create_hard_link(file, other);
   ASSERT_TRUE(write_output_file(file, "new"));
@@ -102,35 +102,35 @@ TEST(OutputFile, IsOverwrittenInPlaceIfItHasHardLinks) {
 }
 
 TEST(OutputFile, WritesToPipesAndDevices) {
-  const TempDirectory folder;
-  const Path pipe = folder.path() / "pipe";
+  const TempDirectory directory;
+  const Path pipe = directory.path() / "pipe";
   ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);
   Result<std::string> read;
   std::thread reader([&] { read = read_file(pipe); });
   EXPECT_TRUE(write_output_file(pipe, "through the pipe"));
   reader.join();
   EXPECT_EQ(read.value(), "through the pipe");
-  EXPECT_TRUE(S_ISFIFO(status_of(pipe).st_mode));
+  EXPECT_TRUE(S_ISFIFO(stat_file(pipe).st_mode));
 
-  const struct stat before = status_of("/dev/null");
+  const struct stat before = stat_file("/dev/null");
   EXPECT_TRUE(write_output_file("/dev/null", "away"));
-  EXPECT_EQ(status_of("/dev/null").st_mode, before.st_mode);
+  EXPECT_EQ(stat_file("/dev/null").st_mode, before.st_mode);
   const auto full = write_output_file("/dev/full", "no room");
   ASSERT_FALSE(full);
   EXPECT_EQ(full.error().code, Code::unavailable);
 }
 
 TEST(OutputFile, SupportsTheLongestFileName) {
-  const TempDirectory folder;
-  const Path file = folder.path() / std::string(255, 'n');
+  const TempDirectory directory;
+  const Path file = directory.path() / std::string(255, 'n');
   ASSERT_TRUE(write_output_file(file, "x"));
   ASSERT_TRUE(write_file(file, "y"));
   EXPECT_EQ(read_file(file).value(), "y");
 }
 
 TEST(OutputFile, KeepsTheOldContentIfNotFinished) {
-  const TempDirectory folder;
-  const Path file = folder.path() / "a";
+  const TempDirectory directory;
+  const Path file = directory.path() / "a";
   ASSERT_TRUE(write_file(file, "old"));
   {
     auto writing = OutputFile::open(file);
@@ -138,49 +138,49 @@ TEST(OutputFile, KeepsTheOldContentIfNotFinished) {
     ASSERT_TRUE(writing->write("half"));
   }
   EXPECT_EQ(read_file(file).value(), "old");
-  EXPECT_EQ(files_in(folder.path()), 1u);
-  EXPECT_FALSE(write_output_file(folder.path(), "a folder is no file"));
-  EXPECT_FALSE(write_output_file(folder.path() / "none" / "a", "x"));
+  EXPECT_EQ(files_in(directory.path()), 1u);
+  EXPECT_FALSE(write_output_file(directory.path(), "a folder is no file"));
+  EXPECT_FALSE(write_output_file(directory.path() / "none" / "a", "x"));
 }
 
 TEST(TempDirectory, IsRemovedWithItsContentAndReportsErrors) {
   Path path;
   {
-    const TempDirectory folder;
-    path = folder.path();
+    const TempDirectory directory;
+    path = directory.path();
     ASSERT_TRUE(write_file(path / "a", "x"));
   }
   EXPECT_FALSE(std::filesystem::exists(path));
   const char* before = std::getenv("TMPDIR");
-  const std::string kept = before != nullptr ? before : "";
+  const std::string saved = before != nullptr ? before : "";
   ::setenv("TMPDIR", "/nonexistent", 1);
-  const auto none = TempDirectory::make();
-  before != nullptr ? ::setenv("TMPDIR", kept.c_str(), 1) : ::unsetenv("TMPDIR");
+  const auto none = TempDirectory::create();
+  before != nullptr ? ::setenv("TMPDIR", saved.c_str(), 1) : ::unsetenv("TMPDIR");
   ASSERT_FALSE(none);
   EXPECT_NE(none.error().message.find("/nonexistent"), std::string::npos);
 }
 
 TEST(NewFile, ExistsOnlyAfterItWasFinished) {
-  const TempDirectory folder;
-  const Path path = folder.path() / "new";
+  const TempDirectory directory;
+  const Path path = directory.path() / "new";
   {
-    auto file = NewFile::create(path, 0600);
+    auto file = FileWriter::create(path, 0600);
     ASSERT_TRUE(file);
     EXPECT_TRUE(file->write("half"));
   }
   EXPECT_FALSE(std::filesystem::exists(path));
-  auto file = NewFile::create(path, 0600);
+  auto file = FileWriter::create(path, 0600);
   ASSERT_TRUE(file);
   EXPECT_TRUE(file->write("one "));
   EXPECT_TRUE(file->write("two"));
   EXPECT_TRUE(file->finish());
   EXPECT_EQ(read_file(path), "one two");
-  EXPECT_EQ(NewFile::create(path).error().code, Code::already_exists);
+  EXPECT_EQ(FileWriter::create(path).error().code, Code::already_exists);
 }
 
 TEST(NewFile, ContainsAllWritesLargeAndSmall) {
-  const TempDirectory folder;
-  auto file = NewFile::create(folder.path() / "new");
+  const TempDirectory directory;
+  auto file = FileWriter::create(directory.path() / "new");
   ASSERT_TRUE(file);
   std::string all;
   for (const std::size_t size : {1u, 3u << 20, 700'000u, 700'000u, 5u}) {
@@ -188,31 +188,31 @@ TEST(NewFile, ContainsAllWritesLargeAndSmall) {
     ASSERT_TRUE(file->write(std::string_view(all).substr(all.size() - size)));
   }
   ASSERT_TRUE(file->finish());
-  EXPECT_TRUE(read_file(folder.path() / "new") == all);
+  EXPECT_TRUE(read_file(directory.path() / "new") == all);
 }
 
 TEST(WriteBack, KeepsTheContentAndReportsAMissingFile) {
-  const TempDirectory folder;
-  const Path path = folder.path() / "file";
+  const TempDirectory directory;
+  const Path path = directory.path() / "file";
   ASSERT_TRUE(write_file(path, "abc"));
-  EXPECT_TRUE(write_back(path));
+  EXPECT_TRUE(flush_dirty_pages(path));
   EXPECT_EQ(read_file(path), "abc");
-  EXPECT_EQ(write_back(folder.path() / "none").error().code, Code::not_found);
+  EXPECT_EQ(flush_dirty_pages(directory.path() / "none").error().code, Code::not_found);
 }
 
 TEST(OpenFile, CanBeReadCompletelyAfterItsDeletion) {
-  const TempDirectory folder;
-  const Path path = folder.path() / "file";
+  const TempDirectory directory;
+  const Path path = directory.path() / "file";
   ASSERT_TRUE(write_file(path, "abcdef"));
-  auto file = OpenFile::open(path);
+  auto file = FileReader::open(path);
   ASSERT_TRUE(file);
   std::filesystem::remove(path);
-  char piece[4];
-  EXPECT_EQ(file->read(piece, 4), 4u);
-  EXPECT_EQ(std::string_view(piece, 4), "abcd");
-  EXPECT_EQ(file->read(piece, 4), 2u);
-  EXPECT_EQ(file->read(piece, 4), 0u);
-  EXPECT_EQ(OpenFile::open(path).error().code, Code::not_found);
+  char chunk[4];
+  EXPECT_EQ(file->read(chunk, 4), 4u);
+  EXPECT_EQ(std::string_view(chunk, 4), "abcd");
+  EXPECT_EQ(file->read(chunk, 4), 2u);
+  EXPECT_EQ(file->read(chunk, 4), 0u);
+  EXPECT_EQ(FileReader::open(path).error().code, Code::not_found);
 }
 
 }  // namespace

@@ -14,12 +14,12 @@ Result<HostAndPort> parse_host_and_port(std::string_view text) {
   if (bracketed) host = host.substr(1, host.size() - 2);
   const auto port = parse_uint(text.substr(colon == std::string_view::npos ? text.size() : colon + 1), "");
   if (host.empty() || (!bracketed && host.contains(':')) || !port || *port > 65535) {
-    return fail(errors::NotHostAndPort{.text = printable(text, 200)});
+    return fail(errors::NotHostAndPort{.text = escape_unprintable(text, 200)});
   }
   return HostAndPort{std::string(host), static_cast<std::uint16_t>(*port)};
 }
 
-std::string host_and_port(std::string_view host, std::uint16_t port) {
+std::string format_host_and_port(std::string_view host, std::uint16_t port) {
   return host.contains(':') ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
 }
 

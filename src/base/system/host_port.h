@@ -17,6 +17,6 @@ struct HostAndPort {
 // Parses host:port, or [host]:port for IPv6. invalid_argument for anything else.
 Result<HostAndPort> parse_host_and_port(std::string_view text);
 // Formats host:port, or [host]:port for IPv6.
-std::string host_and_port(std::string_view host, std::uint16_t port);
+std::string format_host_and_port(std::string_view host, std::uint16_t port);
 
 }  // namespace cc

@@ -21,17 +21,17 @@ namespace cc {
 namespace {
 
 // "" if it is not an IP address.
-std::string address_text(const sockaddr* address) {
+std::string format_sockaddr(const sockaddr* address) {
   if (address == nullptr || (address->sa_family != AF_INET && address->sa_family != AF_INET6)) return "";
   std::array<char, NI_MAXHOST> text{};
   const socklen_t size = address->sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
   if (::getnameinfo(address, size, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) != 0) return "";
-  const std::string whole = text.data();
-  return whole.substr(0, whole.find('%'));  // without the zone of a link-local address
+  const std::string with_zone = text.data();
+  return with_zone.substr(0, with_zone.find('%'));  // without the zone of a link-local address
 }
 
 // The two functions below take a UDP socket, and return 0 for a local address, otherwise a value of errno.
-constexpr in_port_t kProbedPort = 9;  // any port: connect() only looks up the route
+constexpr in_port_t kProbePort = 9;  // any port: connect() only looks up the route
 
 // With ip_nonlocal_bind, bind() accepts all addresses. But only a local one can be the source of a route.
 int probe_local_ipv4(int fd, const IpAddress& address) {
@@ -39,7 +39,7 @@ int probe_local_ipv4(int fd, const IpAddress& address) {
   to.sin_family = AF_INET;
   std::memcpy(&to.sin_addr, address.data() + address.size() - sizeof to.sin_addr, sizeof to.sin_addr);
   if (::bind(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0) return errno;
-  to.sin_port = htons(kProbedPort);
+  to.sin_port = htons(kProbePort);
   return ::connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 ? 0 : errno;
 }
 
@@ -47,7 +47,7 @@ int probe_local_ipv4(int fd, const IpAddress& address) {
 int probe_local_ipv6(int fd, const IpAddress& address) {
   sockaddr_in6 to{}, from{};
   to.sin6_family = AF_INET6;
-  to.sin6_port = htons(kProbedPort);
+  to.sin6_port = htons(kProbePort);
   std::memcpy(&to.sin6_addr, address.data(), address.size());
   socklen_t size = sizeof from;
   if (::connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0) return errno;
@@ -63,15 +63,15 @@ std::string local_host_name() {
 }
 
 LocalAddresses local_addresses() {
-  LocalAddresses all;
+  LocalAddresses addresses;
   ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return all;
-  for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
-    std::string text = address_text(each->ifa_addr);
-    if (!text.empty()) ((each->ifa_flags & IFF_LOOPBACK) != 0 ? all.loopback : all.others).push_back(std::move(text));
+  if (::getifaddrs(&first) != 0) return addresses;
+  for (const ifaddrs* entry = first; entry != nullptr; entry = entry->ifa_next) {
+    std::string text = format_sockaddr(entry->ifa_addr);
+    if (!text.empty()) ((entry->ifa_flags & IFF_LOOPBACK) != 0 ? addresses.loopback : addresses.non_loopback).push_back(std::move(text));
   }
   ::freeifaddrs(first);
-  return all;
+  return addresses;
 }
 
 Result<bool> is_local_address(const IpAddress& address) {
@@ -91,11 +91,11 @@ std::vector<std::string> resolve_host(const std::string& name) {
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* first = nullptr;
   if (::getaddrinfo(name.c_str(), nullptr, &hints, &first) != 0) return {};
-  std::vector<std::string> all;
-  for (const addrinfo* each = first; each != nullptr; each = each->ai_next)
-    all.push_back(address_text(each->ai_addr));
+  std::vector<std::string> addresses;
+  for (const addrinfo* entry = first; entry != nullptr; entry = entry->ai_next)
+    addresses.push_back(format_sockaddr(entry->ai_addr));
   ::freeaddrinfo(first);
-  return all;
+  return addresses;
 }
 
 }  // namespace cc

@@ -13,7 +13,7 @@ std::string local_host_name();  // "localhost" if it has none
 
 // IP addresses of its network interfaces.
 struct LocalAddresses {
-  std::vector<std::string> loopback, others;
+  std::vector<std::string> loopback, non_loopback;
 };
 LocalAddresses local_addresses();
 

@@ -17,7 +17,7 @@ namespace cc {
 
 // A free port that is reserved until the process ends. It is below the ports that the system assigns to connections.
 // Other tests see the reservation as a socket with an abstract name, the same as in tests/harness/ports.py.
-inline std::uint16_t free_port() {
+inline std::uint16_t reserve_free_port() {
   const auto bind_to = [](int socket, const auto& address) {
     return ::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
   };
@@ -37,9 +37,9 @@ inline std::uint16_t free_port() {
   }
 }
 
-// 127.0.0.1 with a port of free_port().
-inline std::string free_address() {
-  return fmt::format("127.0.0.1:{}", free_port());
+// 127.0.0.1 with a port of reserve_free_port().
+inline std::string reserve_loopback_endpoint() {
+  return fmt::format("127.0.0.1:{}", reserve_free_port());
 }
 
 }  // namespace cc

@@ -16,13 +16,13 @@ locale_t new_utf8_locale() {
 }
 
 // glibc takes the folder only from LOCPATH. Child processes must not see it: their glibc is another one.
-locale_t new_utf8_locale_in(const Path& folder) {
-  std::optional<std::string> before;
-  if (const char* const value = std::getenv("LOCPATH")) before = value;
-  ::setenv("LOCPATH", folder.c_str(), 1);
+locale_t load_utf8_locale(const Path& directory) {
+  std::optional<std::string> previous;
+  if (const char* const value = std::getenv("LOCPATH")) previous = value;
+  ::setenv("LOCPATH", directory.c_str(), 1);
   locale_t locale = new_utf8_locale();
-  if (before) {
-    ::setenv("LOCPATH", before->c_str(), 1);
+  if (previous) {
+    ::setenv("LOCPATH", previous->c_str(), 1);
   } else {
     ::unsetenv("LOCPATH");
   }
@@ -31,28 +31,28 @@ locale_t new_utf8_locale_in(const Path& folder) {
 
 }  // namespace
 
-std::optional<Path> portable_folder() {
+std::optional<Path> portable_runtime_dir() {
   // AT_BASE is the address of the loader, or 0 if the kernel has started the loader itself, as the launcher asks it to.
   if (::getauxval(AT_BASE) != 0) return std::nullopt;
   Dl_info libc{};
   if (::dladdr(reinterpret_cast<void*>(&::getauxval), &libc) == 0) return std::nullopt;
-  Path folder = Path(libc.dli_fname).parent_path().lexically_normal();
+  Path directory = Path(libc.dli_fname).parent_path().lexically_normal();
   std::error_code error;
-  if (!std::filesystem::exists(folder / "ld.so", error)) return std::nullopt;
-  return folder;
+  if (!std::filesystem::exists(directory / "ld.so", error)) return std::nullopt;
+  return directory;
 }
 
-Path own_program(std::error_code& error) {
+Path executable_path(std::error_code& error) {
   error.clear();
   // There, /proc/self/exe is the loader.
-  if (const auto folder = portable_folder()) return (*folder / "../../bin/config-center").lexically_normal();
+  if (const auto directory = portable_runtime_dir()) return (*directory / "../../bin/config-center").lexically_normal();
   return std::filesystem::read_symlink("/proc/self/exe", error);
 }
 
 locale_t utf8_locale() {
   static locale_t locale = [] {
-    const auto folder = portable_folder();
-    return folder ? new_utf8_locale_in(*folder / "locale") : new_utf8_locale();
+    const auto directory = portable_runtime_dir();
+    return directory ? load_utf8_locale(*directory / "locale") : new_utf8_locale();
   }();
   return locale;
 }

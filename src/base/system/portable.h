@@ -13,10 +13,10 @@
 namespace cc {
 
 // The folder of these files. None if the program uses the libraries of the system.
-std::optional<Path> portable_folder();
+std::optional<Path> portable_runtime_dir();
 
 // The file that starts this program.
-Path own_program(std::error_code& error);
+Path executable_path(std::error_code& error);
 
 // The characters of the locale C.UTF-8, for uselocale(). Null if it is not installed. In the portable program, the
 // first call changes the environment for a moment: no other thread may run.

@@ -22,57 +22,57 @@
 namespace cc {
 namespace {
 
-constexpr std::chrono::milliseconds kLook{200};  // between two checks whether the deadline was cancelled
+constexpr std::chrono::milliseconds kCancelPollInterval{200};  // between two checks whether the deadline was cancelled
 
 // One end of a pipe.
-class End {
+class PipeEnd {
  public:
-  End() = default;
-  explicit End(int fd) : fd_(fd) {}
-  End(End&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-  End& operator=(End&& other) noexcept {
+  PipeEnd() = default;
+  explicit PipeEnd(int fd) : fd_(fd) {}
+  PipeEnd(PipeEnd&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
+  PipeEnd& operator=(PipeEnd&& other) noexcept {
     std::swap(fd_, other.fd_);
     return *this;
   }
-  ~End() { close(); }
+  ~PipeEnd() { close(); }
   void close() {
     if (fd_ >= 0) ::close(std::exchange(fd_, -1));
   }
   int fd() const { return fd_; }
-  bool open() const { return fd_ >= 0; }
+  bool is_open() const { return fd_ >= 0; }
 
  private:
   int fd_ = -1;
 };
 
 struct Pipe {
-  End read, write;
-  static Result<Pipe> make() {
+  PipeEnd read, write;
+  static Result<Pipe> create() {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0)
       return fail(errors::PipeCreateFailed{.cause = std::system_category().message(errno)});
-    return Pipe{.read = End(ends[0]), .write = End(ends[1])};
+    return Pipe{.read = PipeEnd(ends[0]), .write = PipeEnd(ends[1])};
   }
   // A socket pair, because writing to a closed pipe would raise SIGPIPE.
-  static Result<Pipe> make_for_input() {
+  static Result<Pipe> create_socket_pair() {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
       return fail(errors::PipeCreateFailed{.cause = std::system_category().message(errno)});
-    return Pipe{.read = End(ends[0]), .write = End(ends[1])};
+    return Pipe{.read = PipeEnd(ends[0]), .write = PipeEnd(ends[1])};
   }
 };
 
-void never_wait(const End& end) {
+void set_nonblocking(const PipeEnd& end) {
   ::fcntl(end.fd(), F_SETFL, ::fcntl(end.fd(), F_GETFL) | O_NONBLOCK);
 }
 
 // Reads the available data; closes the end at end of file.
-void take(End& from, std::string& into) {
+void read_available(PipeEnd& from, std::string& out) {
   std::array<char, 65536> buffer;
   for (;;) {
     const ssize_t count = ::read(from.fd(), buffer.data(), buffer.size());
     if (count > 0) {
-      into.append(buffer.data(), static_cast<std::size_t>(count));
+      out.append(buffer.data(), static_cast<std::size_t>(count));
     } else if (count < 0 && errno == EINTR) {
       continue;
     } else {
@@ -83,7 +83,7 @@ void take(End& from, std::string& into) {
 }
 
 // Writes as much as possible. Closes the end when everything is sent or the reader has closed it.
-void give(End& to, std::string_view& input) {
+void write_available(PipeEnd& to, std::string_view& input) {
   while (!input.empty()) {
     const ssize_t count = ::send(to.fd(), input.data(), input.size(), MSG_NOSIGNAL);
     if (count < 0 && errno == EINTR) continue;
@@ -94,12 +94,12 @@ void give(End& to, std::string_view& input) {
   to.close();
 }
 
-Result<pid_t> start(const std::vector<std::string>& arguments, const ProcessVariables& variables, const Pipe& in,
+Result<pid_t> spawn_process(const std::vector<std::string>& arguments, const EnvironmentVariables& variables, const Pipe& in,
                     const Pipe& out, const Pipe& err) {
-  std::vector<std::string> words = arguments;
-  const std::vector<char*> pointers = null_terminated_array(words);
-  std::vector<std::string> environment = environment_with(variables);
-  const std::vector<char*> environment_pointers = null_terminated_array(environment);
+  std::vector<std::string> argv_storage = arguments;
+  const std::vector<char*> pointers = make_argv(argv_storage);
+  std::vector<std::string> environment = build_environ(variables);
+  const std::vector<char*> environment_pointers = make_argv(environment);
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_adddup2(&actions, in.read.fd(), STDIN_FILENO);
@@ -130,7 +130,7 @@ Result<pid_t> start(const std::vector<std::string>& arguments, const ProcessVari
   return child;
 }
 
-int wait_for(pid_t child) {
+int wait_for_exit(pid_t child) {
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
@@ -140,36 +140,36 @@ int wait_for(pid_t child) {
 }  // namespace
 
 Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std::string_view input,
-                                  const Deadline& until, const ProcessVariables& variables) {
-  TRY(Pipe in, Pipe::make_for_input());
-  TRY(Pipe out, Pipe::make());
-  TRY(Pipe err, Pipe::make());
-  TRY(const pid_t child, start(arguments, variables, in, out, err));
+                                  const Deadline& deadline, const EnvironmentVariables& variables) {
+  TRY(Pipe in, Pipe::create_socket_pair());
+  TRY(Pipe out, Pipe::create());
+  TRY(Pipe err, Pipe::create());
+  TRY(const pid_t child, spawn_process(arguments, variables, in, out, err));
   in.read.close();
   out.write.close();
   err.write.close();
-  never_wait(in.write);
-  never_wait(out.read);
-  never_wait(err.read);
-  ProcessResult finished;
-  give(in.write, input);
-  while (out.read.open() || err.read.open()) {
-    if (until.passed()) {
+  set_nonblocking(in.write);
+  set_nonblocking(out.read);
+  set_nonblocking(err.read);
+  ProcessResult result;
+  write_available(in.write, input);
+  while (out.read.is_open() || err.read.is_open()) {
+    if (deadline.is_expired()) {
       ::kill(-child, SIGKILL);
-      wait_for(child);
+      wait_for_exit(child);
       return fail(errors::ProcessTimedOut{.program = arguments.front()});
     }
     // poll() ignores entries with fd -1, which are closed.
     std::array<pollfd, 3> ends{{{.fd = out.read.fd(), .events = POLLIN, .revents = 0},
                                 {.fd = err.read.fd(), .events = POLLIN, .revents = 0},
                                 {.fd = in.write.fd(), .events = POLLOUT, .revents = 0}}};
-    ::poll(ends.data(), ends.size(), static_cast<int>(std::min(kLook, until.left()).count()));
-    if (ends[0].revents != 0) take(out.read, finished.output);
-    if (ends[1].revents != 0) take(err.read, finished.errors);
-    if (ends[2].revents != 0) give(in.write, input);
+    ::poll(ends.data(), ends.size(), static_cast<int>(std::min(kCancelPollInterval, deadline.remaining()).count()));
+    if (ends[0].revents != 0) read_available(out.read, result.stdout_text);
+    if (ends[1].revents != 0) read_available(err.read, result.stderr_text);
+    if (ends[2].revents != 0) write_available(in.write, input);
   }
-  finished.status = wait_for(child);
-  return finished;
+  result.exit_code = wait_for_exit(child);
+  return result;
 }
 
 }  // namespace cc

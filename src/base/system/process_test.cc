@@ -12,28 +12,28 @@ using testing::HasSubstr;
 TEST(Process, ReturnsOutputErrorsAndStatus) {
   const auto finished = run_process({"sh", "-c", "echo out; echo err >&2; exit 3"}, "", {});
   ASSERT_TRUE(finished) << finished.error().message;
-  EXPECT_EQ(finished->output, "out\n");
-  EXPECT_EQ(finished->errors, "err\n");
-  EXPECT_EQ(finished->status, 3);
-  EXPECT_FALSE(finished->good());
-  EXPECT_EQ(run_process({"sh", "-c", "kill -9 $$"}, "", {})->status, 128 + 9);
+  EXPECT_EQ(finished->stdout_text, "out\n");
+  EXPECT_EQ(finished->stderr_text, "err\n");
+  EXPECT_EQ(finished->exit_code, 3);
+  EXPECT_FALSE(finished->succeeded());
+  EXPECT_EQ(run_process({"sh", "-c", "kill -9 $$"}, "", {})->exit_code, 128 + 9);
 }
 
 TEST(Process, PassesInputAndArgumentsUnchanged) {
-  EXPECT_EQ(run_process({"cat"}, "a\nb", {})->output, "a\nb");
-  EXPECT_EQ(run_process({"printf", "%s|", "$(id)", "a b", "'"}, "", {})->output, "$(id)|a b|'|");
+  EXPECT_EQ(run_process({"cat"}, "a\nb", {})->stdout_text, "a\nb");
+  EXPECT_EQ(run_process({"printf", "%s|", "$(id)", "a b", "'"}, "", {})->stdout_text, "$(id)|a b|'|");
 }
 
 TEST(Process, AddsVariablesToTheEnvironment) {
   const auto finished = run_process({"sh", "-c", "echo \"$GIVEN|$HOME|${PATH:+path}\""}, "", {},
                                     {{"GIVEN", "it's a \"secret\""}, {"HOME", "/elsewhere"}});
-  EXPECT_EQ(finished->output, "it's a \"secret\"|/elsewhere|path\n");
+  EXPECT_EQ(finished->stdout_text, "it's a \"secret\"|/elsewhere|path\n");
 }
 
 TEST(Process, HandlesMoreDataThanAPipeHolds) {
   const std::string much(5'000'000, 'x');
-  EXPECT_EQ(run_process({"cat"}, much, {})->output, much);
-  EXPECT_TRUE(run_process({"true"}, much, {})->good()) << "one that does not read";
+  EXPECT_EQ(run_process({"cat"}, much, {})->stdout_text, much);
+  EXPECT_TRUE(run_process({"true"}, much, {})->succeeded()) << "one that does not read";
 }
 
 TEST(Process, ReportsAMissingProgram) {

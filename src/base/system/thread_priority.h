@@ -12,7 +12,7 @@ void set_idle_priority();
 
 // Whether the calling thread preempts others when it wakes (SCHED_OTHER, from Linux 6.12 on with the shortest time
 // slice), or waits for them (SCHED_BATCH). Needs no privilege, and does nothing if it is not permitted.
-void set_preemption(bool preempts);
+void set_wakeup_preemption(bool enabled);
 
 // Throttles long work. Call it about once per millisecond: it is cheap, and does nothing on a thread without idle
 // priority. While other threads are busy, it sleeps most of the time. Idle priority alone is not enough: the threads

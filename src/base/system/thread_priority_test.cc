@@ -17,33 +17,33 @@ struct Priority {
   int policy = 0, nice = 0;
   bool operator==(const Priority&) const = default;
 };
-Priority mine() {
+Priority current_priority() {
   return {.policy = ::sched_getscheduler(::gettid()),
           .nice = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()))};
 }
 
-Priority after(void (*goes)()) {
-  Priority there;
+Priority after(void (*set_priority)()) {
+  Priority worker_priority;
   std::jthread([&] {
-    goes();
-    there = mine();
+    set_priority();
+    worker_priority = current_priority();
   }).join();
-  return there;
+  return worker_priority;
 }
 
 TEST(ThreadPriority, ChangesOnlyTheCallingThread) {
-  const Priority before = mine();
+  const Priority before = current_priority();
   EXPECT_EQ(after(set_background_priority).nice, std::max(before.nice, 10));
   EXPECT_EQ(after(set_idle_priority).policy, SCHED_IDLE);
-  EXPECT_EQ(mine(), before);
+  EXPECT_EQ(current_priority(), before);
 }
 
 // Pins the calling thread to the processor.
 void stay_on(int processor) {
-  cpu_set_t one;
-  CPU_ZERO(&one);
-  CPU_SET(processor, &one);
-  ASSERT_EQ(::sched_setaffinity(::gettid(), sizeof one, &one), 0);
+  cpu_set_t single_cpu;
+  CPU_ZERO(&single_cpu);
+  CPU_SET(processor, &single_cpu);
+  ASSERT_EQ(::sched_setaffinity(::gettid(), sizeof single_cpu, &single_cpu), 0);
 }
 
 // Needs the processor for a short time, thousands of times a second.
@@ -62,26 +62,26 @@ std::chrono::nanoseconds worked() {
   return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
 }
 
-struct Work {
+struct WorkStats {
   double times_as_long = 0;  // wall time divided by CPU time
   int pauses = 0;
 };
 // Measures a thread that shares one processor with another.
-Work work_of(void (*goes)()) {
+WorkStats measure_work(void (*set_priority)()) {
   const int processor = ::sched_getcpu();
   const std::jthread other([processor](const std::stop_token& stop) {
     stay_on(processor);
     be_about(stop);
   });
-  Work work;
+  WorkStats work;
   std::jthread([&] {
     stay_on(processor);
-    goes();
+    set_priority();
     const auto used = worked();
-    const auto began = std::chrono::steady_clock::now();
+    const auto started_at = std::chrono::steady_clock::now();
     while (worked() - used < std::chrono::milliseconds(20))
       work.pauses += throttle_background_work() ? 1 : 0;
-    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - started_at;
     work.times_as_long = took / (worked() - used);
   }).join();
   return work;
@@ -89,11 +89,11 @@ Work work_of(void (*goes)()) {
 
 // If the machine is so busy that the thread must wait as long anyway, no pause is needed.
 TEST(ThreadPriority, SlowsDownAnIdleThreadWhileOthersRun) {
-  EXPECT_GE(work_of(set_idle_priority).times_as_long, 4);
+  EXPECT_GE(measure_work(set_idle_priority).times_as_long, 4);
 }
 
 TEST(ThreadPriority, NeverPausesAnOrdinaryThread) {
-  EXPECT_EQ(work_of([] {}).pauses, 0);
+  EXPECT_EQ(measure_work([] {}).pauses, 0);
 }
 
 }  // namespace

@@ -8,10 +8,10 @@
 namespace cc {
 
 // Changes only the letters of ASCII.
-inline std::string lower(std::string_view text) {
+inline std::string to_ascii_lower(std::string_view text) {
   std::string out(text);
   for (char& c : out)
-    c = lower(c);
+    c = to_ascii_lower(c);
   return out;
 }
 

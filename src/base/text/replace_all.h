@@ -5,12 +5,12 @@
 
 namespace cc {
 
-// From left to right; a replacement is not searched again. An empty `old` matches nothing.
-inline std::string replace_all(std::string_view text, std::string_view old, std::string_view replacement) {
+// From left to right; a replacement is not searched again. An empty `pattern` matches nothing.
+inline std::string replace_all(std::string_view text, std::string_view pattern, std::string_view replacement) {
   std::string out;
-  for (auto at = text.find(old); !old.empty() && at != std::string_view::npos; at = text.find(old)) {
-    out.append(text.substr(0, at)).append(replacement);
-    text.remove_prefix(at + old.size());
+  for (auto pos = text.find(pattern); !pattern.empty() && pos != std::string_view::npos; pos = text.find(pattern)) {
+    out.append(text.substr(0, pos)).append(replacement);
+    text.remove_prefix(pos + pattern.size());
   }
   return out.append(text);
 }

@@ -29,33 +29,33 @@ bool is_wide(char32_t c) {
   return std::ranges::any_of(kWide, [c](const auto& range) { return c >= range.first && c <= range.second; });
 }
 
-enum class Kind { line, lines, json };
+enum class EscapeMode { single_line, multiline, json };
 
 // Control characters, and invisible characters that change how text is displayed.
-bool is_unseen(char32_t c) {
+bool is_invisible(char32_t c) {
   return is_control(c) || c == 0x200E || c == 0x200F || (c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
 }
 
-std::string shown(char32_t c, Kind kind) {
-  if (kind != Kind::json && c == '\n') return "\\n";
-  if (kind != Kind::json && c == '\r') return "\\r";
-  if (kind != Kind::json && c == '\t') return "\\t";
-  return kind != Kind::json && c < 0x100 ? fmt::format("\\x{:02x}", static_cast<unsigned>(c))
+std::string escape_code_point(char32_t c, EscapeMode mode) {
+  if (mode != EscapeMode::json && c == '\n') return "\\n";
+  if (mode != EscapeMode::json && c == '\r') return "\\r";
+  if (mode != EscapeMode::json && c == '\t') return "\\t";
+  return mode != EscapeMode::json && c < 0x100 ? fmt::format("\\x{:02x}", static_cast<unsigned>(c))
                                          : fmt::format("\\u{:04x}", static_cast<unsigned>(c));
 }
 
-std::string made_visible(std::string_view text, Kind kind) {
+std::string escape_invisible(std::string_view text, EscapeMode mode) {
   std::string out;
   while (!text.empty()) {
-    const Character first = first_character(text);
-    const char32_t c = first.code;
-    const std::string_view character = text.substr(0, first.step());
-    text.remove_prefix(first.step());
+    const Utf8Char first = decode_first_char(text);
+    const char32_t c = first.code_point;
+    const std::string_view character = text.substr(0, first.bytes_to_advance());
+    text.remove_prefix(first.bytes_to_advance());
     const bool line_end = c == '\n' || c == '\t' || (c == '\r' && text.starts_with('\n'));
-    if (first.bytes == 0) {
-      out += shown(static_cast<unsigned char>(character.front()), kind);
-    } else if (is_unseen(c) && !(kind != Kind::line && line_end)) {
-      out += shown(c, kind);
+    if (first.byte_length == 0) {
+      out += escape_code_point(static_cast<unsigned char>(character.front()), mode);
+    } else if (is_invisible(c) && !(mode != EscapeMode::single_line && line_end)) {
+      out += escape_code_point(c, mode);
     } else {
       out += character;
     }
@@ -64,11 +64,11 @@ std::string made_visible(std::string_view text, Kind kind) {
 }
 
 // Cuts the text to `width` and appends "…".
-std::string shortened(std::string text, std::size_t width) {
+std::string truncate_to_width(std::string text, std::size_t width) {
   if (display_width(text) <= width) return text;
   std::size_t end = 0;
   while (end < text.size()) {
-    const std::size_t next = end + first_character(std::string_view(text).substr(end)).step();
+    const std::size_t next = end + decode_first_char(std::string_view(text).substr(end)).bytes_to_advance();
     if (display_width(std::string_view(text).substr(0, next)) + 1 > width) break;
     end = next;
   }
@@ -77,24 +77,24 @@ std::string shortened(std::string text, std::size_t width) {
 
 }  // namespace
 
-std::string visible(std::string_view text) {
-  return made_visible(text, Kind::line);
+std::string escape_for_terminal(std::string_view text) {
+  return escape_invisible(text, EscapeMode::single_line);
 }
 
 std::string escape_lines_for_terminal(std::string_view text) {
-  return made_visible(text, Kind::lines);
+  return escape_invisible(text, EscapeMode::multiline);
 }
 
 std::string escape_json_for_terminal(std::string_view json) {
-  return made_visible(json, Kind::json);
+  return escape_invisible(json, EscapeMode::json);
 }
 
 std::size_t display_width(std::string_view text) {
   std::size_t width = 0;
   while (!text.empty()) {
-    const Character first = first_character(text);
-    const char32_t c = first.code;
-    text.remove_prefix(first.step());
+    const Utf8Char first = decode_first_char(text);
+    const char32_t c = first.code_point;
+    text.remove_prefix(first.bytes_to_advance());
     const bool combining = (c >= 0x300 && c <= 0x36F) || c == 0x200B || c == 0xFEFF;
     if (!combining) width += is_wide(c) ? 2 : 1;
   }
@@ -103,14 +103,14 @@ std::size_t display_width(std::string_view text) {
 
 Table::Table(std::vector<std::string> header) : header_(std::move(header)) {}
 
-void Table::add(std::vector<std::string> row) {
+void Table::add_row(std::vector<std::string> row) {
   row.resize(header_.size());
   for (std::string& cell : row)
-    cell = visible(cell);
+    cell = escape_for_terminal(cell);
   rows_.push_back(std::move(row));
 }
 
-std::vector<std::size_t> Table::widths() const {
+std::vector<std::size_t> Table::column_widths() const {
   std::vector<std::size_t> widths(header_.size());
   const auto measure = [&](const std::vector<std::string>& row) {
     for (std::size_t i = 0; i < row.size(); ++i)
@@ -121,7 +121,7 @@ std::vector<std::size_t> Table::widths() const {
   return widths;
 }
 
-void Table::leave_out(std::size_t column) {
+void Table::remove_column(std::size_t column) {
   const auto erase = [&](std::vector<std::string>& row) {
     row.erase(row.begin() + static_cast<std::ptrdiff_t>(column));
   };
@@ -129,32 +129,32 @@ void Table::leave_out(std::size_t column) {
   std::ranges::for_each(rows_, erase);
 }
 
-std::string Table::to_text(std::size_t width, const std::vector<std::string_view>& may_go) const {
-  constexpr std::size_t kReadable = 20;  // of the last column
+std::string Table::render(std::size_t max_width, const std::vector<std::string_view>& optional_columns) const {
+  constexpr std::size_t kMinLastColumnWidth = 20;  // of the last column
   Table fitted = *this;
   for (std::size_t i = header_.size(); i-- > 1 && !rows_.empty();)
-    if (std::ranges::all_of(rows_, [i](const auto& row) { return row[i].empty(); })) fitted.leave_out(i);
+    if (std::ranges::all_of(rows_, [i](const auto& row) { return row[i].empty(); })) fitted.remove_column(i);
   // The width of all columns except the last, with separators.
-  const auto taken = [&] {
-    const std::vector<std::size_t> widths = fitted.widths();
+  const auto leading_width = [&] {
+    const std::vector<std::size_t> widths = fitted.column_widths();
     return std::accumulate(widths.begin(), widths.end() - 1, 2 * (widths.size() - 1));
   };
-  for (const std::string_view title : may_go) {
-    if (taken() + std::min(fitted.widths().back(), kReadable) <= width) break;
+  for (const std::string_view title : optional_columns) {
+    if (leading_width() + std::min(fitted.column_widths().back(), kMinLastColumnWidth) <= max_width) break;
     const auto found = std::ranges::find(fitted.header_, title);
-    if (found != fitted.header_.end()) fitted.leave_out(static_cast<std::size_t>(found - fitted.header_.begin()));
+    if (found != fitted.header_.end()) fitted.remove_column(static_cast<std::size_t>(found - fitted.header_.begin()));
   }
-  const std::size_t before = taken();
-  const std::size_t left = std::max(before < width ? width - before : 0, display_width(fitted.header_.back()));
-  if (left >= std::min(fitted.widths().back(), kReadable)) {
+  const std::size_t used = leading_width();
+  const std::size_t available = std::max(used < max_width ? max_width - used : 0, display_width(fitted.header_.back()));
+  if (available >= std::min(fitted.column_widths().back(), kMinLastColumnWidth)) {
     for (auto& row : fitted.rows_)
-      row.back() = shortened(std::move(row.back()), left);
+      row.back() = truncate_to_width(std::move(row.back()), available);
   }
-  return fitted.to_text();
+  return fitted.render();
 }
 
-std::string Table::to_text() const {
-  const std::vector<std::size_t> widths = this->widths();
+std::string Table::render() const {
+  const std::vector<std::size_t> widths = this->column_widths();
   std::string out;
   const auto print = [&](const std::vector<std::string>& row) {
     std::string line;

@@ -23,10 +23,10 @@ struct Unit {
   std::uint64_t factor;
 };
 
-constexpr std::array<Unit, 5> kDurations = {
+constexpr std::array<Unit, 5> kDurationUnits = {
     {{"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}}};
 
-constexpr std::array<Unit, 7> kSizes = {{{"KiB", 1u << 10},
+constexpr std::array<Unit, 7> kSizeUnits = {{{"KiB", 1u << 10},
                                          {"MiB", 1u << 20},
                                          {"GiB", 1u << 30},
                                          {"KB", 1000},
@@ -34,11 +34,11 @@ constexpr std::array<Unit, 7> kSizes = {{{"KiB", 1u << 10},
                                          {"GB", 1'000'000'000},
                                          {"B", 1}}};
 
-constexpr std::uint64_t kMax = 1ull << 62;
-constexpr std::uint64_t kLongestDuration = 36'500ull * 24 * 3600 * 1000;  // 100 years in milliseconds
+constexpr std::uint64_t kMaxSizeBytes = 1ull << 62;
+constexpr std::uint64_t kMaxDurationMs = 36'500ull * 24 * 3600 * 1000;  // 100 years in milliseconds
 
 // The number at the start of `text`, and the rest.
-std::optional<std::pair<std::uint64_t, std::string_view>> number_and_rest(std::string_view text) {
+std::optional<std::pair<std::uint64_t, std::string_view>> parse_leading_number(std::string_view text) {
   std::uint64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc{} || end == text.data()) return std::nullopt;
@@ -60,11 +60,11 @@ int hex_value(char c) {
 }  // namespace
 
 Result<milliseconds> parse_duration(std::string_view text) {
-  const auto parsed = number_and_rest(text);
+  const auto parsed = parse_leading_number(text);
   if (parsed) {
-    for (const Unit& unit : kDurations) {
+    for (const Unit& unit : kDurationUnits) {
       if (parsed->second != unit.suffix) continue;
-      if (parsed->first > kLongestDuration / unit.factor) {
+      if (parsed->first > kMaxDurationMs / unit.factor) {
         return fail(errors::DurationOverHundredYears{.text = text});
       }
       return milliseconds(static_cast<std::int64_t>(parsed->first * unit.factor));
@@ -76,7 +76,7 @@ Result<milliseconds> parse_duration(std::string_view text) {
 std::string format_duration(milliseconds duration) {
   const auto count = duration.count();
   if (count == 0) return "0s";
-  for (auto unit = kDurations.rbegin(); unit != kDurations.rend(); ++unit) {
+  for (auto unit = kDurationUnits.rbegin(); unit != kDurationUnits.rend(); ++unit) {
     const auto factor = static_cast<std::int64_t>(unit->factor);
     if (count % factor == 0) return fmt::format("{}{}", count / factor, unit->suffix);
   }
@@ -84,11 +84,11 @@ std::string format_duration(milliseconds duration) {
 }
 
 Result<std::uint64_t> parse_size(std::string_view text) {
-  const auto parsed = number_and_rest(text);
+  const auto parsed = parse_leading_number(text);
   if (parsed) {
     if (parsed->second.empty()) return parsed->first;
-    for (const Unit& unit : kSizes) {
-      if (parsed->second == unit.suffix && parsed->first <= kMax / unit.factor) return parsed->first * unit.factor;
+    for (const Unit& unit : kSizeUnits) {
+      if (parsed->second == unit.suffix && parsed->first <= kMaxSizeBytes / unit.factor) return parsed->first * unit.factor;
     }
   }
   return fail(errors::NotASize{.text = text});
@@ -108,7 +108,7 @@ std::string format_size(std::uint64_t bytes) {
              : fmt::format("{:.1f} {}", value, kUnits.at(unit));
 }
 
-std::string format_time(Wall time) {
+std::string format_time(Timestamp time) {
   const auto days = std::chrono::floor<std::chrono::days>(time);
   const std::chrono::year_month_day date(days);
   const std::chrono::hh_mm_ss clock(time - days);
@@ -117,32 +117,32 @@ std::string format_time(Wall time) {
                      clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
 }
 
-Result<Wall> parse_time(std::string_view text) {
-  const auto bad = [&] { return fail(errors::NotATime{.text = text}); };
-  const auto digits = [&](std::size_t at, std::size_t count) -> int {
-    if (at + count > text.size()) return -1;
+Result<Timestamp> parse_time(std::string_view text) {
+  const auto invalid_time_error = [&] { return fail(errors::NotATime{.text = text}); };
+  const auto digits = [&](std::size_t offset, std::size_t count) -> int {
+    if (offset + count > text.size()) return -1;
     int value = 0;
-    for (const char c : text.substr(at, count)) {
+    for (const char c : text.substr(offset, count)) {
       if (c < '0' || c > '9') return -1;
       value = value * 10 + (c - '0');
     }
     return value;
   };
   const int year = digits(0, 4), month = digits(5, 2), day = digits(8, 2);
-  if (year < 0 || month < 0 || day < 0 || text[4] != '-' || text[7] != '-') return bad();
+  if (year < 0 || month < 0 || day < 0 || text[4] != '-' || text[7] != '-') return invalid_time_error();
   const std::chrono::year_month_day date{std::chrono::year(year), std::chrono::month(static_cast<unsigned>(month)),
                                          std::chrono::day(static_cast<unsigned>(day))};
-  if (!date.ok()) return bad();
-  const Wall midnight = std::chrono::sys_days(date);
+  if (!date.ok()) return invalid_time_error();
+  const Timestamp midnight = std::chrono::sys_days(date);
   if (text.size() == 10) return midnight;
   const int hour = digits(11, 2), minute = digits(14, 2), second = digits(17, 2);
-  if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 60) return bad();
-  if (text[10] != 'T' || text[13] != ':' || text[16] != ':' || text.back() != 'Z') return bad();
+  if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 60) return invalid_time_error();
+  if (text[10] != 'T' || text[13] != ':' || text[16] != ':' || text.back() != 'Z') return invalid_time_error();
   int fraction = 0;
   if (text.size() > 20) {
-    if (text[19] != '.') return bad();
+    if (text[19] != '.') return invalid_time_error();
     const std::size_t count = text.size() - 21;
-    if (count == 0 || count > 9 || digits(20, count) < 0) return bad();
+    if (count == 0 || count > 9 || digits(20, count) < 0) return invalid_time_error();
     fraction = digits(20, std::min<std::size_t>(count, 3));
     for (std::size_t i = count; i < 3; ++i)
       fraction *= 10;
@@ -151,14 +151,14 @@ Result<Wall> parse_time(std::string_view text) {
          milliseconds(fraction);
 }
 
-std::unexpected<Error> not_a_whole_number(std::string_view text, const ErrorValue& what) {
-  return fail(errors::NotAWholeNumber{.what = what, .text = text});
+std::unexpected<Error> invalid_uint_error(std::string_view text, const ErrorValue& field_name) {
+  return fail(errors::NotAWholeNumber{.what = field_name, .text = text});
 }
 
-Result<std::uint64_t> parse_uint(std::string_view text, std::string_view what) {
-  const auto parsed = number_and_rest(text);
+Result<std::uint64_t> parse_uint(std::string_view text, std::string_view field_name) {
+  const auto parsed = parse_leading_number(text);
   if (!parsed || !parsed->second.empty()) {
-    return not_a_whole_number(text, what);
+    return invalid_uint_error(text, field_name);
   }
   return parsed->first;
 }
@@ -166,34 +166,34 @@ Result<std::uint64_t> parse_uint(std::string_view text, std::string_view what) {
 std::size_t find_invalid_utf8(std::string_view text) noexcept {
   constexpr std::uint64_t kNotAscii = 0x8080808080808080;
   for (std::size_t i = 0; i < text.size();) {
-    std::uint64_t eight = kNotAscii;
-    if (i + sizeof eight <= text.size()) std::memcpy(&eight, text.data() + i, sizeof eight);
-    if ((eight & kNotAscii) == 0) {
-      i += sizeof eight;
+    std::uint64_t block = kNotAscii;
+    if (i + sizeof block <= text.size()) std::memcpy(&block, text.data() + i, sizeof block);
+    if ((block & kNotAscii) == 0) {
+      i += sizeof block;
       continue;
     }
-    const std::size_t size = first_character(text.substr(i)).bytes;
+    const std::size_t size = decode_first_char(text.substr(i)).byte_length;
     if (size == 0) return i;
     i += size;
   }
   return std::string_view::npos;
 }
 
-std::string printable(std::string_view text, std::size_t longest, std::string_view escaped) {
+std::string escape_unprintable(std::string_view text, std::size_t max_bytes, std::string_view extra_escapes) {
   std::string out;
-  out.reserve(std::min(text.size(), longest));
+  out.reserve(std::min(text.size(), max_bytes));
   for (std::size_t i = 0; i < text.size();) {
     const std::size_t before = out.size();
-    const Character first = first_character(text.substr(i));
-    const std::string_view character = text.substr(i, first.step());
-    if (first.bytes == 0 || is_control(first.code)) {
+    const Utf8Char first = decode_first_char(text.substr(i));
+    const std::string_view character = text.substr(i, first.bytes_to_advance());
+    if (first.byte_length == 0 || is_control(first.code_point)) {
       for (const char c : character)
         out += fmt::format("\\x{:02X}", static_cast<unsigned char>(c));
     } else {
-      if (first.bytes == 1 && escaped.contains(character.front())) out += '\\';
+      if (first.byte_length == 1 && extra_escapes.contains(character.front())) out += '\\';
       out += character;
     }
-    if (out.size() > longest) {
+    if (out.size() > max_bytes) {
       out.resize(before);
       return out += "…";
     }
@@ -217,10 +217,10 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
 }
 
 std::string_view trim(std::string_view text) noexcept {
-  constexpr std::string_view kBlank = " \t\r\n";
-  const std::size_t first = text.find_first_not_of(kBlank);
+  constexpr std::string_view kWhitespace = " \t\r\n";
+  const std::size_t first = text.find_first_not_of(kWhitespace);
   if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlank) - first + 1);
+  return text.substr(first, text.find_last_not_of(kWhitespace) - first + 1);
 }
 
 std::string percent_encode(std::string_view text, bool keep_slash) {
@@ -258,7 +258,7 @@ Result<std::string> percent_decode(std::string_view text) {
   return out;
 }
 
-std::string_view closest_match(std::string_view word, const std::vector<std::string_view>& candidates) {
+std::string_view find_closest_match(std::string_view word, const std::vector<std::string_view>& candidates) {
   std::string_view best;
   std::size_t best_distance = std::max<std::size_t>(2, word.size() / 3) + 1;
   for (const std::string_view candidate : candidates) {

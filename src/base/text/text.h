@@ -21,18 +21,18 @@ Result<std::uint64_t> parse_size(std::string_view text);
 std::string format_size(std::uint64_t bytes);
 
 // RFC 3339 in UTC with milliseconds: "2026-01-02T03:04:05.678Z".
-std::string format_time(Wall time);
-Result<Wall> parse_time(std::string_view text);
+std::string format_time(Timestamp time);
+Result<Timestamp> parse_time(std::string_view text);
 
-// A decimal number without other characters. `what` names it in the error.
-Result<std::uint64_t> parse_uint(std::string_view text, std::string_view what);
+// A decimal number without other characters. `field_name` names it in the error.
+Result<std::uint64_t> parse_uint(std::string_view text, std::string_view field_name);
 // The error of parse_uint().
-std::unexpected<Error> not_a_whole_number(std::string_view text, const ErrorValue& what);
-// The same as above, where `what` is a phrase of the catalog rather than a name.
-template <std::convertible_to<Phrase> What>
-Result<std::uint64_t> parse_uint(std::string_view text, const What& what) {
+std::unexpected<Error> invalid_uint_error(std::string_view text, const ErrorValue& field_name);
+// The same as above, where `field_name` is a phrase of the catalog rather than a name.
+template <std::convertible_to<LocalizedMessage> FieldName>
+Result<std::uint64_t> parse_uint(std::string_view text, const FieldName& field_name) {
   if (const auto number = parse_uint(text, "")) return *number;
-  return not_a_whole_number(text, what);
+  return invalid_uint_error(text, field_name);
 }
 
 // Some editors write it at the beginning of UTF-8 files.
@@ -42,18 +42,18 @@ constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 std::size_t find_invalid_utf8(std::string_view text) noexcept;
 
 // Escapes untrusted text for logs, messages and terminals: control characters and invalid UTF-8 become \xNN, characters
-// in `escaped` get a backslash. Text longer than `longest` bytes is cut at a character boundary and ends in "…".
-std::string printable(std::string_view text, std::size_t longest = std::string_view::npos,
-                      std::string_view escaped = {});
+// in `extra_escapes` get a backslash. Text longer than `max_bytes` bytes is cut at a character boundary and ends in "…".
+std::string escape_unprintable(std::string_view text, std::size_t max_bytes = std::string_view::npos,
+                      std::string_view extra_escapes = {});
 
 // For ASCII; other characters are returned unchanged.
-constexpr char lower(char c) noexcept {
+constexpr char to_ascii_lower(char c) noexcept {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
 }
-constexpr bool equal_ignoring_case(std::string_view a, std::string_view b) noexcept {
+constexpr bool equals_ignore_case(std::string_view a, std::string_view b) noexcept {
   if (a.size() != b.size()) return false;
   for (std::size_t i = 0; i < a.size(); ++i) {
-    if (lower(a[i]) != lower(b[i])) return false;
+    if (to_ascii_lower(a[i]) != to_ascii_lower(b[i])) return false;
   }
   return true;
 }
@@ -66,6 +66,6 @@ std::string percent_encode(std::string_view text, bool keep_slash = false);
 Result<std::string> percent_decode(std::string_view text);
 
 // The candidate with the smallest edit distance, or "" if none is similar: for "did you mean".
-std::string_view closest_match(std::string_view word, const std::vector<std::string_view>& candidates);
+std::string_view find_closest_match(std::string_view word, const std::vector<std::string_view>& candidates);
 
 }  // namespace cc

@@ -29,7 +29,7 @@ TEST(Text, ParsesSizesWithOrWithoutAUnit) {
 }
 
 TEST(Text, WritesTimesInUtcWithMilliseconds) {
-  const Wall time = parse_time("2026-01-02T03:04:05.678Z").value();
+  const Timestamp time = parse_time("2026-01-02T03:04:05.678Z").value();
   EXPECT_EQ(format_time(time), "2026-01-02T03:04:05.678Z");
   EXPECT_EQ(format_time(parse_time("2026-02-28").value()), "2026-02-28T00:00:00.000Z");
   EXPECT_EQ(format_time(parse_time("2026-01-02T03:04:05.5Z").value()), "2026-01-02T03:04:05.500Z");
@@ -47,21 +47,21 @@ TEST(Text, ChecksUtf8) {
 }
 
 TEST(Text, MakesInvalidTextPrintable) {
-  EXPECT_EQ(printable("配置 ok, C:\\temp \"x\""), "配置 ok, C:\\temp \"x\"");
-  EXPECT_EQ(printable("\x1b[31mred\n\x7f"), "\\x1B[31mred\\x0A\\x7F");
-  EXPECT_EQ(printable("next line: \xc2\x85"), "next line: \\xC2\\x85") << "a control character of two bytes";
-  EXPECT_EQ(printable("\xff配\xe4\xb8"), "\\xFF配\\xE4\\xB8") << "what is right behind what is wrong stays";
-  EXPECT_EQ(printable(std::string_view("a\0b", 3)), "a\\x00b");
-  EXPECT_EQ(printable("say \"a\\b\"", 80, "\"\\"), "say \\\"a\\\\b\\\"");
+  EXPECT_EQ(escape_unprintable("配置 ok, C:\\temp \"x\""), "配置 ok, C:\\temp \"x\"");
+  EXPECT_EQ(escape_unprintable("\x1b[31mred\n\x7f"), "\\x1B[31mred\\x0A\\x7F");
+  EXPECT_EQ(escape_unprintable("next line: \xc2\x85"), "next line: \\xC2\\x85") << "a control character of two bytes";
+  EXPECT_EQ(escape_unprintable("\xff配\xe4\xb8"), "\\xFF配\\xE4\\xB8") << "what is right behind what is wrong stays";
+  EXPECT_EQ(escape_unprintable(std::string_view("a\0b", 3)), "a\\x00b");
+  EXPECT_EQ(escape_unprintable("say \"a\\b\"", 80, "\"\\"), "say \\\"a\\\\b\\\"");
 }
 
 TEST(Text, CutsPrintableTextBetweenCharacters) {
-  EXPECT_EQ(printable("abcd", 4), "abcd");
-  EXPECT_EQ(printable("abcde", 4), "abcd…");
-  EXPECT_EQ(printable("配置", 5), "配…");
-  EXPECT_EQ(printable("ab\xff", 5), "ab…");
-  EXPECT_EQ(printable("ab\xff", 6), "ab\\xFF");
-  EXPECT_EQ(printable(std::string(100'000, '\xff'), 8), "\\xFF\\xFF…");
+  EXPECT_EQ(escape_unprintable("abcd", 4), "abcd");
+  EXPECT_EQ(escape_unprintable("abcde", 4), "abcd…");
+  EXPECT_EQ(escape_unprintable("配置", 5), "配…");
+  EXPECT_EQ(escape_unprintable("ab\xff", 5), "ab…");
+  EXPECT_EQ(escape_unprintable("ab\xff", 6), "ab\\xFF");
+  EXPECT_EQ(escape_unprintable(std::string(100'000, '\xff'), 8), "\\xFF\\xFF…");
 }
 
 TEST(Text, RoundTripsPercentEncoding) {
@@ -75,8 +75,8 @@ TEST(Text, RoundTripsPercentEncoding) {
 }
 
 TEST(Text, SuggestsTheClosestWord) {
-  EXPECT_EQ(closest_match("prot", {"host", "port", "workers"}), "port");
-  EXPECT_EQ(closest_match("zzzzzz", {"host", "port"}), "");
+  EXPECT_EQ(find_closest_match("prot", {"host", "port", "workers"}), "port");
+  EXPECT_EQ(find_closest_match("zzzzzz", {"host", "port"}), "");
 }
 
 }  // namespace

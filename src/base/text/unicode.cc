@@ -20,21 +20,21 @@ bool is_ascii(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
 }
 
-icu::StringPiece piece(std::string_view text) {
+icu::StringPiece to_icu_view(std::string_view text) {
   return {text.data(), static_cast<int32_t>(text.size())};
 }
 
 // Null if ICU's built-in data is missing.
-const icu::Normalizer2* form_c() {
+const icu::Normalizer2* nfc_normalizer() {
   UErrorCode error = U_ZERO_ERROR;
   return icu::Normalizer2::getNFCInstance(error);
 }
 
 // Without case, compatibility forms and invisible characters.
-icu::UnicodeString case_folded(const icu::UnicodeString& text) {
+icu::UnicodeString fold_case(const icu::UnicodeString& text) {
   UErrorCode error = U_ZERO_ERROR;
-  const icu::Normalizer2* const form = icu::Normalizer2::getNFKCCasefoldInstance(error);
-  return form == nullptr ? text : form->normalize(text, error);
+  const icu::Normalizer2* const normalizer = icu::Normalizer2::getNFKCCasefoldInstance(error);
+  return normalizer == nullptr ? text : normalizer->normalize(text, error);
 }
 
 // Equal for confusable texts.
@@ -52,12 +52,12 @@ icu::UnicodeString confusable_skeleton(const icu::UnicodeString& text) {
 }  // namespace
 
 std::string to_nfc(std::string_view text) {
-  const icu::Normalizer2* const form = is_ascii(text) ? nullptr : form_c();
-  if (form == nullptr) return std::string(text);
+  const icu::Normalizer2* const normalizer = is_ascii(text) ? nullptr : nfc_normalizer();
+  if (normalizer == nullptr) return std::string(text);
   std::string out;
   icu::StringByteSink<std::string> sink(&out);
   UErrorCode error = U_ZERO_ERROR;
-  form->normalizeUTF8(0, piece(text), sink, nullptr, error);
+  normalizer->normalizeUTF8(0, to_icu_view(text), sink, nullptr, error);
   return U_SUCCESS(error) ? out : std::string(text);
 }
 
@@ -65,29 +65,29 @@ bool is_nfc(std::string_view text) {
   return is_ascii(text) || to_nfc(text) == text;
 }
 
-std::string to_lower_case(std::string_view text) {
+std::string to_unicode_lower(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
-    const Character next = first_character(text);
-    if (next.bytes > 1) {
-      append_utf8(out, static_cast<char32_t>(u_tolower(static_cast<UChar32>(next.code))));
+    const Utf8Char next = decode_first_char(text);
+    if (next.byte_length > 1) {
+      append_utf8(out, static_cast<char32_t>(u_tolower(static_cast<UChar32>(next.code_point))));
     } else {
-      out.push_back(lower(text[0]));
+      out.push_back(to_ascii_lower(text[0]));
     }
-    text.remove_prefix(next.step());
+    text.remove_prefix(next.bytes_to_advance());
   }
   return out;
 }
 
-bool look_alike(std::string_view one, std::string_view other) {
-  if (is_ascii(one) && is_ascii(other)) return equal_ignoring_case(one, other);
-  const icu::UnicodeString first = icu::UnicodeString::fromUTF8(piece(one));
-  const icu::UnicodeString second = icu::UnicodeString::fromUTF8(piece(other));
-  if (confusable_skeleton(case_folded(first)) == confusable_skeleton(case_folded(second))) return true;
+bool are_confusable(std::string_view a, std::string_view b) {
+  if (is_ascii(a) && is_ascii(b)) return equals_ignore_case(a, b);
+  const icu::UnicodeString first = icu::UnicodeString::fromUTF8(to_icu_view(a));
+  const icu::UnicodeString second = icu::UnicodeString::fromUTF8(to_icu_view(b));
+  if (confusable_skeleton(fold_case(first)) == confusable_skeleton(fold_case(second))) return true;
   // Some letters are confusable only in upper case, such as the Latin and the Cyrillic "B".
-  return confusable_skeleton(case_folded(confusable_skeleton(first))) ==
-         confusable_skeleton(case_folded(confusable_skeleton(second)));
+  return confusable_skeleton(fold_case(confusable_skeleton(first))) ==
+         confusable_skeleton(fold_case(confusable_skeleton(second)));
 }
 
 }  // namespace cc

@@ -17,8 +17,8 @@ TEST(Unicode, ComposesLettersAndMarks) {
 }
 
 TEST(Unicode, lower_case_is_that_of_all_scripts) {
-  EXPECT_EQ(to_lower_case("maxSize-GRÖßE Ω 中"), "maxsize-größe ω 中");
-  EXPECT_EQ(to_lower_case("A\xC3"), "a\xC3");
+  EXPECT_EQ(to_unicode_lower("maxSize-GRÖßE Ω 中"), "maxsize-größe ω 中");
+  EXPECT_EQ(to_unicode_lower("A\xC3"), "a\xC3");
 }
 
 }  // namespace

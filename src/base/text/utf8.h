@@ -6,29 +6,29 @@
 
 namespace cc {
 
-struct Character {
-  char32_t code = 0;
-  std::size_t bytes = 0;  // its length; 0: invalid UTF-8
+struct Utf8Char {
+  char32_t code_point = 0;
+  std::size_t byte_length = 0;  // its length; 0: invalid UTF-8
   // The distance to the next character: one byte for invalid UTF-8.
-  constexpr std::size_t step() const noexcept { return bytes == 0 ? 1 : bytes; }
+  constexpr std::size_t bytes_to_advance() const noexcept { return byte_length == 0 ? 1 : byte_length; }
 };
 
 // The first character of `text`, which must not be empty. Strict (RFC 3629): refuses overlong forms, surrogates and
 // characters above U+10FFFF.
-constexpr Character first_character(std::string_view text) noexcept {
-  const auto at = [&](std::size_t i) { return static_cast<char32_t>(static_cast<unsigned char>(text[i])); };
-  const auto continues = [&](std::size_t i) { return i < text.size() && (at(i) & 0xC0) == 0x80; };
-  const char32_t c = at(0);
+constexpr Utf8Char decode_first_char(std::string_view text) noexcept {
+  const auto byte_at = [&](std::size_t i) { return static_cast<char32_t>(static_cast<unsigned char>(text[i])); };
+  const auto is_continuation = [&](std::size_t i) { return i < text.size() && (byte_at(i) & 0xC0) == 0x80; };
+  const char32_t c = byte_at(0);
   if (c < 0x80) return {c, 1};
-  if (c < 0xC2 || c > 0xF4 || !continues(1)) return {};
-  if (c < 0xE0) return {(c & 0x1F) << 6 | (at(1) & 0x3F), 2};
-  if (!continues(2)) return {};
+  if (c < 0xC2 || c > 0xF4 || !is_continuation(1)) return {};
+  if (c < 0xE0) return {(c & 0x1F) << 6 | (byte_at(1) & 0x3F), 2};
+  if (!is_continuation(2)) return {};
   if (c < 0xF0) {
-    if ((c == 0xE0 && at(1) < 0xA0) || (c == 0xED && at(1) > 0x9F)) return {};
-    return {(c & 0x0F) << 12 | (at(1) & 0x3F) << 6 | (at(2) & 0x3F), 3};
+    if ((c == 0xE0 && byte_at(1) < 0xA0) || (c == 0xED && byte_at(1) > 0x9F)) return {};
+    return {(c & 0x0F) << 12 | (byte_at(1) & 0x3F) << 6 | (byte_at(2) & 0x3F), 3};
   }
-  if (!continues(3) || (c == 0xF0 && at(1) < 0x90) || (c == 0xF4 && at(1) > 0x8F)) return {};
-  return {(c & 0x07) << 18 | (at(1) & 0x3F) << 12 | (at(2) & 0x3F) << 6 | (at(3) & 0x3F), 4};
+  if (!is_continuation(3) || (c == 0xF0 && byte_at(1) < 0x90) || (c == 0xF4 && byte_at(1) > 0x8F)) return {};
+  return {(c & 0x07) << 18 | (byte_at(1) & 0x3F) << 12 | (byte_at(2) & 0x3F) << 6 | (byte_at(3) & 0x3F), 4};
 }
 
 // U+0000 to U+001F, U+007F to U+009F.

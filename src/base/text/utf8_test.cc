@@ -6,10 +6,10 @@ namespace cc {
 namespace {
 
 void expect(std::string_view text, char32_t code, std::size_t bytes) {
-  const Character character = first_character(text);
-  EXPECT_EQ(static_cast<unsigned>(character.code), static_cast<unsigned>(code)) << text;
-  EXPECT_EQ(character.bytes, bytes) << text;
-  EXPECT_EQ(character.step(), bytes == 0 ? 1 : bytes) << text;
+  const Utf8Char character = decode_first_char(text);
+  EXPECT_EQ(static_cast<unsigned>(character.code_point), static_cast<unsigned>(code)) << text;
+  EXPECT_EQ(character.byte_length, bytes) << text;
+  EXPECT_EQ(character.bytes_to_advance(), bytes == 0 ? 1 : bytes) << text;
 }
 
 TEST(Utf8, DecodesCharactersAndTheirLength) {

@@ -18,201 +18,201 @@ namespace cc::cli {
 namespace {
 
 struct AppOptions {
-  contract::ApplicationChange change;  // with the options that need no conversion
-  std::vector<std::string> readers;
-  std::vector<std::string> open_in, close_in;  // environments
+  contract::PutApplicationRequest change;  // with the options that need no conversion
+  std::vector<std::string> parsers;
+  std::vector<std::string> allow_anonymous_environments, deny_anonymous_environments;  // environments
   std::optional<std::string> config;           // with it, the team is that of this config
   ListOptions page;
   bool with_configs = false;
 };
 
-contract::ApplicationChange application_change(const AppOptions& options) {
-  contract::ApplicationChange change = options.change;
-  if (!options.readers.empty()) change.readers = options.readers;
-  if (options.readers == std::vector<std::string>{"none"}) change.readers.emplace();
+contract::PutApplicationRequest build_application_change(const AppOptions& options) {
+  contract::PutApplicationRequest change = options.change;
+  if (!options.parsers.empty()) change.parsers = options.parsers;
+  if (options.parsers == std::vector<std::string>{"none"}) change.parsers.emplace();
   if (options.config && change.team) {
     change.config_teams.emplace()[*options.config] = *change.team;
     change.team.reset();
   }
-  std::map<std::string, bool> open;
-  for (const std::string& environment : options.open_in)
-    open[environment] = true;
-  for (const std::string& environment : options.close_in)
-    open[environment] = false;
-  if (!open.empty()) change.anonymous_read = std::move(open);
+  std::map<std::string, bool> anonymous_read;
+  for (const std::string& environment : options.allow_anonymous_environments)
+    anonymous_read[environment] = true;
+  for (const std::string& environment : options.deny_anonymous_environments)
+    anonymous_read[environment] = false;
+  if (!anonymous_read.empty()) change.anonymous_read = std::move(anonymous_read);
   return change;
 }
 
 Result<> list_applications(Session& session, const AppOptions& options) {
-  TRY(const auto items, session.list(contract::kListApplications, {}, options.page));
-  const ApplicationNames names(session);
-  const bool has_teams = std::ranges::any_of(items, [](const Application& each) { return !each.team.empty(); });
+  TRY(const auto items, session.list_all(contract::kListApplications, {}, options.page));
+  const ApplicationNameFormatter names(session);
+  const bool has_teams = std::ranges::any_of(items, [](const Application& application) { return !application.team.empty(); });
   return session.print_list(
       items,
-      has_teams ? columns({"NAME", "TEAM", "DESCRIPTION", "CREATED"}) : columns({"NAME", "DESCRIPTION", "CREATED"}),
-      [&](const Application& each) {
-        const std::string name = names.marked(each.name);
-        return has_teams ? cells(name, each.team, each.description, each.created)
-                         : cells(name, each.description, each.created);
+      has_teams ? translate_headers({"NAME", "TEAM", "DESCRIPTION", "CREATED"}) : translate_headers({"NAME", "DESCRIPTION", "CREATED"}),
+      [&](const Application& application) {
+        const std::string name = names.display_name(application.name);
+        return has_teams ? make_row(name, application.team, application.description, application.created_at)
+                         : make_row(name, application.description, application.created_at);
       },
-      translated("no applications; the first publish creates one. To add one: config-center app add NAME"));
+      tr("no applications; the first publish creates one. To add one: config-center app add NAME"));
 }
 
 Result<> show_application(Session& session, const std::string& name) {
   TRY(const auto item, session.call(contract::kReadApplication, {name}));
   return session.print(item.json, [&] {
-    const bool is_shared = ApplicationNames(session).is_shared(name);
+    const bool is_shared = ApplicationNameFormatter(session).is_shared(name);
     return to_yaml(item.json) +
-           (is_shared ? translated("# the shared application: all applications can read its configs\n") : "");
+           (is_shared ? tr("# the shared application: all applications can read its configs\n") : "");
   });
 }
 
 // The administrator of a team may not read a name that is still free. A refusal would be a record in the audit log.
-Result<bool> is_known_application(Session& session, const contract::ApplicationChange& change) {
+Result<bool> application_exists(Session& session, const contract::PutApplicationRequest& change) {
   if (!change.team) {
-    const auto there = session.find(contract::kReadApplication, {change.name});
-    if (there) return there->has_value();
-    if (there.error().code != Code::permission_denied) return fail(there.error());
+    const auto existing = session.call_optional(contract::kReadApplication, {change.name});
+    if (existing) return existing->has_value();
+    if (existing.error().code != Code::permission_denied) return fail(existing.error());
     return fail(Code::permission_denied,
-                translated("you do not have permission to add this application: ask an administrator, or specify a "
+                tr("you do not have permission to add this application: ask an administrator, or specify a "
                            "team that you administer with --team"));
   }
-  TRY(const auto all, session.list(contract::kListApplications));
-  return std::ranges::any_of(all, [&](const Application& each) { return each.name == change.name; });
+  TRY(const auto applications, session.list_all(contract::kListApplications));
+  return std::ranges::any_of(applications, [&](const Application& application) { return application.name == change.name; });
 }
 
 Result<> add_application(Session& session, const AppOptions& options) {
   const std::string& name = options.change.name;
-  TRY(const bool there, is_known_application(session, options.change));
-  if (there) {
+  TRY(const bool exists, application_exists(session, options.change));
+  if (exists) {
     return fail(Code::already_exists,
-                translated("the application \"{0}\" already exists; to change it: config-center app set {0}", name));
+                tr("the application \"{0}\" already exists; to change it: config-center app set {0}", name));
   }
-  return session.change(contract::kPutApplication, application_change(options),
-                        translated("add the application \"{}\"", name),
-                        translated("added the application \"{}\"\n", name));
+  return session.apply_change(contract::kPutApplication, build_application_change(options),
+                        tr("add the application \"{}\"", name),
+                        tr("added the application \"{}\"\n", name));
 }
 
 Result<> set_application(Session& session, const AppOptions& options) {
-  const contract::ApplicationChange change = application_change(options);
+  const contract::PutApplicationRequest change = build_application_change(options);
   if (contract::to_json(change).as_object().empty())
-    return wrong_usage(translated("specify what to change: --team, --description, --reader or --anonymous-read"));
+    return usage_error(tr("specify what to change: --team, --description, --reader or --anonymous-read"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
-  if (!options.open_in.empty() && !ApplicationNames(session).is_shared(change.name))
-    session.notice = translated(
+  if (!options.allow_anonymous_environments.empty() && !ApplicationNameFormatter(session).is_shared(change.name))
+    session.notices = tr(
         "Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
-  return session.change(contract::kPutApplication, change, translated("change the application \"{}\"", change.name),
-                        translated("changed the application \"{}\"\n", change.name));
+  return session.apply_change(contract::kPutApplication, change, tr("change the application \"{}\"", change.name),
+                        tr("changed the application \"{}\"\n", change.name));
 }
 
-std::string deletion_text(const contract::DeletedApplication& preview) {
-  std::string text = dependents_table(preview.dependents, Effects::planned);
-  for (const contract::ConfigInUse& each : preview.in_use) {
-    text += translated_plural(each.instances, "{} instance would lose {}\n", "{} instances would lose {}\n",
-                              each.instances, each.key);
+std::string format_deletion_preview(const contract::DeleteApplicationResponse& preview) {
+  std::string text = render_dependents_table(preview.dependents, ChangePhase::planned);
+  for (const contract::ConfigUsage& config : preview.configs_in_use) {
+    text += tr_plural(config.instances, "{} instance would lose {}\n", "{} instances would lose {}\n",
+                              config.instances, config.address);
   }
-  if (preview.may_have_more_instances)
-    text += translated("There may be more instances: a node did not respond or has just started.\n");
-  return text + translated("A rollback can bring back the configs, but nothing else.\n");
+  if (preview.instances_incomplete)
+    text += tr("There may be more instances: a node did not respond or has just started.\n");
+  return text + tr("A rollback can bring back the configs, but nothing else.\n");
 }
 
 Result<> remove_application(Session& session, const AppOptions& options) {
   const std::string& name = options.change.name;
-  const std::string what = translated("delete the application \"{}\"", name);
-  contract::ApplicationToDelete wanted{.name = name, .with_configs = options.with_configs};
-  if (options.with_configs && (session.dry_run || !session.yes)) {
-    http::ClientRequest dry_run = client::request_of(contract::kDeleteApplication, wanted);
+  const std::string action = tr("delete the application \"{}\"", name);
+  contract::DeleteApplicationRequest request{.name = name, .with_configs = options.with_configs};
+  if (options.with_configs && (session.dry_run || !session.assume_yes)) {
+    http::ClientRequest dry_run = client::make_request(contract::kDeleteApplication, request);
     dry_run.target += "&dry_run=true";
     TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-    TRY(const auto preview, client::response_of(contract::kDeleteApplication, response));
+    TRY(const auto preview, client::parse_response(contract::kDeleteApplication, response));
     if (session.dry_run) {
       return session.print(
-          preview.json, [&] { return deletion_text(preview) + translated("would {}; nothing was changed\n", what); });
+          preview.json, [&] { return format_deletion_preview(preview) + tr("would {}; nothing was changed\n", action); });
     }
-    fmt::print(stderr, "{}", deletion_text(preview));
-    wanted.previewed = preview.revision;
+    fmt::print(stderr, "{}", format_deletion_preview(preview));
+    request.preview_revision = preview.revision;
   }
-  if (session.dry_run) return session.print_checked(client::request_of(contract::kDeleteApplication, wanted), what);
-  TRYV(session.confirm(what));
-  TRY(const auto done, session.call(contract::kDeleteApplication, wanted));
-  return session.print(done.json, [&] {
-    return (wanted.previewed ? "" : dependents_table(done.dependents)) +
-           translated("deleted the application \"{}\"\n", name);
+  if (session.dry_run) return session.validate_and_print_dry_run(client::make_request(contract::kDeleteApplication, request), action);
+  TRYV(session.confirm(action));
+  TRY(const auto result, session.call(contract::kDeleteApplication, request));
+  return session.print(result.json, [&] {
+    return (request.preview_revision ? "" : render_dependents_table(result.dependents)) +
+           tr("deleted the application \"{}\"\n", name);
   });
 }
 
-void add_members(CLI::App& command, AppOptions& options) {
+void add_application_options(CLI::App& command, AppOptions& options) {
   command.add_option("--description", options.change.description, "Description of the application")->type_name("TEXT");
   command
-      .add_option("--reader", options.readers,
+      .add_option("--reader", options.parsers,
                   "Parser that reads the configs, such as spring-boot@3.5; may be repeated; none: unknown")
       ->type_name("READER");
 }
 
 }  // namespace
 
-void add_app(CLI::App& root, Session& session) {
+void add_app_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<AppOptions>();
   CLI::App* group =
       add_command(root, "app", "Manage applications, their clusters, and mappings")->require_subcommand(1);
-  group->footer(examples(
+  group->footer(format_examples(
       {"config-center app list", "config-center app add shop", "config-center app cluster add dev shop beijing"}));
-  const auto named = [&](const std::string& name, const std::string& meaning) {
-    CLI::App* command = add_command(*group, name, meaning);
+  const auto add_named_command = [&](const std::string& name, const std::string& description) {
+    CLI::App* command = add_command(*group, name, description);
     command->add_option("name", options->change.name, "Application name")->required()->type_name("APP");
     return command;
   };
 
   CLI::App* command = add_command(*group, "list", "List applications");
   add_page_options(*command, options->page);
-  command->footer(examples({"config-center app list"}));
-  on_run(*command, session, [&session, options] { return list_applications(session, *options); });
+  command->footer(format_examples({"config-center app list"}));
+  set_handler(*command, session, [&session, options] { return list_applications(session, *options); });
 
-  command = named("show", "Show one application");
-  command->footer(examples({"config-center app show shop"}));
-  on_run(*command, session, [&session, options] { return show_application(session, options->change.name); });
+  command = add_named_command("show", "Show one application");
+  command->footer(format_examples({"config-center app show shop"}));
+  set_handler(*command, session, [&session, options] { return show_application(session, options->change.name); });
 
-  command = named("add", "Add an application");
+  command = add_named_command("add", "Add an application");
   command->add_option("--team", options->change.team, "Team that owns the application")->type_name("TEAM");
-  add_members(*command, *options);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center app add shop", "config-center app add cart --team sales"}));
-  on_run(*command, session, [&session, options] { return add_application(session, *options); });
+  add_application_options(*command, *options);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center app add shop", "config-center app add cart --team sales"}));
+  set_handler(*command, session, [&session, options] { return add_application(session, *options); });
 
-  command = named("set", "Change team, description, readers or anonymous access; omitted options stay unchanged");
+  command = add_named_command("set", "Change team, description, readers or anonymous access; omitted options stay unchanged");
   CLI::Option* team = command->add_option("--team", options->change.team, "Team that owns the application; \"\": none")
                           ->type_name("TEAM");
   command->add_option("--config", options->config, "For the shared application: assign only this config to the team")
       ->needs(team)
       ->type_name("NAME");
   command
-      ->add_option("--anonymous-read", options->open_in,
+      ->add_option("--anonymous-read", options->allow_anonymous_environments,
                    "Allow anonymous reads of its non-secret configs in this environment")
       ->allow_extra_args(false)
       ->type_name("ENV");
-  command->add_option("--no-anonymous-read", options->close_in, "Require credentials again in this environment")
+  command->add_option("--no-anonymous-read", options->deny_anonymous_environments, "Require credentials again in this environment")
       ->allow_extra_args(false)
       ->type_name("ENV");
-  add_members(*command, *options);
-  add_dry_run(*command, session);
+  add_application_options(*command, *options);
+  add_dry_run_flag(*command, session);
   command->footer(
-      examples({"config-center app set shop --team sales", "config-center app set shop --anonymous-read dev",
+      format_examples({"config-center app set shop --team sales", "config-center app set shop --anonymous-read dev",
                 "config-center app set application --config redis.yaml --team sales",
                 "config-center app set shop --reader spring-boot@3.5 --reader pyyaml"}));
-  on_run(*command, session, [&session, options] { return set_application(session, *options); });
+  set_handler(*command, session, [&session, options] { return set_application(session, *options); });
 
-  command = named("delete", "Delete an application with its roles and access keys; the history is kept");
+  command = add_named_command("delete", "Delete an application with its roles and access keys; the history is kept");
   command->add_flag("--with-configs", options->with_configs, "Also delete its configs and drafts in all environments");
-  add_emergency(*command, session);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
+  add_emergency_option(*command, session);
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
   command->footer(
-      examples({"config-center app delete shop --yes", "config-center app delete shop --with-configs --dry-run"}));
-  on_run(*command, session, [&session, options] { return remove_application(session, *options); });
+      format_examples({"config-center app delete shop --yes", "config-center app delete shop --with-configs --dry-run"}));
+  set_handler(*command, session, [&session, options] { return remove_application(session, *options); });
 
-  add_app_access(*group, session);
-  add_app_cluster(*group, session);
-  add_mapping(*group, session);
+  add_app_access_command(*group, session);
+  add_app_cluster_command(*group, session);
+  add_mapping_command(*group, session);
 }
 
 }  // namespace cc::cli

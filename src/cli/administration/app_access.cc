@@ -25,28 +25,28 @@ struct AccessReportOptions {
   std::string export_file;
 };
 
-std::string access_reasons_text(const contract::AccessEntry& entry, const ApplicationNames& names) {
+std::string format_access_reasons(const contract::AccessEntry& entry, const ApplicationNameFormatter& names) {
   if (entry.kind == "anonymous") return entry.reasons.empty() ? "security.anonymous_read" : "app set --anonymous-read";
-  std::vector<std::string> all;
+  std::vector<std::string> reasons;
   for (const contract::AccessReason& reason : entry.reasons) {
-    const std::string grant = grants_text({reason.grant}, names);
+    const std::string grant = format_grants({reason.grant}, names);
     if (!reason.group.empty()) {
-      all.push_back(translated("{} (group {} of the team {})", grant, reason.group, reason.team));
+      reasons.push_back(tr("{} (group {} of the team {})", grant, reason.group, reason.team));
     } else if (!reason.team.empty()) {
-      all.push_back(translated("{} (member of the team {})", grant, reason.team));
+      reasons.push_back(tr("{} (member of the team {})", grant, reason.team));
     } else if (reason.source == "key") {
-      all.push_back(translated("{} (access key created by {})", grant, entry.created_by));
+      reasons.push_back(tr("{} (access key created by {})", grant, entry.created_by));
     } else if (reason.source == "implied") {
-      all.push_back(translated("{} (implied by a team or the keys role)", grant));
+      reasons.push_back(tr("{} (implied by a team or the keys role)", grant));
     } else {
-      all.push_back(grant);
+      reasons.push_back(grant);
     }
   }
-  const std::string separator = translation_of("; ");
-  return fmt::format("{}", fmt::join(all, separator));
+  const std::string separator = translate("; ");
+  return fmt::format("{}", fmt::join(reasons, separator));
 }
 
-std::string csv_line(const std::vector<std::string>& values) {
+std::string format_csv_line(const std::vector<std::string>& values) {
   std::string line;
   for (const std::string& value : values) {
     line += line.empty() ? "\"" : ",\"";
@@ -59,46 +59,46 @@ std::string csv_line(const std::vector<std::string>& values) {
   return line + "\r\n";
 }
 
-Result<> export_access(Session& session, const AccessReportOptions& options,
-                       const std::vector<contract::AccessEntry>& entries, const ApplicationNames& names) {
+Result<> export_access_report(Session& session, const AccessReportOptions& options,
+                       const std::vector<contract::AccessEntry>& entries, const ApplicationNameFormatter& names) {
   // With the mark at the beginning, spreadsheets read it as UTF-8.
   std::string text =
-      "\xEF\xBB\xBF" + csv_line({"application", "kind", "name", "description", "read", "reveal", "publish", "why"});
-  for (const contract::AccessEntry& each : entries) {
-    text += csv_line({options.query.application, each.kind, each.name, each.description, list_text(each.read),
-                      list_text(each.reveal), list_text(each.publish), access_reasons_text(each, names)});
+      "\xEF\xBB\xBF" + format_csv_line({"application", "kind", "name", "description", "read", "reveal", "publish", "why"});
+  for (const contract::AccessEntry& entry : entries) {
+    text += format_csv_line({options.query.application, entry.kind, entry.name, entry.description, format_list(entry.read_environments),
+                      format_list(entry.reveal_environments), format_list(entry.publish_environments), format_access_reasons(entry, names)});
   }
   TRYV(write_output_file(options.export_file, text, 0600));
   return session.print({{"to", options.export_file}, {"entries", entries.size()}},
-                       [&] { return translated("exported the report to {}\n", options.export_file); });
+                       [&] { return tr("exported the report to {}\n", options.export_file); });
 }
 
-Result<> report_access(Session& session, const AccessReportOptions& options) {
-  TRY(const auto entries, session.list(contract::kReportAccess, options.query));
-  const ApplicationNames names(session);
-  if (!options.export_file.empty()) return export_access(session, options, entries, names);
+Result<> run_access_report(Session& session, const AccessReportOptions& options) {
+  TRY(const auto entries, session.list_all(contract::kReportAccess, options.query));
+  const ApplicationNameFormatter names(session);
+  if (!options.export_file.empty()) return export_access_report(session, options, entries, names);
   return session.print_list(
-      entries, columns({"WHO", "READS", "REVEALS", "PUBLISHES", "WHY"}),
-      [&](const contract::AccessEntry& each) {
-        return cells(each.name, list_text(each.read), list_text(each.reveal), list_text(each.publish),
-                     access_reasons_text(each, names));
+      entries, translate_headers({"WHO", "READS", "REVEALS", "PUBLISHES", "WHY"}),
+      [&](const contract::AccessEntry& entry) {
+        return make_row(entry.name, format_list(entry.read_environments), format_list(entry.reveal_environments), format_list(entry.publish_environments),
+                     format_access_reasons(entry, names));
       },
-      translated("no user or access key has a role here"));
+      tr("no user or access key has a role here"));
 }
 
 }  // namespace
 
-void add_app_access(CLI::App& app, Session& session) {
+void add_app_access_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<AccessReportOptions>();
-  CLI::App* command = add_command(app, "access", "Show who can read, reveal and publish its configs, and why");
+  CLI::App* command = add_command(parent, "access", "Show who can read, reveal and publish its configs, and why");
   command->add_option("name", options->query.application, "Application name")->required()->type_name("APP");
   command->add_option("--environment", options->query.environment, "Only in this environment")->type_name("ENV");
   command->add_option("--config", options->query.config, "For the shared config with this name, which a team can own")
       ->type_name("NAME");
   command->add_option("--export", options->export_file, "Write the report as CSV")->type_name("FILE");
-  command->footer(examples(
+  command->footer(format_examples(
       {"config-center app access shop", "config-center app access shop --environment prod --export shop.csv"}));
-  on_run(*command, session, [&session, options] { return report_access(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_access_report(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -14,82 +14,82 @@ namespace cc::cli {
 namespace {
 
 struct AppClusterOptions {
-  std::string where, environment, application, name, description;
+  std::string scope, environment, application, name, description;
 };
 
-std::string name_of(const AppClusterOptions& options) {
+std::string app_cluster_path(const AppClusterOptions& options) {
   return fmt::format("{}/{}/{}", options.environment, options.application, options.name);
 }
 
 Result<> list_clusters(Session& session, const AppClusterOptions& options) {
-  TRY(const Where where, parse_where(options.where));
-  if (!where.cluster.empty())
-    return wrong_usage(translated("list the clusters of ENVIRONMENT or ENVIRONMENT/APPLICATION"));
-  TRY(const auto items, session.list(contract::kListClusters, {where.environment, where.application}));
-  const ApplicationNames names(session);
+  TRY(const AddressFilter filter, parse_address_filter(options.scope));
+  if (!filter.cluster.empty())
+    return usage_error(tr("list the clusters of ENVIRONMENT or ENVIRONMENT/APPLICATION"));
+  TRY(const auto items, session.list_all(contract::kListClusters, {filter.environment, filter.application}));
+  const ApplicationNameFormatter names(session);
   return session.print_list(
-      items, columns({"ENVIRONMENT", "APPLICATION", "CLUSTER", "DESCRIPTION", "CREATED"}),
-      [&](const Cluster& each) {
-        return cells(each.environment, names.marked(each.application), each.name, each.description, each.created);
+      items, translate_headers({"ENVIRONMENT", "APPLICATION", "CLUSTER", "DESCRIPTION", "CREATED"}),
+      [&](const Cluster& cluster) {
+        return make_row(cluster.environment, names.display_name(cluster.application), cluster.name, cluster.description, cluster.created_at);
       },
-      translated("no clusters; the first publish creates one"));
+      tr("no clusters; the first publish creates one"));
 }
 
-// `what`, `done`: the sentences for --dry-run and for the result.
-Result<> put(Session& session, const AppClusterOptions& options, const std::string& what, const std::string& done) {
-  return session.change(contract::kPutCluster,
-                        {{options.environment, options.application, options.name}, options.description}, what, done);
+// `action`, `success_message`: the sentences for --dry-run and for the result.
+Result<> put_app_cluster(Session& session, const AppClusterOptions& options, const std::string& action, const std::string& success_message) {
+  return session.apply_change(contract::kPutCluster,
+                        {{options.environment, options.application, options.name}, options.description}, action, success_message);
 }
 
-Result<bool> is_there(Session& session, const AppClusterOptions& options) {
-  TRY(const auto all, session.list(contract::kListClusters, {options.environment, options.application}));
-  return std::ranges::find(all, options.name, &Cluster::name) != all.end();
+Result<bool> app_cluster_exists(Session& session, const AppClusterOptions& options) {
+  TRY(const auto clusters, session.list_all(contract::kListClusters, {options.environment, options.application}));
+  return std::ranges::find(clusters, options.name, &Cluster::name) != clusters.end();
 }
 
-Result<> must_be_there(Session& session, const AppClusterOptions& options) {
-  TRY(const bool there, is_there(session, options));
-  if (there) return {};
+Result<> require_app_cluster(Session& session, const AppClusterOptions& options) {
+  TRY(const bool exists, app_cluster_exists(session, options));
+  if (exists) return {};
   return fail(Code::not_found,
-              translated("cluster {} not found; to list the clusters: config-center app cluster list {}/{}",
-                         name_of(options), options.environment, options.application));
+              tr("cluster {} not found; to list the clusters: config-center app cluster list {}/{}",
+                         app_cluster_path(options), options.environment, options.application));
 }
 
 Result<> create_app_cluster(Session& session, const AppClusterOptions& options) {
-  TRY(const bool there, is_there(session, options));
-  if (there) {
+  TRY(const bool exists, app_cluster_exists(session, options));
+  if (exists) {
     return fail(
         Code::already_exists,
-        translated("the cluster {} already exists; to change it: config-center app cluster set", name_of(options)));
+        tr("the cluster {} already exists; to change it: config-center app cluster set", app_cluster_path(options)));
   }
   // The server would create an application with a mistyped name.
   TRYV(session.call(contract::kReadApplication, {options.application}));
-  return put(session, options, translated("add the cluster {}", name_of(options)),
-             translated("added the cluster {}\n", name_of(options)));
+  return put_app_cluster(session, options, tr("add the cluster {}", app_cluster_path(options)),
+             tr("added the cluster {}\n", app_cluster_path(options)));
 }
 
 Result<> set_cluster(Session& session, const AppClusterOptions& options) {
-  TRYV(must_be_there(session, options));
-  return put(session, options, translated("change the cluster {}", name_of(options)),
-             translated("changed the cluster {}\n", name_of(options)));
+  TRYV(require_app_cluster(session, options));
+  return put_app_cluster(session, options, tr("change the cluster {}", app_cluster_path(options)),
+             tr("changed the cluster {}\n", app_cluster_path(options)));
 }
 
 Result<> remove_cluster(Session& session, const AppClusterOptions& options) {
-  const std::string what = translated("delete the cluster {}", name_of(options));
-  TRYV(session.confirm(what));
-  return session.change(contract::kDeleteCluster, {options.environment, options.application, options.name}, what,
-                        translated("deleted the cluster {}\n", name_of(options)));
+  const std::string action = tr("delete the cluster {}", app_cluster_path(options));
+  TRYV(session.confirm(action));
+  return session.apply_change(contract::kDeleteCluster, {options.environment, options.application, options.name}, action,
+                        tr("deleted the cluster {}\n", app_cluster_path(options)));
 }
 
 }  // namespace
 
-void add_app_cluster(CLI::App& app, Session& session) {
+void add_app_cluster_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<AppClusterOptions>();
-  CLI::App* group = add_command(app, "cluster", "Manage application clusters (config variants, such as one per site)")
+  CLI::App* group = add_command(parent, "cluster", "Manage application clusters (config variants, such as one per site)")
                         ->require_subcommand(1);
   group->footer(
-      examples({"config-center app cluster list dev/shop", "config-center app cluster add dev shop beijing"}));
-  const auto named = [&](const std::string& name, const std::string& meaning) {
-    CLI::App* command = add_command(*group, name, meaning);
+      format_examples({"config-center app cluster list dev/shop", "config-center app cluster add dev shop beijing"}));
+  const auto add_named_command = [&](const std::string& name, const std::string& description) {
+    CLI::App* command = add_command(*group, name, description);
     command->add_option("environment", options->environment, "Environment")->required()->type_name("ENV");
     command->add_option("application", options->application, "Application")->required()->type_name("APP");
     command->add_option("cluster", options->name, "Cluster name")->required()->type_name("CLUSTER");
@@ -97,31 +97,31 @@ void add_app_cluster(CLI::App& app, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List clusters");
-  command->add_option("where", options->where, "environment[/application]; default: all")->type_name("WHERE");
-  command->footer(examples({"config-center app cluster list", "config-center app cluster list dev/shop"}));
-  on_run(*command, session, [&session, options] { return list_clusters(session, *options); });
+  command->add_option("where", options->scope, "environment[/application]; default: all")->type_name("WHERE");
+  command->footer(format_examples({"config-center app cluster list", "config-center app cluster list dev/shop"}));
+  set_handler(*command, session, [&session, options] { return list_clusters(session, *options); });
 
-  command = named("add", "Add a cluster");
+  command = add_named_command("add", "Add a cluster");
   command->add_option("--description", options->description, "Description of the cluster")->type_name("TEXT");
-  add_emergency(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center app cluster add dev shop beijing --description \"the site in Beijing\""}));
-  on_run(*command, session, [&session, options] { return create_app_cluster(session, *options); });
+  add_emergency_option(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center app cluster add dev shop beijing --description \"the site in Beijing\""}));
+  set_handler(*command, session, [&session, options] { return create_app_cluster(session, *options); });
 
-  command = named("set", "Change a cluster's description");
+  command = add_named_command("set", "Change a cluster's description");
   command->add_option("--description", options->description, "Description of the cluster")
       ->required()
       ->type_name("TEXT");
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center app cluster set dev shop beijing --description \"the second site\""}));
-  on_run(*command, session, [&session, options] { return set_cluster(session, *options); });
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center app cluster set dev shop beijing --description \"the second site\""}));
+  set_handler(*command, session, [&session, options] { return set_cluster(session, *options); });
 
-  command = named("delete", "Delete a cluster that has no configs");
-  add_yes(*command, session);
-  add_emergency(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center app cluster delete dev shop beijing --yes"}));
-  on_run(*command, session, [&session, options] { return remove_cluster(session, *options); });
+  command = add_named_command("delete", "Delete a cluster that has no configs");
+  add_yes_flag(*command, session);
+  add_emergency_option(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center app cluster delete dev shop beijing --yes"}));
+  set_handler(*command, session, [&session, options] { return remove_cluster(session, *options); });
 }
 
 }  // namespace cc::cli

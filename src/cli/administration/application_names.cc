@@ -6,12 +6,12 @@
 
 namespace cc::cli {
 
-ApplicationNames::ApplicationNames(Session& session) {
-  if (const auto answer = session.call(contract::kGetSession)) shared_ = answer->shared_application;
+ApplicationNameFormatter::ApplicationNameFormatter(Session& session) {
+  if (const auto response = session.call(contract::kGetSession)) shared_application_ = response->shared_application;
 }
 
-std::string ApplicationNames::marked(const std::string& name) const {
-  return is_shared(name) ? translated("{} (shared)", name) : name;
+std::string ApplicationNameFormatter::display_name(const std::string& name) const {
+  return is_shared(name) ? tr("{} (shared)", name) : name;
 }
 
 }  // namespace cc::cli

@@ -7,18 +7,18 @@ namespace cc::cli {
 
 class Session;
 
-class ApplicationNames {
+class ApplicationNameFormatter {
  public:
   // Sends one request. If it fails, no application is marked.
-  explicit ApplicationNames(Session& session);
+  explicit ApplicationNameFormatter(Session& session);
 
-  const std::string& shared() const { return shared_; }  // empty if there is none
-  bool is_shared(const std::string& name) const { return !name.empty() && name == shared_; }
+  const std::string& shared_application() const { return shared_application_; }  // empty if there is none
+  bool is_shared(const std::string& name) const { return !name.empty() && name == shared_application_; }
   // "shop", "application (shared)".
-  std::string marked(const std::string& name) const;
+  std::string display_name(const std::string& name) const;
 
  private:
-  std::string shared_;
+  std::string shared_application_;
 };
 
 }  // namespace cc::cli

@@ -20,13 +20,13 @@ namespace {
 
 struct AuditOptions {
   AuditFilter filter;  // without the times
-  PeriodOptions period;
+  TimeRangeOptions period;
   std::string export_file;
   ListOptions page{.limit = 100, .cursor = {}};
 };
 
-Result<AuditFilter> audit_filter(const AuditOptions& options) {
-  TRY(const Period period, parse_period(options.period, SystemClock().wall()));
+Result<AuditFilter> build_audit_filter(const AuditOptions& options) {
+  TRY(const TimeRange period, parse_time_range(options.period, SystemClock().wall_time()));
   AuditFilter filter = options.filter;
   filter.from = period.since;
   filter.to = period.until;
@@ -34,72 +34,72 @@ Result<AuditFilter> audit_filter(const AuditOptions& options) {
 }
 
 // Counts lines and keeps the last one, which contains the reason if an export was interrupted.
-class Lines {
+class ExportLineCounter {
  public:
-  void take(std::string_view bytes) {
+  void consume(std::string_view bytes) {
     for (const char c : bytes) {
-      if (complete_) last_.clear();
-      complete_ = c == '\n';
-      if (complete_) {
+      if (at_line_end_) last_line_.clear();
+      at_line_end_ = c == '\n';
+      if (at_line_end_) {
         ++count_;
       } else {
-        last_ += c;
+        last_line_ += c;
       }
     }
   }
   std::uint64_t count() const { return count_; }
-  Result<> whole() const {
+  Result<> check_complete() const {
     boost::system::error_code error;
-    const boost::json::value last = boost::json::parse(last_.empty() ? "{}" : last_, error);
+    const boost::json::value last = boost::json::parse(last_line_.empty() ? "{}" : last_line_, error);
     const boost::json::value* failure = last.is_object() ? last.get_object().if_contains("error") : nullptr;
-    if (!error && complete_ && failure == nullptr) return {};
+    if (!error && at_line_end_ && failure == nullptr) return {};
     const std::uint64_t complete = count_ > 0 ? count_ - 1 : 0;
     return fail(Code::unavailable,
-                translated_plural(complete, "the export was interrupted after {} audit record: {}",
+                tr_plural(complete, "the export was interrupted after {} audit record: {}",
                                   "the export was interrupted after {} audit records: {}", complete,
-                                  failure != nullptr ? translated_error(error_from_json(*failure).value_or(Error{}))
-                                                     : translated("the response is truncated")));
+                                  failure != nullptr ? localize_error(error_from_json(*failure).value_or(Error{}))
+                                                     : tr("the response is truncated")));
   }
 
  private:
   std::uint64_t count_ = 0;
-  std::string last_;
-  bool complete_ = true;
+  std::string last_line_;
+  bool at_line_end_ = true;
 };
 
 Result<> export_records(Session& session, const AuditOptions& options, const AuditFilter& filter) {
-  const bool to_output = options.export_file == "-";
+  const bool to_stdout = options.export_file == "-";
   std::optional<OutputFile> file;
-  if (!to_output) {
+  if (!to_stdout) {
     TRY(OutputFile opened, OutputFile::open(options.export_file, 0600));
     file.emplace(std::move(opened));
   }
-  Lines lines;
+  ExportLineCounter lines;
   Result<> written;
-  http::ClientRequest request = client::request_of(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
+  http::ClientRequest request = client::make_request(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
   request.headers.emplace_back("Accept", contract::kAuditExportType);
-  request.wait = std::chrono::minutes(10);
+  request.long_poll_timeout = std::chrono::minutes(10);
   const auto write = [&](std::string_view bytes) {
-    lines.take(bytes);
-    written = to_output ? write_output(bytes) : file->write(bytes);
+    lines.consume(bytes);
+    written = to_stdout ? write_stdout(bytes) : file->write(bytes);
     return written.has_value();
   };
-  TRY(const http::ClientResponse answer, session.stream(std::move(request), write));
+  TRY(const http::ClientResponse response, session.stream(std::move(request), write));
   TRYV(std::move(written));
-  if (answer.status >= 400) return fail(session.error_of_answer(answer));
-  TRYV(lines.whole());
-  if (lines.count() == 0) TRYV(check_audit_names(session, filter));
-  if (to_output) return {};
+  if (response.status >= 400) return fail(session.to_error(response));
+  TRYV(lines.check_complete());
+  if (lines.count() == 0) TRYV(validate_audit_filter(session, filter));
+  if (to_stdout) return {};
   TRYV(file->finish());
   return session.print({{"to", options.export_file}, {"records", lines.count()}}, [&] {
-    return translated_plural(lines.count(), "exported {} audit record to {}\n", "exported {} audit records to {}\n",
+    return tr_plural(lines.count(), "exported {} audit record to {}\n", "exported {} audit records to {}\n",
                              lines.count(), options.export_file);
   });
 }
 
 // The error of a refusal; of a change, what its action and target do not say.
-std::string audit_message_of(const AuditRecord& record) {
-  const boost::json::object details = object_in(record.after.empty() ? record.before : record.after);
+std::string format_audit_message(const AuditRecord& record) {
+  const boost::json::object details = parse_object_or_empty(record.after.empty() ? record.before : record.after);
   const auto text = [&](std::string_view member) {
     const boost::json::value* const found = details.if_contains(member);
     return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
@@ -107,7 +107,7 @@ std::string audit_message_of(const AuditRecord& record) {
   std::vector<std::string> parts;
   if (!record.message.empty()) parts.push_back(record.message);
   if (record.after.contains(R"("emergency":true)"))
-    parts.push_back(translated("EMERGENCY: {}", printable(text("reason"))));
+    parts.push_back(tr("EMERGENCY: {}", escape_unprintable(text("reason"))));
   if (!text("role").empty()) {
     std::string grant = "role=" + text("role");
     for (const char* const member : {"environment", "application", "team", "config"}) {
@@ -118,34 +118,34 @@ std::string audit_message_of(const AuditRecord& record) {
   if (const boost::json::value* const users = details.if_contains("approved_by");
       users != nullptr && users->is_array()) {
     std::vector<std::string> names;
-    for (const boost::json::value& each : users->get_array()) {
-      if (each.is_string()) names.emplace_back(std::string_view(each.get_string()));
+    for (const boost::json::value& user : users->get_array()) {
+      if (user.is_string()) names.emplace_back(std::string_view(user.get_string()));
     }
-    parts.push_back(translated("approved by {}", fmt::format("{}", fmt::join(names, ", "))));
+    parts.push_back(tr("approved by {}", fmt::format("{}", fmt::join(names, ", "))));
   }
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-Result<> audit(Session& session, const AuditOptions& options) {
-  TRY(const AuditFilter filter, audit_filter(options));
+Result<> run_audit(Session& session, const AuditOptions& options) {
+  TRY(const AuditFilter filter, build_audit_filter(options));
   if (!options.export_file.empty()) return export_records(session, options, filter);
-  TRY(const auto records, session.list(contract::kReadAudit, {filter}, options.page));
-  if (records.empty()) TRYV(check_audit_names(session, filter));
+  TRY(const auto records, session.list_all(contract::kReadAudit, {filter}, options.page));
+  if (records.empty()) TRYV(validate_audit_filter(session, filter));
   return session.print_list(
       records,
-      columns(
+      translate_headers(
           {"ID", "TIME", "ACTOR", "ADDRESS", "ACTION", "TARGET", "OUTCOME", "COUNT", "REVISION", "NODE", "MESSAGE"}),
-      [](const AuditRecord& each) {
-        return cells(each.id, each.time, each.actor, each.address, each.action, each.target,
-                     translated_word("outcome", each.outcome), each.count > 1 ? cell(each.count) : "", each.revision,
-                     each.node, audit_message_of(each));
+      [](const AuditRecord& record) {
+        return make_row(record.id, record.time, record.actor, record.client_ip, record.action, record.target,
+                     translate_term("outcome", record.outcome), record.count > 1 ? to_cell(record.count) : "", record.revision,
+                     record.node, format_audit_message(record));
       },
-      translated("no audit records match"));
+      tr("no audit records match"));
 }
 
 }  // namespace
 
-void add_audit(CLI::App& root, Session& session) {
+void add_audit_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<AuditOptions>();
   CLI::App* command = add_command(root, "audit", "Show the audit log, newest first");
   command->add_option("--actor", options->filter.actor, "Only actions by this user or access key")->type_name("NAME");
@@ -157,18 +157,18 @@ void add_audit(CLI::App& root, Session& session) {
       ->type_name("OUTCOME");
   command->add_flag("--emergency", options->filter.emergency, "Only emergency publishes");
   command->add_flag("--config-changes", options->filter.config_changes, "Only changes to configs and gray releases");
-  add_period_options(*command, options->period);
+  add_time_range_options(*command, options->period);
   command
       ->add_option("--export", options->export_file, "Write all matching records as JSON lines; - for standard output")
       ->type_name("FILE");
   add_page_options(*command, options->page);
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center audit --since 24h",
       "config-center audit --target prod/shop --config-changes",
       "config-center audit --outcome permission_denied -o json",
       "config-center audit --since 2026-01-01 --export audit.ndjson",
   }));
-  on_run(*command, session, [&session, options] { return audit(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_audit(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -11,12 +11,12 @@
 namespace cc::cli {
 
 // The user's home folder: $HOME, or the one in the system's user database.
-Path home();
+Path home_directory();
 
 // PEM files for https. Saved with absolute paths; empty: none.
 struct TlsFiles {
-  std::string ca;                // CA certificates for the server
-  std::string certificate, key;  // client certificate
+  std::string ca_file;                // CA certificates for the server
+  std::string cert_file, key_file;  // client certificate
   bool operator==(const TlsFiles&) const = default;
 };
 
@@ -26,29 +26,29 @@ struct Credential {
   bool operator==(const Credential&) const = default;
 };
 
-struct CredentialsContent {
-  std::string current;  // the server of the last login; empty: none
+struct SavedCredentials {
+  std::string current_server;  // the server of the last login; empty: none
   std::map<std::string, Credential, std::less<>> servers;
-  bool operator==(const CredentialsContent&) const = default;
+  bool operator==(const SavedCredentials&) const = default;
 };
 
-class Credentials {
+class CredentialStore {
  public:
-  explicit Credentials(Path file) : file_(std::move(file)) {}
+  explicit CredentialStore(Path path) : path_(std::move(path)) {}
   // The file of this user: below $XDG_CONFIG_HOME, or below ~/.config.
-  static Credentials at_home();
+  static CredentialStore for_current_user();
 
   // Returns empty content if there is no file. Returns an error if other users can read the file.
-  Result<CredentialsContent> load() const;
-  Result<> save(const CredentialsContent& content) const;
-  const Path& file() const { return file_; }
+  Result<SavedCredentials> load() const;
+  Result<> save(const SavedCredentials& content) const;
+  const Path& path() const { return path_; }
 
  private:
-  Path file_;
+  Path path_;
 };
 
 // The normalised URL under which a server is saved: scheme and host in lower case, without a trailing slash. Without a
 // scheme, it is http with the default port 8848. Returns a usage error for invalid URLs.
-Result<std::string> normal_url(std::string_view url);
+Result<std::string> normalize_server_url(std::string_view url);
 
 }  // namespace cc::cli

@@ -10,7 +10,7 @@
 namespace cc::cli {
 namespace {
 
-unsigned mode_of(const Path& file) {
+unsigned file_mode(const Path& file) {
   struct stat status{};
   EXPECT_EQ(::stat(file.c_str(), &status), 0) << file;
   return status.st_mode & 0777;
@@ -23,21 +23,21 @@ TEST(Credentials, FindTheHomeFolderWithoutVariables) {
     if (const char* value = std::getenv(name)) before[name] = value;
     ::unsetenv(name);
   }
-  EXPECT_TRUE(Credentials::at_home().file().is_absolute());
+  EXPECT_TRUE(CredentialStore::for_current_user().path().is_absolute());
   for (const auto& [name, value] : before)
     ::setenv(name.c_str(), value.c_str(), 1);
 }
 
 TEST(Credentials, AreEmptyWithoutAFile) {
-  const TempDirectory folder;
-  const Credentials credentials(folder.path() / "credentials.json");
-  EXPECT_EQ(credentials.load().value(), CredentialsContent{});
+  const TempDirectory directory;
+  const CredentialStore credentials(directory.path() / "credentials.json");
+  EXPECT_EQ(credentials.load().value(), SavedCredentials{});
 }
 
 TEST(Credentials, RoundTrip) {
-  const TempDirectory folder;
-  const Credentials credentials(folder.path() / "deep" / "credentials.json");
-  CredentialsContent content{.current = "http://a:1", .servers = {}};
+  const TempDirectory directory;
+  const CredentialStore credentials(directory.path() / "deep" / "credentials.json");
+  SavedCredentials content{.current_server = "http://a:1", .servers = {}};
   content.servers["http://a:1"] = {
       .username = "admin", .token = "token-a", .expires_at = "2026-01-02T00:00:00.000Z", .tls = {}};
   content.servers["https://b"] = {
@@ -47,18 +47,18 @@ TEST(Credentials, RoundTrip) {
 }
 
 TEST(Credentials, AreReadableOnlyByTheOwner) {
-  const TempDirectory folder;
-  const Credentials credentials(folder.path() / "config-center" / "credentials.json");
+  const TempDirectory directory;
+  const CredentialStore credentials(directory.path() / "config-center" / "credentials.json");
   ASSERT_TRUE(credentials.save({}));
-  EXPECT_EQ(mode_of(credentials.file()), 0600u);
-  EXPECT_EQ(mode_of(credentials.file().parent_path()), 0700u);
+  EXPECT_EQ(file_mode(credentials.path()), 0600u);
+  EXPECT_EQ(file_mode(credentials.path().parent_path()), 0700u);
 }
 
 TEST(Credentials, RejectFilesThatOthersCanRead) {
-  const TempDirectory folder;
-  const Credentials credentials(folder.path() / "credentials.json");
+  const TempDirectory directory;
+  const CredentialStore credentials(directory.path() / "credentials.json");
   ASSERT_TRUE(credentials.save({}));
-  ASSERT_EQ(::chmod(credentials.file().c_str(), 0644), 0);
+  ASSERT_EQ(::chmod(credentials.path().c_str(), 0644), 0);
   const auto loaded = credentials.load();
   ASSERT_FALSE(loaded);
   EXPECT_EQ(loaded.error().code, Code::permission_denied);
@@ -66,9 +66,9 @@ TEST(Credentials, RejectFilesThatOthersCanRead) {
 }
 
 TEST(Credentials, RejectInvalidFilesWithAnExplanation) {
-  const TempDirectory folder;
-  const Credentials credentials(folder.path() / "credentials.json");
-  ASSERT_TRUE(write_file(credentials.file(), "{\"current\":", 0600));
+  const TempDirectory directory;
+  const CredentialStore credentials(directory.path() / "credentials.json");
+  ASSERT_TRUE(write_file(credentials.path(), "{\"current\":", 0600));
   const auto loaded = credentials.load();
   ASSERT_FALSE(loaded);
   EXPECT_EQ(loaded.error().code, Code::corruption);
@@ -76,22 +76,22 @@ TEST(Credentials, RejectInvalidFilesWithAnExplanation) {
 }
 
 TEST(NormalUrl, GivesEachServerOneName) {
-  EXPECT_EQ(normal_url("http://127.0.0.1:8848").value(), "http://127.0.0.1:8848");
-  EXPECT_EQ(normal_url("HTTP://Config.Example:8848/").value(), "http://config.example:8848");
-  EXPECT_EQ(normal_url("https://config.example/Center/").value(), "https://config.example/Center");
-  EXPECT_EQ(normal_url("http://config.example").value(), "http://config.example");
+  EXPECT_EQ(normalize_server_url("http://127.0.0.1:8848").value(), "http://127.0.0.1:8848");
+  EXPECT_EQ(normalize_server_url("HTTP://Config.Example:8848/").value(), "http://config.example:8848");
+  EXPECT_EQ(normalize_server_url("https://config.example/Center/").value(), "https://config.example/Center");
+  EXPECT_EQ(normalize_server_url("http://config.example").value(), "http://config.example");
 }
 
 TEST(NormalUrl, AddsSchemeAndPortToAHost) {
-  EXPECT_EQ(normal_url("localhost").value(), "http://localhost:8848");
-  EXPECT_EQ(normal_url("localhost:9000").value(), "http://localhost:9000");
-  EXPECT_EQ(normal_url("[::1]").value(), "http://[::1]:8848");
-  EXPECT_EQ(normal_url("[::1]:9000").value(), "http://[::1]:9000");
+  EXPECT_EQ(normalize_server_url("localhost").value(), "http://localhost:8848");
+  EXPECT_EQ(normalize_server_url("localhost:9000").value(), "http://localhost:9000");
+  EXPECT_EQ(normalize_server_url("[::1]").value(), "http://[::1]:8848");
+  EXPECT_EQ(normalize_server_url("[::1]:9000").value(), "http://[::1]:9000");
 }
 
 TEST(NormalUrl, RejectsInvalidUrls) {
   for (const char* text : {"", "http://", "ftp://a", "http://a b", "http://user:password@a", "http://a?x=1"})
-    EXPECT_FALSE(normal_url(text)) << text;
+    EXPECT_FALSE(normalize_server_url(text)) << text;
 }
 
 }  // namespace

@@ -12,50 +12,50 @@
 namespace cc::cli {
 namespace {
 
-std::string dependent_effect_text(const std::string& effect, Effects effects) {
-  if (effects == Effects::planned) {
-    if (effect == "ended") return translated("would end");
-    if (effect == "paused") return translated("would be paused");
-    if (effect == "kept") return translated("would be kept");
+std::string format_dependent_effect(const std::string& effect, ChangePhase phase) {
+  if (phase == ChangePhase::planned) {
+    if (effect == "ended") return tr("would end");
+    if (effect == "paused") return tr("would be paused");
+    if (effect == "kept") return tr("would be kept");
   }
-  return translated_word("dependent", effect);
+  return translate_term("dependent", effect);
 }
 
 }  // namespace
 
-std::string dependents_table(const std::vector<contract::Dependent>& all, Effects effects) {
-  if (all.empty()) return "";
-  Table table(columns({"DEPENDENT", "NAME", "PLACE", "STATE"}));
-  for (const contract::Dependent& each : all)
-    table.add(
-        {translated_word("dependent", each.kind), each.name, each.scope, dependent_effect_text(each.effect, effects)});
-  return table_text(table);
+std::string render_dependents_table(const std::vector<contract::DependentResource>& dependents, ChangePhase phase) {
+  if (dependents.empty()) return "";
+  Table table(translate_headers({"DEPENDENT", "NAME", "PLACE", "STATE"}));
+  for (const contract::DependentResource& dependent : dependents)
+    table.add_row(
+        {translate_term("dependent", dependent.kind), dependent.name, dependent.scope, format_dependent_effect(dependent.effect, phase)});
+  return render_table(table);
 }
 
-std::string dependents_text(const std::vector<contract::Dependent>& all, Effects effects) {
-  const auto has = [&all](std::string_view kind, std::string_view effect) {
+std::string format_dependents(const std::vector<contract::DependentResource>& dependents, ChangePhase phase) {
+  const auto has = [&dependents](std::string_view kind, std::string_view effect) {
     return std::ranges::any_of(
-        all, [&](const contract::Dependent& each) { return each.kind == kind && each.effect == effect; });
+        dependents, [&](const contract::DependentResource& dependent) { return dependent.kind == kind && dependent.effect == effect; });
   };
-  std::string text = dependents_table(all, effects);
+  std::string text = render_dependents_table(dependents, phase);
   if (has("access_key", "kept")) {
-    text += translated(
+    text += tr(
         "Application access keys stay valid, and the user may have copies. Give the applications new ones, then run: "
         "config-center key delete ID\n");
   }
   if (has("access_key", "ended") || has("access_key", "paused"))
-    text += translated("Pipelines need new access keys: config-center key add APP --role ROLE\n");
+    text += tr("Pipelines need new access keys: config-center key add APP --role ROLE\n");
   if (has("subscription", "paused"))
-    text += translated(
+    text += tr(
         "Check the receiver of each paused subscription, then run: config-center notify set NAME --resume\n");
   return text;
 }
 
-Result<> print_dry_run_with_dependents(Session& session, std::string_view what,
-                                       const std::vector<contract::Dependent>& all) {
-  if (all.empty()) return session.print_dry_run(what);
-  return session.print({{"dry_run", true}, {"would", what}, {"dependents", contract::to_json(all)}}, [&] {
-    return translated("would {}; nothing was changed\n", what) + dependents_text(all, Effects::planned);
+Result<> print_dry_run_with_dependents(Session& session, std::string_view action,
+                                       const std::vector<contract::DependentResource>& dependents) {
+  if (dependents.empty()) return session.print_dry_run(action);
+  return session.print({{"dry_run", true}, {"would", action}, {"dependents", contract::to_json(dependents)}}, [&] {
+    return tr("would {}; nothing was changed\n", action) + format_dependents(dependents, ChangePhase::planned);
   });
 }
 

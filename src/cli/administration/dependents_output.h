@@ -11,26 +11,26 @@
 namespace cc::cli {
 
 // Whether a change was made, or is only shown by a dry run or before a confirmation.
-enum class Effects { done, planned };
+enum class ChangePhase { applied, planned };
 
 // Empty if there are none.
-std::string dependents_table(const std::vector<contract::Dependent>& all, Effects effects = Effects::done);
+std::string render_dependents_table(const std::vector<contract::DependentResource>& dependents, ChangePhase phase = ChangePhase::applied);
 // The same, and what to do about those of a user or an access key.
-std::string dependents_text(const std::vector<contract::Dependent>& all, Effects effects = Effects::done);
+std::string format_dependents(const std::vector<contract::DependentResource>& dependents, ChangePhase phase = ChangePhase::applied);
 
 // As Session::print_dry_run(), with the dependents that the change would have.
-Result<> print_dry_run_with_dependents(Session& session, std::string_view what,
-                                       const std::vector<contract::Dependent>& all);
+Result<> print_dry_run_with_dependents(Session& session, std::string_view action,
+                                       const std::vector<contract::DependentResource>& dependents);
 
-// As Session::print_checked(), for an operation whose dry run returns the dependents.
+// As Session::validate_and_print_dry_run(), for an operation whose dry run returns the dependents.
 template <class Request, class Response>
-Result<> print_checked_with_dependents(Session& session, const contract::Operation<Request, Response>& operation,
-                                       const std::type_identity_t<Request>& request, std::string_view what) {
-  http::ClientRequest dry_run = client::request_of(operation, request);
+Result<> preview_with_dependents(Session& session, const contract::Operation<Request, Response>& operation,
+                                       const std::type_identity_t<Request>& request, std::string_view action) {
+  http::ClientRequest dry_run = client::make_request(operation, request);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  TRY(const auto checked, client::response_of(operation, response));
-  return print_dry_run_with_dependents(session, what, checked.dependents);
+  TRY(const auto preview, client::parse_response(operation, response));
+  return print_dry_run_with_dependents(session, action, preview.dependents);
 }
 
 }  // namespace cc::cli

@@ -25,45 +25,45 @@ struct EnvOptions {
   EnvironmentChange change;  // with the options that need no conversion
   bool production = false, no_production = false;
   std::vector<std::string> refuse_warnings, exempt;
-  std::string from;
+  std::string copy_from;
   ChangeRuleOptions rules;
 };
 
-Result<EnvironmentChange> environment_change(const EnvOptions& options) {
+Result<EnvironmentChange> build_environment_change(const EnvOptions& options) {
   EnvironmentChange change = options.change;
   if (change.color == "none") change.color = "";
   if (options.production || options.no_production) change.production = options.production;
   if (!options.refuse_warnings.empty()) change.refuse_warnings = options.refuse_warnings;
   if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
-  if (!options.exempt.empty()) change.exempt = options.exempt;
-  if (options.exempt == std::vector<std::string>{"none"}) change.exempt.emplace();
-  return with_rules(std::move(change), options.rules);
+  if (!options.exempt.empty()) change.exempt_applications = options.exempt;
+  if (options.exempt == std::vector<std::string>{"none"}) change.exempt_applications.emplace();
+  return apply_rule_options(std::move(change), options.rules);
 }
 
 // Current and future freeze times, written as for --freeze.
-std::string freeze_times_text(const std::vector<Freeze>& freezes, Wall now) {
+std::string format_freeze_times(const std::vector<Freeze>& freezes, Timestamp now) {
   std::vector<std::string> times;
-  for (const Freeze& each : freezes) {
-    if (each.weekly) {
-      times.push_back(to_string(*each.weekly) + " " + each.weekly->zone);
-    } else if (each.until > now) {
-      times.push_back(time_text(each.from) + "/" + time_text(each.until));
+  for (const Freeze& freeze : freezes) {
+    if (freeze.weekly) {
+      times.push_back(to_string(*freeze.weekly) + " " + freeze.weekly->zone);
+    } else if (freeze.until > now) {
+      times.push_back(format_display_time(freeze.from) + "/" + format_display_time(freeze.until));
     }
   }
-  return list_text(times);
+  return format_list(times);
 }
 
 Result<> list_environments(Session& session) {
-  TRY(const auto items, session.list(contract::kListEnvironments));
+  TRY(const auto items, session.list_all(contract::kListEnvironments));
   return session.print_list(
       items,
-      columns({"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "FREEZE TIMES", "DESCRIPTION"}),
-      [](const Environment& each) {
-        return cells(each.name, cell_if_set(each.order), each.color, each.production, cell_if_set(each.approvals),
-                     each.steps ? to_string(*each.steps) : std::string(),
-                     freeze_times_text(each.freezes, SystemClock().wall()), each.description);
+      translate_headers({"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "FREEZE TIMES", "DESCRIPTION"}),
+      [](const Environment& environment) {
+        return make_row(environment.name, to_cell_if_nonzero(environment.order), environment.color, environment.production, to_cell_if_nonzero(environment.approvals),
+                     environment.steps ? to_string(*environment.steps) : std::string(),
+                     format_freeze_times(environment.freezes, SystemClock().wall_time()), environment.description);
       },
-      translated("no environments; to add one: config-center env add NAME"));
+      tr("no environments; to add one: config-center env add NAME"));
 }
 
 Result<> show_environment(Session& session, const std::string& name) {
@@ -71,76 +71,76 @@ Result<> show_environment(Session& session, const std::string& name) {
   return session.print(item.json, [&] { return to_yaml(item.json); });
 }
 
-std::string copy_text(const contract::CopiedEnvironment& copy, const std::string& from) {
+std::string format_environment_copy(const contract::CopyEnvironmentResponse& copy, const std::string& from) {
   std::string text;
-  for (const std::string& key : copy.configs)
-    text += key + "\n";
-  for (const std::string& key : copy.with_gray_releases)
-    text += translated("warning: the gray releases of {} are not copied", key) + "\n";
+  for (const std::string& address : copy.configs)
+    text += address + "\n";
+  for (const std::string& address : copy.configs_with_gray_releases)
+    text += tr("warning: the gray releases of {} are not copied", address) + "\n";
   if (copy.configs.empty()) return text;
-  return text + translated("warning: the copies keep the addresses and passwords from {}", from) + "\n";
+  return text + tr("warning: the copies keep the addresses and passwords from {}", from) + "\n";
 }
 
 Result<> copy_environment(Session& session, const std::string& from, const EnvironmentChange& created) {
-  const std::string what = translated("add the environment \"{}\" as a copy of {}", created.name, from);
-  contract::EnvironmentToCopy wanted{.created = created, .from = from};
-  if (session.dry_run || !session.yes) {
+  const std::string action = tr("add the environment \"{}\" as a copy of {}", created.name, from);
+  contract::CopyEnvironmentRequest request{.target = created, .source = from};
+  if (session.dry_run || !session.assume_yes) {
     TRY(const auto preview,
-        session.call(contract::kCopyEnvironment, {.created = created, .from = from, .dry_run = true}));
+        session.call(contract::kCopyEnvironment, {.target = created, .source = from, .dry_run = true}));
     if (session.dry_run) {
       return session.print(
-          preview.json, [&] { return copy_text(preview, from) + translated("would {}; nothing was changed\n", what); });
+          preview.json, [&] { return format_environment_copy(preview, from) + tr("would {}; nothing was changed\n", action); });
     }
-    fmt::print(stderr, "{}", copy_text(preview, from));
-    TRYV(session.confirm(what));
-    wanted.previewed = preview.revision;
+    fmt::print(stderr, "{}", format_environment_copy(preview, from));
+    TRYV(session.confirm(action));
+    request.preview_revision = preview.revision;
   }
-  TRY(const auto copy, session.call(contract::kCopyEnvironment, wanted));
+  TRY(const auto copy, session.call(contract::kCopyEnvironment, request));
   return session.print(copy.json, [&] {
-    return (wanted.previewed ? "" : copy_text(copy, from)) +
-           translated("added the environment {} as a copy of {}, revision {}\n", created.name, from, copy.revision);
+    return (request.preview_revision ? "" : format_environment_copy(copy, from)) +
+           tr("added the environment {} as a copy of {}, revision {}\n", created.name, from, copy.revision);
   });
 }
 
 Result<> add_environment(Session& session, const EnvOptions& options) {
   const std::string& name = options.change.name;
-  TRY(const auto there, session.find(contract::kReadEnvironment, {name}));
-  if (there) {
+  TRY(const auto existing, session.call_optional(contract::kReadEnvironment, {name}));
+  if (existing) {
     return fail(Code::already_exists,
-                translated("the environment \"{0}\" already exists; to change it: config-center env set {0}", name));
+                tr("the environment \"{0}\" already exists; to change it: config-center env set {0}", name));
   }
-  TRY(const EnvironmentChange change, environment_change(options));
-  if (!options.from.empty()) return copy_environment(session, options.from, change);
-  return session.change(contract::kPutEnvironment, change, translated("add the environment \"{}\"", name),
-                        translated("added the environment {}\n", name));
+  TRY(const EnvironmentChange change, build_environment_change(options));
+  if (!options.copy_from.empty()) return copy_environment(session, options.copy_from, change);
+  return session.apply_change(contract::kPutEnvironment, change, tr("add the environment \"{}\"", name),
+                        tr("added the environment {}\n", name));
 }
 
 Result<> set_environment(Session& session, const EnvOptions& options) {
-  TRY(const EnvironmentChange change, environment_change(options));
+  TRY(const EnvironmentChange change, build_environment_change(options));
   if (contract::to_json(change).as_object().empty()) {
-    return wrong_usage(
-        translated("no changes: specify --description, --order, --color, --production, --refuse-warnings, --approvals, "
+    return usage_error(
+        tr("no changes: specify --description, --order, --color, --production, --refuse-warnings, --approvals, "
                    "--freeze, --steps or --exempt"));
   }
   TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
-  TRYV(confirm_weaker_rules(session, before, change));
-  return session.change(contract::kPutEnvironment, change, translated("change the environment \"{}\"", change.name),
-                        translated("changed the environment {}\n", change.name));
+  TRYV(confirm_if_rules_weakened(session, before, change));
+  return session.apply_change(contract::kPutEnvironment, change, tr("change the environment \"{}\"", change.name),
+                        tr("changed the environment {}\n", change.name));
 }
 
 Result<> remove_environment(Session& session, const std::string& name) {
-  const std::string what = translated("delete the environment \"{}\"", name);
-  TRYV(session.confirm(what));
-  return session.change(contract::kDeleteEnvironment, {name}, what, translated("deleted the environment {}\n", name));
+  const std::string action = tr("delete the environment \"{}\"", name);
+  TRYV(session.confirm(action));
+  return session.apply_change(contract::kDeleteEnvironment, {name}, action, tr("deleted the environment {}\n", name));
 }
 
-void add_look(CLI::App& command, EnvOptions& options) {
+void add_environment_options(CLI::App& command, EnvOptions& options) {
   std::vector<std::string> colors(kEnvironmentColors.begin(), kEnvironmentColors.end());
   colors.emplace_back("none");
   command.add_option("--description", options.change.description, "Description of the environment")->type_name("TEXT");
   command.add_option("--order", options.change.order, "Position in lists, starting at 1; 0: last")
       ->type_name("N")
-      ->check(between(0, 1'000'000));
+      ->check(in_range(0, 1'000'000));
   command.add_option("--color", options.change.color, fmt::format("In the console: {}", fmt::join(colors, ", ")))
       ->type_name("NAME")
       ->check(one_of(colors));
@@ -161,54 +161,54 @@ void add_look(CLI::App& command, EnvOptions& options) {
 
 }  // namespace
 
-void add_env(CLI::App& root, Session& session) {
+void add_env_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<EnvOptions>();
   CLI::App* group = add_command(root, "env", "Manage environments and their rules")->require_subcommand(1);
-  group->footer(examples({"config-center env list", "config-center env add qa --description \"quality assurance\""}));
-  const auto named = [&](const std::string& name, const std::string& meaning) {
-    CLI::App* command = add_command(*group, name, meaning);
+  group->footer(format_examples({"config-center env list", "config-center env add qa --description \"quality assurance\""}));
+  const auto add_named_command = [&](const std::string& name, const std::string& description) {
+    CLI::App* command = add_command(*group, name, description);
     command->add_option("name", options->change.name, "Environment name")->required()->type_name("ENV");
     return command;
   };
 
   CLI::App* command = add_command(*group, "list", "List environments");
-  command->footer(examples({"config-center env list"}));
-  on_run(*command, session, [&session] { return list_environments(session); });
+  command->footer(format_examples({"config-center env list"}));
+  set_handler(*command, session, [&session] { return list_environments(session); });
 
-  command = named("show", "Show one environment");
-  command->footer(examples({"config-center env show prod"}));
-  on_run(*command, session, [&session, options] { return show_environment(session, options->change.name); });
+  command = add_named_command("show", "Show one environment");
+  command->footer(format_examples({"config-center env show prod"}));
+  set_handler(*command, session, [&session, options] { return show_environment(session, options->change.name); });
 
-  command = named("add", "Add an environment");
-  command->add_option("--from", options->from, "Copy all published configs of this environment")->type_name("ENV");
-  add_look(*command, *options);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center env add qa --description \"quality assurance\"",
+  command = add_named_command("add", "Add an environment");
+  command->add_option("--from", options->copy_from, "Copy all published configs of this environment")->type_name("ENV");
+  add_environment_options(*command, *options);
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center env add qa --description \"quality assurance\"",
                             "config-center env add live --production --color purple --order 4",
                             "config-center env add load-test --from staging --dry-run"}));
-  on_run(*command, session, [&session, options] { return add_environment(session, *options); });
+  set_handler(*command, session, [&session, options] { return add_environment(session, *options); });
 
-  command = named("set", "Change an environment's settings");
-  add_look(*command, *options);
+  command = add_named_command("set", "Change an environment's settings");
+  add_environment_options(*command, *options);
   command->add_flag("--no-production", options->no_production, "Do not mark as production")->excludes("--production");
-  add_no_freezes(*command, options->rules);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center env set qa --description \"acceptance\"",
+  add_no_freezes_flag(*command, options->rules);
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center env set qa --description \"acceptance\"",
                             "config-center env set prod --refuse-warnings all",
                             "config-center env set prod --approvals 1", "config-center env set prod --steps default",
                             "config-center env set prod --freeze '2026-12-24T18:00/2026-12-27T08:00 Christmas'",
                             "config-center env set prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
-  on_run(*command, session, [&session, options] { return set_environment(session, *options); });
+  set_handler(*command, session, [&session, options] { return set_environment(session, *options); });
 
-  command = named("delete", "Delete an environment that has no configs");
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center env delete qa --yes"}));
-  on_run(*command, session, [&session, options] { return remove_environment(session, options->change.name); });
+  command = add_named_command("delete", "Delete an environment that has no configs");
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center env delete qa --yes"}));
+  set_handler(*command, session, [&session, options] { return remove_environment(session, options->change.name); });
 
-  add_env_keys(*group, session);
+  add_env_keys_command(*group, session);
 }
 
 }  // namespace cc::cli

@@ -9,28 +9,28 @@
 namespace cc::cli {
 namespace {
 
-std::string scope_text(const Scope& scope, const ApplicationNames& names) {
+std::string format_grant_scope(const Scope& scope, const ApplicationNameFormatter& name_formatter) {
   std::vector<std::string> parts;
-  if (!scope.environment.empty()) parts.push_back(translated("environment {}", scope.environment));
-  if (names.is_shared(scope.application))
-    parts.push_back(translated("the shared application"));
+  if (!scope.environment.empty()) parts.push_back(tr("environment {}", scope.environment));
+  if (name_formatter.is_shared(scope.application))
+    parts.push_back(tr("the shared application"));
   else if (!scope.application.empty())
-    parts.push_back(translated("application {}", scope.application));
-  if (!scope.team.empty()) parts.push_back(translated("team {}", scope.team));
-  return list_text(parts);
+    parts.push_back(tr("application {}", scope.application));
+  if (!scope.team.empty()) parts.push_back(tr("team {}", scope.team));
+  return format_list(parts);
 }
 
 }  // namespace
 
-std::string grants_text(const std::vector<Grant>& grants, const ApplicationNames& names) {
-  std::vector<std::string> all;
+std::string format_grants(const std::vector<Grant>& grants, const ApplicationNameFormatter& name_formatter) {
+  std::vector<std::string> parts;
   for (const auto& [granted, scope] : grants) {
     const std::string_view role = to_string(granted);
-    all.push_back(scope == Scope{} ? translated("{} everywhere", role)
-                                   : translated("{} in {}", role, scope_text(scope, names)));
+    parts.push_back(scope == Scope{} ? tr("{} everywhere", role)
+                                   : tr("{} in {}", role, format_grant_scope(scope, name_formatter)));
   }
-  const std::string separator = translation_of("; ");
-  return fmt::format("{}", fmt::join(all, separator));
+  const std::string separator = translate("; ");
+  return fmt::format("{}", fmt::join(parts, separator));
 }
 
 }  // namespace cc::cli

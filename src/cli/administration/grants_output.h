@@ -10,6 +10,6 @@
 namespace cc::cli {
 
 // "publisher in environment prod, application shop; viewer everywhere".
-std::string grants_text(const std::vector<Grant>& grants, const ApplicationNames& names);
+std::string format_grants(const std::vector<Grant>& grants, const ApplicationNameFormatter& name_formatter);
 
 }  // namespace cc::cli

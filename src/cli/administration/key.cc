@@ -19,205 +19,205 @@
 namespace cc::cli {
 namespace {
 
-struct KeyOptions {
-  contract::KeyRequest request;  // with the options that need no conversion
+struct AccessKeyOptions {
+  contract::CreateAccessKeyRequest request;  // with the options that need no conversion
   std::string id, expires, role, issuer;
   std::vector<std::string> claims;  // NAME=VALUE
-  bool no_secrets = false, to_replace = false;
+  bool no_secrets = false, only_needing_rotation = false;
   ListOptions page;
 };
 
 std::string access_key_state(const AccessKey& key) {
-  if (key.revoked) return translated("revoked");
-  return key.paused ? translated_word("dependent", "paused") : translated("valid");
+  if (key.revoked) return tr("revoked");
+  return key.paused ? translate_term("dependent", "paused") : tr("valid");
 }
 
-std::string why_to_replace(const std::string& reason) {
-  if (reason == "creator_left") return translated("its creator has left");
-  return reason == "expires_soon" ? translated("expires soon") : reason;
+std::string format_rotation_reason(const std::string& reason) {
+  if (reason == "creator_left") return tr("its creator has left");
+  return reason == "expires_soon" ? tr("expires soon") : reason;
 }
 
-std::string last_use_text(const contract::ShownKey& shown) {
-  if (shown.last_used) return time_text(*shown.last_used);
-  return shown.missing_nodes.empty() ? translated("never") : translated("unknown");
+std::string format_last_used(const contract::AccessKeyResponse& info) {
+  if (info.last_used_at) return format_display_time(*info.last_used_at);
+  return info.missing_nodes.empty() ? tr("never") : tr("unknown");
 }
 
 // Empty if all nodes have answered.
-std::string later_use_text(const contract::ShownKey& shown) {
+std::string format_incomplete_usage_warning(const contract::AccessKeyResponse& info) {
   std::vector<std::string> nodes;
-  nodes.reserve(shown.missing_nodes.size());
-  for (const NodeId& node : shown.missing_nodes)
+  nodes.reserve(info.missing_nodes.size());
+  for (const NodeId& node : info.missing_nodes)
     nodes.push_back(node.text());
   return nodes.empty()
              ? std::string()
-             : translated("these nodes did not respond and may have seen more recent use: {}", list_text(nodes));
+             : tr("these nodes did not respond and may have seen more recent use: {}", format_list(nodes));
 }
 
-std::string access_key_list(const std::vector<std::string>& items) {
+std::string join_with_commas(const std::vector<std::string>& items) {
   return fmt::format("{}", fmt::join(items, ","));
 }
 
-std::string workload_rule_text(const WorkloadRule& rule) {
+std::string format_workload_rule(const WorkloadRule& rule) {
   std::string text = rule.issuer;
   for (const auto& [name, values] : rule.claims)
     text += fmt::format(" {}={}", name, fmt::join(values, "|"));
   return text;
 }
 
-Result<WorkloadRule> workload_rule_of(const KeyOptions& options) {
+Result<WorkloadRule> parse_workload_rule(const AccessKeyOptions& options) {
   WorkloadRule rule{.issuer = options.issuer, .claims = {}};
   for (const std::string& claim : options.claims) {
     const std::size_t equals = claim.find('=');
     if (equals == std::string::npos)
-      return wrong_usage(translated("\"{}\" is not NAME=VALUE, such as repository=acme/shop", claim));
+      return usage_error(tr("\"{}\" is not NAME=VALUE, such as repository=acme/shop", claim));
     rule.claims[claim.substr(0, equals)].push_back(claim.substr(equals + 1));
   }
   return rule;
 }
 
-std::vector<std::string> access_key_row(const contract::ShownKey& shown, const ApplicationNames& names) {
-  const AccessKey& key = shown.key;
+std::vector<std::string> access_key_row(const contract::AccessKeyResponse& info, const ApplicationNameFormatter& names) {
+  const AccessKey& key = info.key;
   std::vector<std::string> applications = key.applications;
-  for (std::string& each : applications)
-    each = names.marked(each);
-  return cells(key.id, key.name, applications.empty() ? translated("all") : access_key_list(applications),
-               key.environment.empty() ? translated("all") : key.environment, to_string(key.role),
-               key.secrets ? translated("yes") : translated("no"),
-               key.addresses.empty() ? translated("any") : access_key_list(key.addresses), access_key_state(key),
-               key.expires ? time_text(*key.expires) : translated("never"), last_use_text(shown), key.created_by,
-               why_to_replace(shown.replace), key.description,
-               shown.workload ? workload_rule_text(*shown.workload) : "");
+  for (std::string& application : applications)
+    application = names.display_name(application);
+  return make_row(key.id, key.name, applications.empty() ? tr("all") : join_with_commas(applications),
+               key.environment.empty() ? tr("all") : key.environment, to_string(key.role),
+               key.can_read_secrets ? tr("yes") : tr("no"),
+               key.allowed_ips.empty() ? tr("any") : join_with_commas(key.allowed_ips), access_key_state(key),
+               key.expires_at ? format_display_time(*key.expires_at) : tr("never"), format_last_used(info), key.created_by,
+               format_rotation_reason(info.replace_reason), key.description,
+               info.workload ? format_workload_rule(*info.workload) : "");
 }
 
-Result<> list_keys(Session& session, const KeyOptions& options) {
-  TRY(const auto all, session.list(contract::kListKeys, {}, options.page));
-  client::Received<std::vector<contract::ShownKey>> keys{{}, boost::json::array()};
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (options.to_replace && all[i].replace.empty()) continue;
-    keys.push_back(all[i]);
-    keys.json.as_array().push_back(all.json.at(i));
+Result<> list_access_keys(Session& session, const AccessKeyOptions& options) {
+  TRY(const auto all_keys, session.list_all(contract::kListAccessKeys, {}, options.page));
+  client::ParsedResponse<std::vector<contract::AccessKeyResponse>> keys{{}, boost::json::array()};
+  for (std::size_t i = 0; i < all_keys.size(); ++i) {
+    if (options.only_needing_rotation && all_keys[i].replace_reason.empty()) continue;
+    keys.push_back(all_keys[i]);
+    keys.json.as_array().push_back(all_keys.json.at(i));
   }
-  if (!keys.empty() && !keys.front().missing_nodes.empty()) session.add_notice(later_use_text(keys.front()));
+  if (!keys.empty() && !keys.front().missing_nodes.empty()) session.add_notice(format_incomplete_usage_warning(keys.front()));
   return session.print(keys.json, [&] {
-    const ApplicationNames names(session);
-    Table table(columns({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
+    const ApplicationNameFormatter names(session);
+    Table table(translate_headers({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
                          "EXPIRES", "LAST USED", "CREATED BY", "REPLACE", "DESCRIPTION", "WORKLOAD"}));
-    for (const contract::ShownKey& each : keys)
-      table.add(access_key_row(each, names));
-    return keys.empty() ? translated("no access keys\n") : table_text(table);
+    for (const contract::AccessKeyResponse& key : keys)
+      table.add_row(access_key_row(key, names));
+    return keys.empty() ? tr("no access keys\n") : render_table(table);
   });
 }
 
 // Parses a time, or a duration from now.
-Result<Wall> expiry(const std::string& text) {
-  const Wall now = SystemClock().wall();
-  TRY(const Wall time, parse_time_option(text, now, Relative::after_now));
-  if (time <= now) return wrong_usage(translated("{} is in the past", text));
+Result<Timestamp> parse_expiry(const std::string& text) {
+  const Timestamp now = SystemClock().wall_time();
+  TRY(const Timestamp time, parse_time_option(text, now, TimeDirection::future));
+  if (time <= now) return usage_error(tr("{} is in the past", text));
   return time;
 }
 
-Result<> create_key(Session& session, const KeyOptions& options) {
-  contract::KeyRequest request = options.request;
-  const bool for_all = request.applications.empty();
-  if (for_all && options.role.empty())
-    return wrong_usage(translated(
+Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
+  contract::CreateAccessKeyRequest request = options.request;
+  const bool all_applications = request.applications.empty();
+  if (all_applications && options.role.empty())
+    return usage_error(tr(
         "specify the applications that the access key can read, or for all of them: --environment ENV --role viewer"));
-  if (for_all && request.environment.empty())
-    return wrong_usage(translated("specify the scope of the role: --environment ENV, an application, or both"));
-  if (options.no_secrets) request.secrets = false;
+  if (all_applications && request.environment.empty())
+    return usage_error(tr("specify the scope of the role: --environment ENV, an application, or both"));
+  if (options.no_secrets) request.can_read_secrets = false;
   if (!options.role.empty()) {
     TRY(request.role, parse_role(options.role));
   }
   if (!options.expires.empty()) {
-    TRY(request.expires, expiry(options.expires));
+    TRY(request.expires_at, parse_expiry(options.expires));
   }
   if (!options.claims.empty()) {
-    TRY(request.workload, workload_rule_of(options));
+    TRY(request.workload, parse_workload_rule(options));
   }
-  for (const std::string& each : request.applications)
-    warn_of_unknown_application(session, each);
-  const ApplicationNames names(session);
-  std::vector<std::string> marked = request.applications;
-  for (std::string& each : marked)
-    each = names.marked(each);
-  const std::string applications = access_key_list(marked);
+  for (const std::string& application : request.applications)
+    warn_if_unknown_application(session, application);
+  const ApplicationNameFormatter names(session);
+  std::vector<std::string> display_names = request.applications;
+  for (std::string& application : display_names)
+    application = names.display_name(application);
+  const std::string applications = join_with_commas(display_names);
   if (session.dry_run) {
-    return session.print_checked(client::request_of(contract::kCreateKey, request),
-                                 for_all ? translated("create an access key for all applications")
-                                         : translated("create an access key for {}", applications));
+    return session.validate_and_print_dry_run(client::make_request(contract::kCreateAccessKey, request),
+                                 all_applications ? tr("create an access key for all applications")
+                                         : tr("create an access key for {}", applications));
   }
-  TRY(const auto created, session.call(contract::kCreateKey, request));
+  TRY(const auto created, session.call(contract::kCreateAccessKey, request));
   if (request.environment.empty())
-    session.add_notice(translated("this access key works in all environments; --environment ENV limits it to one"));
+    session.add_notice(tr("this access key works in all environments; --environment ENV limits it to one"));
   if (created.key.delegated) {
     session.add_notice(
-        translated("this access key works only while you have its permissions and the keys role; those that "
+        tr("this access key works only while you have its permissions and the keys role; those that "
                    "administrators create for applications do not depend on a user"));
   }
-  if (created.key.role == Role::viewer && !created.key.secrets && !options.no_secrets)
+  if (created.key.role == Role::viewer && !created.key.can_read_secrets && !options.no_secrets)
     session.add_notice(
-        translated("this access key cannot read secret configs or encrypted values, because you cannot (that requires "
+        tr("this access key cannot read secret configs or encrypted values, because you cannot (that requires "
                    "the secrets role)"));
   return session.print(created.json, [&] {
     const bool for_pipeline = created.key.role != Role::viewer;
     const std::string& id = created.key.id;
-    const std::string done = for_all ? translated("created the access key {} for all applications\n", id)
-                                     : translated("created the access key {} for {}\n", id, applications);
+    const std::string success_message = all_applications ? tr("created the access key {} for all applications\n", id)
+                                     : tr("created the access key {} for {}\n", id, applications);
     if (created.workload)
-      return done + translated("It has no secret. It accepts tokens from: {}\n", workload_rule_text(*created.workload));
-    return done + fmt::format("\n  {}\n\n", created.text) +
-           (for_pipeline ? translated("It is shown only once; set it in the pipeline as CONFIG_CENTER_TOKEN, or send "
+      return success_message + tr("It has no secret. It accepts tokens from: {}\n", format_workload_rule(*created.workload));
+    return success_message + fmt::format("\n  {}\n\n", created.token) +
+           (for_pipeline ? tr("It is shown only once; set it in the pipeline as CONFIG_CENTER_TOKEN, or send "
                                       "it as a bearer token.\n")
-                         : translated("It is shown only once; set it in the application as CONFIG_CENTER_TOKEN, or "
+                         : tr("It is shown only once; set it in the application as CONFIG_CENTER_TOKEN, or "
                                       "send it as a bearer token.\n"));
   });
 }
 
-Result<client::Received<contract::ShownKey>> check_revoking(Session& session, const std::string& id) {
-  http::ClientRequest dry_run = client::request_of(contract::kRevokeKey, {id});
+Result<client::ParsedResponse<contract::AccessKeyResponse>> preview_revocation(Session& session, const std::string& id) {
+  http::ClientRequest dry_run = client::make_request(contract::kRevokeAccessKey, {id});
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  return client::response_of(contract::kRevokeKey, response);
+  return client::parse_response(contract::kRevokeAccessKey, response);
 }
 
-std::string revoking_text(const std::string& id, const contract::ShownKey& shown) {
-  if (shown.in_use)
-    return translated("revoke the access key {}, which is IN USE (last used {})", id, last_use_text(shown));
-  const std::string what = translated("revoke the access key {}", id);
-  return shown.missing_nodes.empty() ? what : fmt::format("{} ({})", what, later_use_text(shown));
+std::string describe_revocation(const std::string& id, const contract::AccessKeyResponse& info) {
+  if (info.in_use)
+    return tr("revoke the access key {}, which is IN USE (last used {})", id, format_last_used(info));
+  const std::string action = tr("revoke the access key {}", id);
+  return info.missing_nodes.empty() ? action : fmt::format("{} ({})", action, format_incomplete_usage_warning(info));
 }
 
-Result<> revoke(Session& session, const KeyOptions& options) {
+Result<> revoke_access_key(Session& session, const AccessKeyOptions& options) {
   if (session.dry_run) {
-    TRY(const auto checked, check_revoking(session, options.id));
-    return print_dry_run_with_dependents(session, revoking_text(options.id, checked), checked.dependents);
+    TRY(const auto preview, preview_revocation(session, options.id));
+    return print_dry_run_with_dependents(session, describe_revocation(options.id, preview), preview.dependents);
   }
-  if (!session.yes) {
+  if (!session.assume_yes) {
     // A leaked access key must also be revoked when the check fails.
-    const auto checked = check_revoking(session, options.id);
-    const contract::ShownKey unknown{};
-    TRYV(session.confirm(checked ? revoking_text(options.id, *checked) : revoking_text(options.id, unknown)));
+    const auto preview = preview_revocation(session, options.id);
+    const contract::AccessKeyResponse unknown{};
+    TRYV(session.confirm(preview ? describe_revocation(options.id, *preview) : describe_revocation(options.id, unknown)));
   }
-  TRY(const auto revoked, session.call(contract::kRevokeKey, {options.id}));
+  TRY(const auto revoked, session.call(contract::kRevokeAccessKey, {options.id}));
   return session.print(revoked.json, [&] {
-    return translated("revoked the access key {}\n", options.id) + dependents_text(revoked.dependents);
+    return tr("revoked the access key {}\n", options.id) + format_dependents(revoked.dependents);
   });
 }
 
 }  // namespace
 
-void add_key(CLI::App& root, Session& session) {
-  auto options = std::make_shared<KeyOptions>();
+void add_access_key_command(CLI::App& root, Session& session) {
+  auto options = std::make_shared<AccessKeyOptions>();
   CLI::App* group = add_command(root, "key", "Manage the access keys that applications use to read and watch configs")
                         ->require_subcommand(1);
-  group->footer(examples(
+  group->footer(format_examples(
       {"config-center key add shop --environment prod", "config-center key list", "config-center key delete ck_..."}));
 
   CLI::App* command = add_command(*group, "list", "List access keys, without their secrets");
   add_page_options(*command, options->page);
-  command->add_flag("--replace", options->to_replace, "Only those that expire soon, or whose creator has left");
-  command->footer(examples({"config-center key list", "config-center key list --replace"}));
-  on_run(*command, session, [&session, options] { return list_keys(session, *options); });
+  command->add_flag("--replace", options->only_needing_rotation, "Only those that expire soon, or whose creator has left");
+  command->footer(format_examples({"config-center key list", "config-center key list --replace"}));
+  set_handler(*command, session, [&session, options] { return list_access_keys(session, *options); });
 
   command =
       add_command(*group, "add", "Create an access key for applications or an environment; it is shown only once");
@@ -235,7 +235,7 @@ void add_key(CLI::App& root, Session& session) {
       ->type_name("NAME");
   command->add_option("--description", options->request.description, "Description of the access key")
       ->type_name("TEXT");
-  command->add_option("--address", options->request.addresses, "Only from this address or range; may be repeated")
+  command->add_option("--address", options->request.allowed_ips, "Only from this address or range; may be repeated")
       ->allow_extra_args(false)
       ->type_name("ADDRESS|CIDR");
   command->add_option("--expires", options->expires, "Expiry time, or a duration: 2026-12-31, 90d")->type_name("TIME");
@@ -252,24 +252,24 @@ void add_key(CLI::App& root, Session& session) {
           ->allow_extra_args(false)
           ->needs(issuer)
           ->type_name("NAME=VALUE"));
-  add_dry_run(*command, session);
+  add_dry_run_flag(*command, session);
   command->footer(
-      examples({"config-center key add shop --environment prod --expires 90d",
+      format_examples({"config-center key add shop --environment prod --expires 90d",
                 "config-center key add shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
                 "config-center key add --environment prod --role viewer --no-secrets",
                 "config-center key add shop --address 10.0.0.0/8 --address 192.168.1.7",
                 "config-center key add shop --environment prod --role publisher --name shop-ci    for a pipeline",
                 "config-center key add shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
-  on_run(*command, session, [&session, options] { return create_key(session, *options); });
+  set_handler(*command, session, [&session, options] { return create_access_key(session, *options); });
 
   command = add_command(*group, "delete", "Revoke an access key");
   command->add_option("id", options->id, "ID of the access key, from config-center key list")
       ->required()
       ->type_name("ID");
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center key delete ck_01ABC --yes"}));
-  on_run(*command, session, [&session, options] { return revoke(session, *options); });
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center key delete ck_01ABC --yes"}));
+  set_handler(*command, session, [&session, options] { return revoke_access_key(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -17,70 +17,70 @@ namespace {
 
 struct LoginOptions {
   std::string username;
-  PasswordOption password;
+  PasswordSource password;
   bool device_code = false;
 };
 
 TlsFiles with_absolute_paths(TlsFiles files) {
-  for (std::string* file : {&files.ca, &files.certificate, &files.key})
+  for (std::string* file : {&files.ca_file, &files.cert_file, &files.key_file})
     if (!file->empty()) *file = std::filesystem::absolute(*file).string();
   return files;
 }
 
-Result<http::ClientRequest> login_with_password(const std::string& url, LoginOptions options) {
+Result<http::ClientRequest> build_password_login_request(const std::string& url, LoginOptions options) {
   if (options.username.empty()) {
-    auto answer = ask(translated("Username for {}: ", url), false);
-    if (!answer || answer->empty()) return wrong_usage(translated("specify your username with --username"));
-    options.username = *std::move(answer);
+    auto input = prompt_line(tr("Username for {}: ", url), false);
+    if (!input || input->empty()) return usage_error(tr("specify your username with --username"));
+    options.username = *std::move(input);
   }
   TRY(const std::string password,
-      password_of(options.password, translated("Password for {} at {}: ", options.username, url), false));
-  return client::request_of(contract::kLogIn, {options.username, password});
+      read_password(options.password, tr("Password for {} at {}: ", options.username, url), false));
+  return client::make_request(contract::kLogIn, {options.username, password});
 }
 
 // With single sign-on if the server has it, unless an option is about a password.
-Result<http::ClientRequest> request_of_login(Session& session, const std::string& url, const LoginOptions& options) {
-  if (!options.username.empty() || options.password.from_input || !options.password.file.empty())
-    return login_with_password(url, options);
-  TRY(const http::ClientResponse answer, session.send_as("", client::request_of(contract::kGetSession, {})));
-  TRY(const auto offered, client::response_of(contract::kGetSession, answer));
-  if (offered.sso) return sign_on_in_browser(session, *offered.sso, options.device_code);
+Result<http::ClientRequest> build_login_request(Session& session, const std::string& url, const LoginOptions& options) {
+  if (!options.username.empty() || options.password.from_stdin || !options.password.file.empty())
+    return build_password_login_request(url, options);
+  TRY(const http::ClientResponse response, session.send_with_token("", client::make_request(contract::kGetSession, {})));
+  TRY(const auto session_info, client::parse_response(contract::kGetSession, response));
+  if (session_info.sso) return run_sso_flow(session, *session_info.sso, options.device_code);
   if (options.device_code)
-    return wrong_usage(translated("{} does not have single sign-on enabled; log in with --username", url));
-  return login_with_password(url, options);
+    return usage_error(tr("{} does not have single sign-on enabled; log in with --username", url));
+  return build_password_login_request(url, options);
 }
 
-Result<> login(Session& session, const LoginOptions& options) {
-  TRY(const std::string url, session.server());
+Result<> run_login(Session& session, const LoginOptions& options) {
+  TRY(const std::string url, session.current_server_url());
   TRY(const TlsFiles files, session.tls_files());
   // First of all, because asking for a password is useless if the token cannot be saved.
   TRYV(session.credentials().load());
-  TRY(const http::ClientRequest request, request_of_login(session, url, options));
+  TRY(const http::ClientRequest request, build_login_request(session, url, options));
   // Without the saved token, which may have expired.
-  TRY(const http::ClientResponse answer, session.send_as("", request));
-  if (answer.status >= 400) return fail(http::error_of(answer));
-  const auto issued = client::response_of(contract::kLogIn, answer);
-  if (!issued || issued->token.empty() || issued->expires == Wall{}) {
+  TRY(const http::ClientResponse response, session.send_with_token("", request));
+  if (response.status >= 400) return fail(http::parse_response_error(response));
+  const auto issued = client::parse_response(contract::kLogIn, response);
+  if (!issued || issued->token.empty() || issued->expires_at == Timestamp{}) {
     return fail(Code::corruption,
-                translated("the response from {} contains no token; is it a config-center server?", url));
+                tr("the response from {} contains no token; is it a config-center server?", url));
   }
-  const std::string expires = format_time(issued->expires);
-  TRY(const std::string answered, session.server());
-  TRY(CredentialsContent kept, session.credentials().load());
-  const std::string username = printable(issued->user);
-  kept.current = answered;
-  kept.servers[answered] = {
+  const std::string expires = format_time(issued->expires_at);
+  TRY(const std::string responding_url, session.current_server_url());
+  TRY(SavedCredentials saved, session.credentials().load());
+  const std::string username = escape_unprintable(issued->user);
+  saved.current_server = responding_url;
+  saved.servers[responding_url] = {
       .username = username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
-  TRYV(session.credentials().save(kept));
-  session.warn_of_overridden_login();
-  return session.print({{"server", answered}, {"username", username}, {"expires_at", expires}}, [&] {
-    return translated("logged in to {} as {} until {}\n", answered, username, time_text(expires));
+  TRYV(session.credentials().save(saved));
+  session.warn_if_login_overridden();
+  return session.print({{"server", responding_url}, {"username", username}, {"expires_at", expires}}, [&] {
+    return tr("logged in to {} as {} until {}\n", responding_url, username, format_display_time(expires));
   });
 }
 
 }  // namespace
 
-void add_login(CLI::App& root, Session& session) {
+void add_login_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<LoginOptions>();
   CLI::App* command = add_command(root, "login", "Log in to a server, which becomes the default server");
   command
@@ -95,7 +95,7 @@ void add_login(CLI::App& root, Session& session) {
       ->excludes("--username")
       ->excludes("--password-stdin")
       ->excludes("--password-file");
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center login --server https://config.example",
       "config-center login --server https://config.example --device-code",
       "config-center login --username admin",
@@ -103,7 +103,7 @@ void add_login(CLI::App& root, Session& session) {
       "config-center login --username admin --password-file config-center-data/admin-password",
       "printf %s \"$PASSWORD\" | config-center login --username ci --password-stdin",
   }));
-  on_run(*command, session, [&session, options] { return login(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_login(session, *options); });
 }
 
 }  // namespace cc::cli

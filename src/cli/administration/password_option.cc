@@ -10,7 +10,7 @@
 namespace cc::cli {
 namespace {
 
-std::string without_newline(std::string text) {
+std::string strip_trailing_newline(std::string text) {
   if (text.ends_with('\n')) text.pop_back();
   if (text.ends_with('\r')) text.pop_back();
   return text;
@@ -18,30 +18,30 @@ std::string without_newline(std::string text) {
 
 }  // namespace
 
-void add_password_options(CLI::App& command, PasswordOption& option) {
-  CLI::Option* input = command.add_flag("--password-stdin", option.from_input, "Read the password from standard input");
-  command.add_option("--password-file", option.file, "Read the password from a file")
+void add_password_options(CLI::App& command, PasswordSource& source) {
+  CLI::Option* input = command.add_flag("--password-stdin", source.from_stdin, "Read the password from standard input");
+  command.add_option("--password-file", source.file, "Read the password from a file")
       ->type_name("FILE")
       ->excludes(input);
 }
 
-Result<std::string> password_of(const PasswordOption& option, std::string_view question, bool is_new) {
-  if (option.from_input) {
-    TRY(std::string text, read_input());
-    return without_newline(std::move(text));
+Result<std::string> read_password(const PasswordSource& source, std::string_view prompt, bool confirm) {
+  if (source.from_stdin) {
+    TRY(std::string text, read_stdin());
+    return strip_trailing_newline(std::move(text));
   }
-  if (!option.file.empty()) {
-    TRY(std::string text, read_file(option.file));
-    return without_newline(std::move(text));
+  if (!source.file.empty()) {
+    TRY(std::string text, read_file(source.file));
+    return strip_trailing_newline(std::move(text));
   }
-  auto first = ask(question, true);
+  auto first = prompt_line(prompt, true);
   if (!first) {
-    return wrong_usage(translated("no terminal to ask for the password; use --password-stdin or --password-file"));
+    return usage_error(tr("no terminal to ask for the password; use --password-stdin or --password-file"));
   }
-  if (is_new) {
-    TRY(const std::string second, ask(translated("Confirm password: "), true));
+  if (confirm) {
+    TRY(const std::string second, prompt_line(tr("Confirm password: "), true));
     if (second != *first)
-      return fail(Code::invalid_argument, translated("the passwords do not match; nothing was changed"));
+      return fail(Code::invalid_argument, tr("the passwords do not match; nothing was changed"));
   }
   return first;
 }

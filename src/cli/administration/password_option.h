@@ -12,15 +12,15 @@ class App;
 
 namespace cc::cli {
 
-struct PasswordOption {
-  bool from_input = false;  // --password-stdin
+struct PasswordSource {
+  bool from_stdin = false;  // --password-stdin
   std::string file;         // --password-file
 };
 
-void add_password_options(CLI::App& command, PasswordOption& option);
+void add_password_options(CLI::App& command, PasswordSource& source);
 
 // Returns the password without one trailing newline. Asks at the terminal, twice for a new password, unless an option
 // contains a source. Returns a usage error if there is no terminal.
-Result<std::string> password_of(const PasswordOption& option, std::string_view question, bool is_new);
+Result<std::string> read_password(const PasswordSource& source, std::string_view prompt, bool confirm);
 
 }  // namespace cc::cli

@@ -11,19 +11,19 @@ namespace {
 Result<> list_roles(Session& session) {
   TRY(const auto roles, session.call(contract::kListRoles));
   return session.print(roles.json.at("items"), [&] {
-    Table table(columns({"ROLE", "DESCRIPTION", "PERMISSIONS"}));
-    for (const contract::RoleSummary& each : roles.items)
-      table.add({each.name, translated_word("role", each.description), list_text(each.permissions)});
-    return table.to_text();
+    Table table(translate_headers({"ROLE", "DESCRIPTION", "PERMISSIONS"}));
+    for (const contract::RoleSummary& role : roles.items)
+      table.add_row({role.name, translate_term("role", role.description), format_list(role.permissions)});
+    return table.render();
   });
 }
 
 }  // namespace
 
-void add_roles(CLI::App& user, Session& session) {
-  CLI::App* command = add_command(user, "roles", "List the roles and their permissions");
-  command->footer(examples({"config-center user roles"}));
-  on_run(*command, session, [&session] { return list_roles(session); });
+void add_roles_command(CLI::App& parent, Session& session) {
+  CLI::App* command = add_command(parent, "roles", "List the roles and their permissions");
+  command->footer(format_examples({"config-center user roles"}));
+  set_handler(*command, session, [&session] { return list_roles(session); });
 }
 
 }  // namespace cc::cli

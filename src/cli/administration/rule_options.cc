@@ -17,12 +17,12 @@
 namespace cc::cli {
 namespace {
 
-Result<StepsChange> steps_change(const ChangeRuleOptions& options) {
+Result<StepsChange> build_steps_change(const ChangeRuleOptions& options) {
   if (options.steps == std::vector<std::string>{"none"}) return StepsChange{};
-  TRY(const contract::StepPlan plan, step_plan_of(options.steps, options.every));
-  auto steps = contract::steps_of(plan);
-  if (!steps) return wrong_usage(std::move(steps).error());
-  return StepsChange{.to = RequiredSteps::of(*steps)};
+  TRY(const contract::StepPlan plan, parse_step_plan(options.steps, options.step_interval));
+  auto steps = contract::to_gray_steps(plan);
+  if (!steps) return usage_error(std::move(steps).error());
+  return StepsChange{.value = RequiredSteps::from_gray_steps(*steps)};
 }
 
 }  // namespace
@@ -32,7 +32,7 @@ void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
       .add_option("--approvals", options.approvals,
                   "Number of approvals that a change needs before it is published; 0: no review")
       ->type_name("N")
-      ->check(between(0, 10));
+      ->check(in_range(0, 10));
   command
       .add_option("--freeze", options.freezes,
                   "Block changes during this period: 'FROM/UNTIL REASON', or weekly: 'Fri 16:00-Mon 08:00 ZONE "
@@ -45,37 +45,37 @@ void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
           "Roll out each change in steps: default, none, or a number of instances and percentages: 1,10%,50%,100%")
       ->type_name("STEP,...")
       ->delimiter(',');
-  command.add_option("--every", options.every, "Duration of each step; default: 1m")
+  command.add_option("--every", options.step_interval, "Duration of each step; default: 1m")
       ->type_name("DURATION")
       ->needs("--steps");
 }
 
-void add_no_freezes(CLI::App& command, ChangeRuleOptions& options) {
-  command.add_flag("--no-freezes", options.no_freezes,
+void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options) {
+  command.add_flag("--no-freezes", options.clear_freezes,
                    "Remove existing freeze times, keeping only those in this command");
 }
 
-Result<EnvironmentChange> with_rules(EnvironmentChange change, const ChangeRuleOptions& options) {
+Result<EnvironmentChange> apply_rule_options(EnvironmentChange change, const ChangeRuleOptions& options) {
   change.approvals = options.approvals;
   if (!options.steps.empty()) {
-    TRY(change.steps, steps_change(options));
+    TRY(change.steps, build_steps_change(options));
   }
-  std::vector<Freeze>& freezes = options.no_freezes ? change.freezes.emplace() : change.more_freezes;
-  for (const std::string& each : options.freezes) {
-    TRY(freezes.emplace_back(), parse_freeze(each, SystemClock().wall()));
+  std::vector<Freeze>& freezes = options.clear_freezes ? change.freezes.emplace() : change.added_freezes;
+  for (const std::string& spec : options.freezes) {
+    TRY(freezes.emplace_back(), parse_freeze(spec, SystemClock().wall_time()));
   }
   return change;
 }
 
-Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change) {
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentChange& change) {
   const Environment after{.refuse_warnings = change.refuse_warnings.value_or(before.refuse_warnings),
                           .approvals = static_cast<std::uint32_t>(change.approvals.value_or(before.approvals)),
                           .freezes = change.freezes.value_or(before.freezes),
-                          .steps = change.steps ? change.steps->to : before.steps,
-                          .exempt = change.exempt.value_or(before.exempt)};
-  const std::vector<std::string> rules = weakened_rules(before, after, SystemClock().wall());
-  if (rules.empty() || !input_is_terminal()) return {};
-  return session.confirm(translated("weaken the rules of {} ({})", before.name, list_text(rules)));
+                          .steps = change.steps ? change.steps->value : before.steps,
+                          .exempt_applications = change.exempt_applications.value_or(before.exempt_applications)};
+  const std::vector<std::string> rules = find_weakened_rules(before, after, SystemClock().wall_time());
+  if (rules.empty() || !is_stdin_tty()) return {};
+  return session.confirm(tr("weaken the rules of {} ({})", before.name, format_list(rules)));
 }
 
 }  // namespace cc::cli

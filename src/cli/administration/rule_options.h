@@ -20,18 +20,18 @@ class Session;
 struct ChangeRuleOptions {
   std::optional<std::uint64_t> approvals;
   std::vector<std::string> freezes, steps;
-  std::string every;
-  bool no_freezes = false;
+  std::string step_interval;
+  bool clear_freezes = false;
 };
 
 // --approvals, --freeze, --steps and --every.
 void add_rule_options(CLI::App& command, ChangeRuleOptions& options);
-void add_no_freezes(CLI::App& command, ChangeRuleOptions& options);
+void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options);
 
 // `change` with the rules that were given.
-Result<EnvironmentChange> with_rules(EnvironmentChange change, const ChangeRuleOptions& options);
+Result<EnvironmentChange> apply_rule_options(EnvironmentChange change, const ChangeRuleOptions& options);
 
 // Asks only a person: scripts that set rules state them on purpose.
-Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change);
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentChange& change);
 
 }  // namespace cc::cli

@@ -12,24 +12,24 @@
 namespace cc::cli {
 namespace {
 
-Result<> whoami(Session& session) {
-  TRY(const std::string url, session.server());
-  TRY(const auto who, session.call(contract::kWhoAmI));
-  return session.print(who.json, [&] {
-    return translated("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, who.name,
-                      translated_word("caller", who.kind), grants_text(who.grants, ApplicationNames(session)),
-                      who.expires == Wall{} ? translated("never") : time_text(who.expires)) +
-           (who.workload.empty() ? "" : translated("workload {}\n", who.workload));
+Result<> run_whoami(Session& session) {
+  TRY(const std::string url, session.current_server_url());
+  TRY(const auto caller, session.call(contract::kWhoAmI));
+  return session.print(caller.json, [&] {
+    return tr("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, caller.name,
+                      translate_term("caller", caller.kind), format_grants(caller.grants, ApplicationNameFormatter(session)),
+                      caller.expires_at == Timestamp{} ? tr("never") : format_display_time(caller.expires_at)) +
+           (caller.workload.empty() ? "" : tr("workload {}\n", caller.workload));
   });
 }
 
 }  // namespace
 
-void add_whoami(CLI::App& user, Session& session) {
-  CLI::App* command = add_command(user, "whoami", "Show the current user and permissions");
+void add_whoami_command(CLI::App& parent, Session& session) {
+  CLI::App* command = add_command(parent, "whoami", "Show the current user and permissions");
   command->footer(
-      examples({"config-center user whoami", "CONFIG_CENTER_TOKEN=ck_... config-center user whoami -o json"}));
-  on_run(*command, session, [&session] { return whoami(session); });
+      format_examples({"config-center user whoami", "CONFIG_CENTER_TOKEN=ck_... config-center user whoami -o json"}));
+  set_handler(*command, session, [&session] { return run_whoami(session); });
 }
 
 }  // namespace cc::cli

@@ -15,12 +15,12 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::chrono::milliseconds kShortestTimeout{1'000}, kUsualTimeout{5'000};  // for a single request
+constexpr std::chrono::milliseconds kMinRequestTimeout{1'000}, kMaxRequestTimeout{5'000};  // for a single request
 
 // $XDG_CACHE_HOME/config-center, or ~/.cache/config-center.
-Path usual_copies() {
+Path default_cache_dir() {
   const char* cache = std::getenv("XDG_CACHE_HOME");
-  const Path base = cache != nullptr && *cache != '\0' ? Path(cache) : home() / ".cache";
+  const Path base = cache != nullptr && *cache != '\0' ? Path(cache) : home_directory() / ".cache";
   return base / "config-center";
 }
 
@@ -28,7 +28,7 @@ Path usual_copies() {
 std::vector<std::pair<std::string, std::string>> headers_with_host_name() {
   constexpr std::string_view kNameHeader = "X-Config-Instance";
   auto headers = http::instance_headers();
-  const bool has_name = std::ranges::any_of(headers, [&](const auto& each) { return each.first == kNameHeader; });
+  const bool has_name = std::ranges::any_of(headers, [&](const auto& header) { return header.first == kNameHeader; });
   const std::string host = local_host_name();
   if (!has_name && host != "localhost" && !host.starts_with("localhost.")) headers.emplace_back(kNameHeader, host);
   return headers;
@@ -47,53 +47,53 @@ void add_agent_options(CLI::App& command, AgentOptions& options) {
                   "How long to try the servers at startup before falling back to the last copy (default: 10s)")
       ->type_name("DURATION");
   command
-      .add_option("--copies", options.copies,
+      .add_option("--copies", options.cache_dir,
                   "Folder for the last copy of the configs, readable only by its owner (default: CONFIG_CENTER_COPIES, "
                   "or ~/.cache/config-center)")
       ->type_name("FOLDER");
-  command.add_flag("--no-copy", options.no_copy,
+  command.add_flag("--no-copy", options.no_cache,
                    "Do not save a copy of the configs: the program then cannot start without a server");
   command.add_option("--log-format", options.log_format, "text, json, or automatic: text on a terminal")
       ->check(one_of({"automatic", "text", "json"}))
       ->type_name("FORM");
 }
 
-Result<agent::ServerOptions> server_options(Session& session, const AgentOptions& options,
+Result<agent::ServerPoolOptions> make_server_options(Session& session, const AgentOptions& options,
                                             std::chrono::milliseconds timeout) {
-  TRY(std::vector<std::string> urls, session.servers());
+  TRY(std::vector<std::string> urls, session.server_urls());
   TRY(const TlsFiles tls, session.tls_files());
   client::TokenSource token;
   if (options.token_file.empty()) {
     TRY(token, session.token_source());
   } else {
-    token = client::token_in_file(options.token_file, urls);
-    if (auto readable = token(); !readable) return wrong_usage(std::move(readable).error());
+    token = client::make_file_token_source(options.token_file, urls);
+    if (auto readable = token(); !readable) return usage_error(std::move(readable).error());
   }
-  return agent::ServerOptions{.urls = std::move(urls),
-                              .token = std::move(token),
-                              .ca_file = tls.ca,
-                              .cert_file = tls.certificate,
-                              .key_file = tls.key,
+  return agent::ServerPoolOptions{.urls = std::move(urls),
+                              .token_source = std::move(token),
+                              .ca_file = tls.ca_file,
+                              .cert_file = tls.cert_file,
+                              .key_file = tls.key_file,
                               .user_agent = "config-center-agent/" CC_VERSION,
-                              .timeout = std::clamp(timeout, kShortestTimeout, kUsualTimeout),
+                              .timeout = std::clamp(timeout, kMinRequestTimeout, kMaxRequestTimeout),
                               .instance_headers = headers_with_host_name()};
 }
 
-agent::LastCopy last_copy(const AgentOptions& options, const agent::ServerOptions& servers,
-                          const std::vector<std::string>& names) {
+agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& servers,
+                          const std::vector<std::string>& addresses) {
   const char* const variable = std::getenv("CONFIG_CENTER_COPIES");
-  const std::string folder = options.copies.empty() && variable != nullptr ? variable : options.copies;
-  if (options.no_copy || (options.copies.empty() && folder == "none")) return {};
-  return {folder.empty() ? usual_copies() : Path(folder), servers.urls, servers.token().value_or(""), names};
+  const std::string directory = options.cache_dir.empty() && variable != nullptr ? variable : options.cache_dir;
+  if (options.no_cache || (options.cache_dir.empty() && directory == "none")) return {};
+  return {directory.empty() ? default_cache_dir() : Path(directory), servers.urls, servers.token_source().value_or(""), addresses};
 }
 
-Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& timeout) {
-  if (options.log_format == "text") set_log_style(LogStyle::text);
-  if (options.log_format == "json") set_log_style(LogStyle::json);
+Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout) {
+  if (options.log_format == "text") set_log_format(LogFormat::text);
+  if (options.log_format == "json") set_log_format(LogFormat::json);
   if (options.start_timeout.empty()) return {};
-  auto given = parse_duration(options.start_timeout);
-  if (!given) return wrong_usage(std::move(given).error());
-  timeout = *given;
+  auto parsed = parse_duration(options.start_timeout);
+  if (!parsed) return usage_error(std::move(parsed).error());
+  start_timeout = *parsed;
   return {};
 }
 

@@ -11,8 +11,8 @@
 namespace cc::cli {
 
 struct AgentOptions {
-  std::string token_file, copies, log_format;
-  bool no_copy = false;
+  std::string token_file, cache_dir, log_format;
+  bool no_cache = false;
   std::string start_timeout;  // empty: from the settings file
 };
 
@@ -20,11 +20,11 @@ void add_agent_options(CLI::App& command, AgentOptions& options);
 
 // Builds the server options of the session. `token_file` has priority over CONFIG_CENTER_TOKEN and logins. The timeout
 // of single requests is derived from `timeout`, the maximum waiting time of the caller.
-Result<agent::ServerOptions> server_options(Session& session, const AgentOptions& options,
+Result<agent::ServerPoolOptions> make_server_options(Session& session, const AgentOptions& options,
                                             std::chrono::milliseconds timeout);
-agent::LastCopy last_copy(const AgentOptions& options, const agent::ServerOptions& servers,
-                          const std::vector<std::string>& names);
-// Applies --log-format, and writes `start_timeout` to `timeout` if it is given.
-Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& timeout);
+agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& servers,
+                          const std::vector<std::string>& addresses);
+// Applies --log-format, and writes `start_timeout` to `start_timeout` if it is given.
+Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout);
 
 }  // namespace cc::cli

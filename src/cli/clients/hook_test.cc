@@ -16,8 +16,8 @@ Result<int> run(const std::string& command, const std::map<std::string, std::str
 }
 
 TEST(Hook, GetsVariablesAndTheContentAsInput) {
-  const TempDirectory folder;
-  const Path input = folder.path() / "in", output = folder.path() / "out";
+  const TempDirectory directory;
+  const Path input = directory.path() / "in", output = directory.path() / "out";
   ASSERT_TRUE(write_file(input, "pool: 5\n"));
   const auto status = run("{ echo \"$CONFIG_CENTER_CONFIG\"; cat; } > " + output.string(),
                           {{"CONFIG_CENTER_CONFIG", "dev/shop/default/a b.yaml"}}, input);
@@ -26,9 +26,9 @@ TEST(Hook, GetsVariablesAndTheContentAsInput) {
 }
 
 TEST(Hook, KeepsTheEnvironmentAndReplacesGivenVariables) {
-  const TempDirectory folder;
+  const TempDirectory directory;
   ::setenv("CONFIG_CENTER_CONFIG", "old", 1);
-  const Path output = folder.path() / "out";
+  const Path output = directory.path() / "out";
   ASSERT_TRUE(run("test -n \"$PATH\" && echo \"$CONFIG_CENTER_CONFIG\" > " + output.string(),
                   {{"CONFIG_CENTER_CONFIG", "new"}}, "/dev/null"));
   ::unsetenv("CONFIG_CENTER_CONFIG");
@@ -41,8 +41,8 @@ TEST(Hook, ReturnsTheExitStatus) {
 }
 
 TEST(Hook, GetsTheSignalsOfItsParent) {
-  const TempDirectory folder;
-  const Path out = folder.path() / "out";
+  const TempDirectory directory;
+  const Path out = directory.path() / "out";
   const pid_t parent = ::fork();
   if (parent == 0) {
     // The hook gets the ID of its parent from $PPID, sends it a signal, and waits until the signal is forwarded.

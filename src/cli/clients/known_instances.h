@@ -11,14 +11,14 @@
 namespace cc::cli {
 
 // The parameter ?key= for a complete key, or ?prefix= for a part of one, or for "".
-Result<contract::InstanceFilter> key_or_prefix(const std::string& where);
+Result<contract::InstanceFilter> parse_instance_filter(const std::string& scope);
 
 // "8 running, 1 lost"; without the states that no instance has.
-std::string states_text(const StateCounts& states);
+std::string format_state_counts(const InstanceStateCounts& states);
 
 // Adds a notice that instances were listed or counted without these nodes, if there are any.
-void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes);
+void warn_about_missing_nodes(Session& session, const std::set<NodeId>& nodes);
 // The text of that warning. requires: !nodes.empty()
-std::string missing_nodes_text(const std::set<NodeId>& nodes);
+std::string format_missing_nodes(const std::set<NodeId>& nodes);
 
 }  // namespace cc::cli

@@ -17,46 +17,46 @@ struct RunOptions {
   std::string signal, stop_signal, stop_timeout, splay;
 };
 
-Result<> read_signal(const std::string& text, int& into) {
+Result<> parse_signal_option(const std::string& text, int& out) {
   if (text.empty()) return {};
   auto signal = agent::parse_signal(text);
-  if (!signal) return wrong_usage(std::move(signal).error());
-  into = *signal;
+  if (!signal) return usage_error(std::move(signal).error());
+  out = *signal;
   return {};
 }
 
-Result<> read_duration(const std::string& text, std::chrono::milliseconds& into) {
+Result<> parse_duration_into(const std::string& text, std::chrono::milliseconds& out) {
   if (text.empty()) return {};
   auto duration = parse_duration(text);
-  if (!duration) return wrong_usage(std::move(duration).error());
-  into = *duration;
+  if (!duration) return usage_error(std::move(duration).error());
+  out = *duration;
   return {};
 }
 
 Result<int> run_with_configs(Session& session, RunOptions& options) {
   agent::ProgramSettings& program = options.program;
-  for (const std::string& name : program.configs)
-    if (auto right = agent::check_name_of_configs(name); !right) return wrong_usage(std::move(right).error());
-  if (options.restart) program.on_change = agent::OnChange::restart;
-  if (!options.signal.empty()) program.on_change = agent::OnChange::signal;
-  TRYV(read_signal(options.signal, program.change_signal));
-  TRYV(read_signal(options.stop_signal, program.stop_signal));
-  TRYV(read_duration(options.stop_timeout, program.stop_timeout));
-  TRYV(read_duration(options.splay, program.splay));
-  TRYV(use_agent_options(options.agent, program.start_timeout));
-  TRY(agent::ServerOptions asked, server_options(session, options.agent, program.start_timeout));
-  const agent::LastCopy copy = last_copy(options.agent, asked, program.configs);
-  agent::ServerPool servers(std::move(asked));
-  return agent::run_program(program, servers, copy);
+  for (const std::string& name : program.selectors)
+    if (auto valid = agent::validate_selector(name); !valid) return usage_error(std::move(valid).error());
+  if (options.restart) program.on_change = agent::ChangeMode::restart;
+  if (!options.signal.empty()) program.on_change = agent::ChangeMode::signal;
+  TRYV(parse_signal_option(options.signal, program.change_signal));
+  TRYV(parse_signal_option(options.stop_signal, program.stop_signal));
+  TRYV(parse_duration_into(options.stop_timeout, program.stop_timeout));
+  TRYV(parse_duration_into(options.splay, program.splay));
+  TRYV(apply_agent_options(options.agent, program.start_timeout));
+  TRY(agent::ServerPoolOptions pool_options, make_server_options(session, options.agent, program.start_timeout));
+  const agent::DiskCache cache = make_config_cache(options.agent, pool_options, program.selectors);
+  agent::ServerPool servers(std::move(pool_options));
+  return agent::run_program(program, servers, cache);
 }
 
 }  // namespace
 
-void add_run(CLI::App& root, Session& session) {
+void add_run_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<RunOptions>();
   CLI::App* command = add_command(root, "run", "Start a program with configs as environment variables");
   command
-      ->add_option("--from", options->program.configs,
+      ->add_option("--from", options->program.selectors,
                    "Config, or prefix that ends in '/'; may be repeated: later configs take precedence")
       ->required()
       ->allow_extra_args(false)
@@ -64,19 +64,19 @@ void add_run(CLI::App& root, Session& session) {
   command->add_option("command", options->program.command, "The program and its arguments, after --")
       ->required()
       ->type_name("COMMAND");
-  command->add_option("--variable-prefix", options->program.prefix, "Prefix for variable names")->type_name("TEXT");
+  command->add_option("--variable-prefix", options->program.variable_prefix, "Prefix for variable names")->type_name("TEXT");
   command
       ->add_option_function<std::string>(
           "--variable-style",
           [options](const std::string& text) {
-            options->program.keys.variable_style = agent::parse_variable_style(text).value();
+            options->program.key_options.variable_style = agent::parse_variable_style(text).value();
           },
           "How to name db.maxSize. spring (default): DB_MAXSIZE; dotnet: db__maxSize; unchanged: db.maxSize")
       ->check(one_of({"spring", "dotnet", "unchanged"}))
       ->type_name("STYLE");
-  command->add_flag("--keep-placeholders", options->program.keys.keep_placeholders,
+  command->add_flag("--keep-placeholders", options->program.key_options.keep_placeholders,
                     "Leave placeholders for the program to resolve; default: resolve them as Spring Boot does");
-  command->add_flag("--override", options->program.replace_set,
+  command->add_flag("--override", options->program.override_existing,
                     "Replace variables that are already set; default: keep them");
   command
       ->add_option("--profile", options->program.profiles,
@@ -104,12 +104,12 @@ void add_run(CLI::App& root, Session& session) {
   command->footer(
       "\nThe key server.max-threads becomes SERVER_MAXTHREADS, hosts[0].name becomes HOSTS_0_NAME.\n"
       "Exit status: the program's own; 128 + N if it was killed by signal N; 127 if it was not found.\n" +
-      examples({
+      format_examples({
           "config-center run --from prod/shop/default/application.yaml -- java -jar shop.jar",
           "config-center run --from prod/shop/default/ --restart --splay 10s -- ./shop --port 80",
           "config-center run --from dev/shop/default/shop.properties -- env",
       }));
-  on_run(*command, session, [&session, options] { return run_with_configs(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_with_configs(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -22,151 +22,151 @@ namespace cc::cli {
 namespace {
 
 // Removes a trailing slash.
-std::string place(std::string text) {
+std::string strip_trailing_slashes(std::string text) {
   while (text.ends_with('/'))
     text.pop_back();
   return text;
 }
 
-std::string version_cell(std::optional<Version> version) {
-  return version ? translated("release {}", *version) : "-";
+std::string release_cell(std::optional<ReleaseNumber> release_number) {
+  return release_number ? tr("release {}", *release_number) : "-";
 }
 
 // One line for each key that differs, or one for the config if it has no keys.
-void add_rows(Table& table, const contract::ComparedConfig& config) {
-  using contract::Difference;
-  if (config.difference == Difference::keys) {
-    for (const contract::ComparedKey& key : config.keys) {
-      const auto [left, right] = compared_values_text(key.left, key.right);
-      table.add({config.name, compared_key_text(key), left, right});
+void add_comparison_rows(Table& table, const contract::ConfigDiff& config) {
+  using contract::DiffKind;
+  if (config.kind == DiffKind::keys) {
+    for (const contract::KeyDiff& key : config.keys) {
+      const auto [left, right] = format_compared_values(key.left, key.right);
+      table.add_row({config.name, format_compared_key(key), left, right});
     }
     return;
   }
-  const std::string what = config.difference == Difference::text     ? translated("(same keys, different text)")
-                           : config.difference == Difference::hidden ? translated("(secret, not compared)")
-                           : config.difference == Difference::other  ? translated("(different text)")
+  const std::string summary = config.kind == DiffKind::text     ? tr("(same keys, different text)")
+                           : config.kind == DiffKind::hidden ? tr("(secret, not compared)")
+                           : config.kind == DiffKind::other  ? tr("(different text)")
                                                                      : "";
-  table.add({config.name, what, version_cell(config.left), version_cell(config.right)});
+  table.add_row({config.name, summary, release_cell(config.left_release), release_cell(config.right_release)});
 }
 
 // One side of a comparison. Encrypted values stay encrypted; nullopt if the whole config is secret.
-Result<std::optional<std::string>> text_of_side(Session& session, const std::string& name,
-                                                std::optional<Version> version) {
-  if (!version) return std::optional<std::string>("");
-  TRY(const ConfigKey key, parse_key(name));
-  TRY(http::ClientResponse answer, session.call(client::request_of(contract::kReadConfig, {key, version})));
-  if (!answer.header("X-Config-Secret").empty()) return std::nullopt;
-  return std::move(answer.body);
+Result<std::optional<std::string>> fetch_side_content(Session& session, const std::string& name,
+                                                std::optional<ReleaseNumber> release_number) {
+  if (!release_number) return std::optional<std::string>("");
+  TRY(const ConfigAddress address, parse_config_address(name));
+  TRY(http::ClientResponse response, session.call(client::make_request(contract::kReadConfig, {address, release_number})));
+  if (!response.header("X-Config-Secret").empty()) return std::nullopt;
+  return std::move(response.body);
 }
 
-std::string title_of_side(const std::string& name, std::optional<Version> version) {
-  return version ? translated("{} (release {})", name, *version) : translated("(nothing published)");
+std::string format_side_title(const std::string& name, std::optional<ReleaseNumber> release_number) {
+  return release_number ? tr("{} (release {})", name, *release_number) : tr("(nothing published)");
 }
 
 // The unified diff of both texts; nullopt if one is secret.
-Result<std::optional<std::string>> diff_of_sides(Session& session, const DiffOptions& options,
-                                                 const contract::ComparedConfig& config) {
-  if (config.difference == contract::Difference::hidden) return std::nullopt;
-  const std::string below = config.name.empty() ? "" : "/" + config.name;
-  const std::string left = options.left + below, right = options.right + below;
-  TRY(const auto old_text, text_of_side(session, left, config.left));
-  TRY(const auto new_text, text_of_side(session, right, config.right));
+Result<std::optional<std::string>> compute_text_diff(Session& session, const DiffOptions& options,
+                                                 const contract::ConfigDiff& config) {
+  if (config.kind == contract::DiffKind::hidden) return std::nullopt;
+  const std::string suffix = config.name.empty() ? "" : "/" + config.name;
+  const std::string left = options.left + suffix, right = options.right + suffix;
+  TRY(const auto old_text, fetch_side_content(session, left, config.left_release));
+  TRY(const auto new_text, fetch_side_content(session, right, config.right_release));
   if (!old_text || !new_text) return std::nullopt;
-  return unified_diff(*old_text, *new_text, title_of_side(left, config.left), title_of_side(right, config.right));
+  return unified_diff(*old_text, *new_text, format_side_title(left, config.left_release), format_side_title(right, config.right_release));
 }
 
 // Adds "diff" to the JSON of each config, and returns all as text.
 Result<std::string> add_diffs(Session& session, const DiffOptions& options,
-                              client::Received<contract::Comparison>& found) {
+                              client::ParsedResponse<contract::CompareResponse>& comparison) {
   std::string text;
-  for (std::size_t index = 0; const contract::ComparedConfig& config : found.configs) {
-    TRY(const auto diff, diff_of_sides(session, options, config));
-    found.json.at("configs").at(index++).as_object()["diff"] = contract::to_json(diff);
-    text += diff ? printed_diff(*diff) : hidden_diff(config.name.empty() ? options.left : config.name);
+  for (std::size_t index = 0; const contract::ConfigDiff& config : comparison.configs) {
+    TRY(const auto diff, compute_text_diff(session, options, config));
+    comparison.json.at("configs").at(index++).as_object()["diff"] = contract::to_json(diff);
+    text += diff ? render_diff(*diff) : secret_diff_placeholder(config.name.empty() ? options.left : config.name);
   }
   return text;
 }
 
-Result<contract::ComparedPlace> place_at(const std::string& place, const std::string& moment) {
-  if (moment.empty()) return contract::ComparedPlace{place};
-  TRY(const std::string absolute, parse_revision_or_time(moment, SystemClock().wall()));
-  TRY(const contract::Moment at, contract::parse_moment(absolute));
-  return contract::ComparedPlace{place, at};
+Result<contract::CompareSide> parse_comparison_side(const std::string& scope, const std::string& moment) {
+  if (moment.empty()) return contract::CompareSide{scope};
+  TRY(const std::string absolute, parse_revision_or_time(moment, SystemClock().wall_time()));
+  TRY(const contract::PointInTime at, contract::parse_point_in_time(absolute));
+  return contract::CompareSide{scope, at};
 }
 
 // Two environments are compared in parts, each within the time of one request.
-Result<client::Received<contract::Comparison>> read_comparison(Session& session, contract::ComparedPlaces places,
+Result<client::ParsedResponse<contract::CompareResponse>> read_comparison(Session& session, contract::CompareRequest request,
                                                                const contract::ReadConsistency& consistency) {
-  const auto read_part = [&]() -> Result<client::Received<contract::Comparison>> {
+  const auto read_page = [&]() -> Result<client::ParsedResponse<contract::CompareResponse>> {
     TRY(const http::ClientResponse response,
-        session.call(client::consistent(client::request_of(contract::kCompare, places), consistency)));
-    return client::response_of(contract::kCompare, response);
+        session.call(client::with_consistency(client::make_request(contract::kCompare, request), consistency)));
+    return client::parse_response(contract::kCompare, response);
   };
-  if (places.left.place.contains('/')) return read_part();
-  places.limit = PageRequest::kMaxItems;
-  auto all = read_part();
-  if (!all || all->next.empty()) return all;
-  for (ProgressByRest progress(translated("comparing")); !all->next.empty();) {
-    progress.set_rest(all->remaining);
-    places.cursor = all->next;
-    TRY(auto part, read_part());
-    all->equal += part.equal;
-    std::ranges::move(part.configs, std::back_inserter(all->configs));
-    std::ranges::move(part.environment_specific, std::back_inserter(all->environment_specific));
-    all->next = part.next;
-    all->remaining = part.remaining;
+  if (request.left.scope.contains('/')) return read_page();
+  request.limit = PageRequest::kMaxItems;
+  auto result = read_page();
+  if (!result || result->next.empty()) return result;
+  for (CountdownProgressBar progress(tr("comparing")); !result->next.empty();) {
+    progress.set_remaining(result->remaining);
+    request.cursor = result->next;
+    TRY(auto page, read_page());
+    result->equal_count += page.equal_count;
+    std::ranges::move(page.configs, std::back_inserter(result->configs));
+    std::ranges::move(page.environment_specific, std::back_inserter(result->environment_specific));
+    result->next = page.next;
+    result->remaining = page.remaining;
   }
-  all->json = contract::to_json<contract::Comparison>(*all);
-  return all;
+  result->json = contract::to_json<contract::CompareResponse>(*result);
+  return result;
 }
 
 }  // namespace
 
-std::string compared_key_text(const contract::ComparedKey& key) {
-  const std::string text = key.item.empty() ? key.key : key.key + " (" + key.item + ")";
-  return key.moved ? translated("{}, moved", text) : text;
+std::string format_compared_key(const contract::KeyDiff& key) {
+  const std::string text = key.item_name.empty() ? key.key : key.key + " (" + key.item_name + ")";
+  return key.moved ? tr("{}, moved", text) : text;
 }
 
-std::pair<std::string, std::string> compared_values_text(const std::optional<std::string>& left,
+std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,
                                                          const std::optional<std::string>& right) {
-  std::optional<std::string> one = left, other = right;
-  shorten_values(one, other, std::string::npos);
-  return {one.value_or("-"), other.value_or("-")};
+  std::optional<std::string> short_left = left, short_right = right;
+  abbreviate_values(short_left, short_right, std::string::npos);
+  return {short_left.value_or("-"), short_right.value_or("-")};
 }
 
-Result<bool> compare_places(Session& session, DiffOptions options) {
-  options.left = place(options.left);
-  options.right = options.right.empty() ? options.left : place(options.right);
-  if (options.left == options.right && options.left_at == options.right_at)
-    return wrong_usage(translated("specify a second place to compare with, or an earlier time with --left-at"));
-  TRY(const auto left, place_at(options.left, options.left_at));
-  TRY(const auto right, place_at(options.right, options.right_at));
-  const auto environment = [](const std::string& place) { return place.substr(0, place.find('/')); };
-  const bool ignores = !options.all && environment(options.left) != environment(options.right);
-  TRY(auto found, read_comparison(session, {left, right, ignores}, options.read_consistency));
-  const auto& configs = found.configs;
-  TRY(const std::string diffs, options.text ? add_diffs(session, options, found) : Result<std::string>());
-  TRYV(session.print(found.json, [&] {
+Result<bool> print_scope_diff(Session& session, DiffOptions options) {
+  options.left = strip_trailing_slashes(options.left);
+  options.right = options.right.empty() ? options.left : strip_trailing_slashes(options.right);
+  if (options.left == options.right && options.left_as_of == options.right_as_of)
+    return usage_error(tr("specify a second place to compare with, or an earlier time with --left-at"));
+  TRY(const auto left, parse_comparison_side(options.left, options.left_as_of));
+  TRY(const auto right, parse_comparison_side(options.right, options.right_as_of));
+  const auto environment = [](const std::string& scope) { return scope.substr(0, scope.find('/')); };
+  const bool ignore_specific = !options.include_environment_specific && environment(options.left) != environment(options.right);
+  TRY(auto comparison, read_comparison(session, {left, right, ignore_specific}, options.read_consistency));
+  const auto& configs = comparison.configs;
+  TRY(const std::string diffs, options.show_text_diff ? add_diffs(session, options, comparison) : Result<std::string>());
+  TRYV(session.print(comparison.json, [&] {
     const auto title = [](const std::string& name, const std::string& at) {
-      return at.empty() ? name : translated("{} at {}", name, at);
+      return at.empty() ? name : tr("{} at {}", name, at);
     };
-    const auto text_of = [&](const std::vector<contract::ComparedConfig>& all) {
-      Table table({translated("CONFIG"), translated("KEY"), title(options.left, options.left_at),
-                   title(options.right, options.right_at)});
-      for (const contract::ComparedConfig& config : all)
-        add_rows(table, config);
-      return table.to_text();  // not fitted to the terminal, which could cut off the difference
+    const auto render = [&](const std::vector<contract::ConfigDiff>& entries) {
+      Table table({tr("CONFIG"), tr("KEY"), title(options.left, options.left_as_of),
+                   title(options.right, options.right_as_of)});
+      for (const contract::ConfigDiff& config : entries)
+        add_comparison_rows(table, config);
+      return table.render();  // not fitted to the terminal, which could cut off the difference
     };
-    const auto& specific = found.environment_specific;
+    const auto& specific = comparison.environment_specific;
     const std::string ignored =
         specific.empty() ? ""
-                         : translated("environment-specific values that differ; --all counts them as differences:\n") +
-                               text_of(specific) + '\n';
-    if (configs.empty() && specific.empty()) return translated("no differences; {} equal\n", found.equal);
-    if (configs.empty()) return ignored + translated("no other differences; {} equal\n", found.equal);
-    return ignored + text_of(configs) + diffs +
-           translated_plural(configs.size(), "{} config differs, {} equal\n", "{} configs differ, {} equal\n",
-                             configs.size(), found.equal);
+                         : tr("environment-specific values that differ; --all counts them as differences:\n") +
+                               render(specific) + '\n';
+    if (configs.empty() && specific.empty()) return tr("no differences; {} equal\n", comparison.equal_count);
+    if (configs.empty()) return ignored + tr("no other differences; {} equal\n", comparison.equal_count);
+    return ignored + render(configs) + diffs +
+           tr_plural(configs.size(), "{} config differs, {} equal\n", "{} configs differ, {} equal\n",
+                             configs.size(), comparison.equal_count);
   }));
   return !configs.empty();
 }

@@ -13,19 +13,19 @@ namespace cc::cli {
 
 struct DiffOptions {
   std::string left, right;  // `right`: a place, or versions of the config `left`
-  std::string left_at, right_at, file;
-  bool all = false, text = false, exit_code = false;
+  std::string left_as_of, right_as_of, file;
+  bool include_environment_specific = false, show_text_diff = false, fail_on_diff = false;
   ReadConsistency read_consistency;
 };
 
 // The key of a row, with the name of its list item: "routes[2].uri (cart)".
-std::string compared_key_text(const contract::ComparedKey& key);
+std::string format_compared_key(const contract::KeyDiff& key);
 
 // The two values of a row. Of long texts, all differences remain, and "…" stands for what is equal.
-std::pair<std::string, std::string> compared_values_text(const std::optional<std::string>& left,
+std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,
                                                          const std::optional<std::string>& right);
 
 // Prints the differences, and returns whether there are any.
-Result<bool> compare_places(Session& session, DiffOptions options);
+Result<bool> print_scope_diff(Session& session, DiffOptions options);
 
 }  // namespace cc::cli

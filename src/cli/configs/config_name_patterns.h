@@ -10,10 +10,10 @@
 
 namespace cc::cli {
 
-bool is_pattern(std::string_view key);
+bool is_glob(std::string_view address);
 
 // Those whose keys match the pattern, which must contain the name of an environment. not_found if there are none.
-Result<std::vector<contract::Config>> matching_configs(Session& session, const std::string& pattern);
-Result<std::vector<Draft>> matching_drafts(Session& session, const std::string& pattern);
+Result<std::vector<contract::ConfigInfo>> list_matching_configs(Session& session, const std::string& pattern);
+Result<std::vector<Draft>> list_matching_drafts(Session& session, const std::string& pattern);
 
 }  // namespace cc::cli

@@ -14,53 +14,53 @@
 namespace cc::cli {
 namespace {
 
-struct NewPlace {
-  std::string note, what;  // "this makes the application \"shpo\"", "make the application \"shpo\""
-  std::string near;        // an existing name, or ""
+struct NewScopePrompt {
+  std::string notice, action;  // "this makes the application \"shpo\"", "make the application \"shpo\""
+  std::string suggestion;        // an existing name, or ""
 };
 
-template <class Place>
-std::string near_in(const std::vector<Place>& places, const std::string& name) {
+template <class Item>
+std::string suggest_item_name(const std::vector<Item>& items, const std::string& name) {
   std::vector<std::string> names;
-  names.reserve(places.size());
-  for (const Place& each : places)
-    names.push_back(each.name);
-  return near_miss(name, names);
+  names.reserve(items.size());
+  for (const Item& item : items)
+    names.push_back(item.name);
+  return suggest_name(name, names);
 }
 
 // nullopt if everything exists, or if the application is only new in this environment.
-Result<std::optional<NewPlace>> new_place(Session& session, const ConfigKey& key) {
-  TRY(const auto known, session.find(contract::kReadApplication, {key.application}));
+Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const ConfigAddress& address) {
+  TRY(const auto known, session.call_optional(contract::kReadApplication, {address.application}));
   if (!known) {
-    TRYV(session.call(contract::kReadEnvironment, {key.environment}));  // must exist
-    TRY(const auto applications, session.list(contract::kListApplications));
-    if (ApplicationNames(session).is_shared(key.application)) {
-      return NewPlace{
-          translated("this creates the shared application \"{}\", which every application can read", key.application),
-          translated("create the shared application \"{}\", which every application can read", key.application), ""};
+    TRYV(session.call(contract::kReadEnvironment, {address.environment}));  // must exist
+    TRY(const auto applications, session.list_all(contract::kListApplications));
+    if (ApplicationNameFormatter(session).is_shared(address.application)) {
+      return NewScopePrompt{
+          tr("this creates the shared application \"{}\", which every application can read", address.application),
+          tr("create the shared application \"{}\", which every application can read", address.application), ""};
     }
-    return NewPlace{translated("this creates the application \"{}\"", key.application),
-                    translated("create the application \"{}\"", key.application),
-                    near_in(applications, key.application)};
+    return NewScopePrompt{tr("this creates the application \"{}\"", address.application),
+                    tr("create the application \"{}\"", address.application),
+                    suggest_item_name(applications, address.application)};
   }
-  if (key.cluster.empty()) return std::nullopt;
-  TRY(const auto all, session.list(contract::kListClusters, {key.environment, key.application}));
-  if (all.empty() || std::ranges::find(all, key.cluster, &Cluster::name) != all.end()) return std::nullopt;
-  return NewPlace{translated("the cluster \"{}\" of {} is new", key.cluster, key.application),
-                  translated("use the new cluster \"{}\" of {}", key.cluster, key.application),
-                  near_in(all, key.cluster)};
+  if (address.cluster.empty()) return std::nullopt;
+  TRY(const auto clusters, session.list_all(contract::kListClusters, {address.environment, address.application}));
+  if (clusters.empty() || std::ranges::find(clusters, address.cluster, &Cluster::name) != clusters.end()) return std::nullopt;
+  return NewScopePrompt{tr("the cluster \"{}\" of {} is new", address.cluster, address.application),
+                  tr("use the new cluster \"{}\" of {}", address.cluster, address.application),
+                  suggest_item_name(clusters, address.cluster)};
 }
 
 }  // namespace
 
-Result<> confirm_new_application(Session& session, const ConfigKey& key) {
-  const auto found = new_place(session, key);
+Result<> confirm_new_application(Session& session, const ConfigAddress& address) {
+  const auto found = detect_new_scope(session, address);
   // Without read permission, the change itself returns the error.
   if (!found || !*found) return {};
-  const auto& [note, what, near] = **found;
-  fmt::print(stderr, "{}{}\n", note, did_you_mean(near));
-  if (near.empty() || !input_is_terminal()) return {};
-  return session.confirm(what);
+  const auto& [notice, action, suggestion] = **found;
+  fmt::print(stderr, "{}{}\n", notice, format_suggestion(suggestion));
+  if (suggestion.empty() || !is_stdin_tty()) return {};
+  return session.confirm(action);
 }
 
 }  // namespace cc::cli

@@ -11,36 +11,36 @@
 
 namespace cc::cli {
 
-Result<> check_draft_is_own(Session& session, const ConfigKey& key) {
-  const std::string name = key.to_string();
+Result<> check_draft_ownership(Session& session, const ConfigAddress& address) {
+  const std::string name = address.to_string();
   TRY(const auto drafts,
-      session.list(contract::kListDrafts, {.where = {key.environment, key.application, key.cluster, key.name}}));
+      session.list_all(contract::kListDrafts, {.filter = {address.environment, address.application, address.cluster, address.name}}));
   for (const Draft& draft : drafts) {
-    if (draft.key != name) continue;
+    if (draft.address != name) continue;
     TRY(const auto caller, session.call(contract::kWhoAmI));
     if (draft.author == caller.name) return {};
     return fail(Code::conflict,
-                translated("{} saved a draft of {} at {}: review it, then rerun this command with --force",
-                           draft.author, name, time_text(draft.time)));
+                tr("{} saved a draft of {} at {}: review it, then rerun this command with --force",
+                           draft.author, name, format_display_time(draft.time)));
   }
   return {};
 }
 
-Result<std::string> newest_change(Session& session, const ConfigKey& key) {
-  TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 1}}));
-  if (history.items.empty()) return translated("the config was never published");
-  const ReleaseInfo& newest = history.items.front();
-  const std::string time = time_text(newest.time);
-  const std::string change = newest.deleted
-                                 ? translated("{} deleted the config at {}", newest.author, time)
-                                 : translated("{} published release {} at {}", newest.author, newest.version, time);
-  return newest.comment.empty() ? change : translated("{} ({})", change, newest.comment);
+Result<std::string> describe_latest_change(Session& session, const ConfigAddress& address) {
+  TRY(const auto history, session.call(contract::kReadHistory, {.address = address, .page = {.limit = 1}}));
+  if (history.items.empty()) return tr("the config was never published");
+  const ReleaseInfo& latest = history.items.front();
+  const std::string time = format_display_time(latest.time);
+  const std::string change = latest.deleted
+                                 ? tr("{} deleted the config at {}", latest.author, time)
+                                 : tr("{} published release {} at {}", latest.author, latest.number, time);
+  return latest.comment.empty() ? change : tr("{} ({})", change, latest.comment);
 }
 
-Result<std::string> running_rollout(Session& session, const ConfigKey& key) {
-  TRY(const auto found, session.call(contract::kListGrayReleases, {.key = key.to_string()}));
-  for (const contract::ShownGrayRelease& each : found.items) {
-    if (start_of_rollout(each.name)) return each.name;
+Result<std::string> find_active_rollout(Session& session, const ConfigAddress& address) {
+  TRY(const auto found, session.call(contract::kListGrayReleases, {.address = address.to_string()}));
+  for (const contract::GrayReleaseResponse& gray : found.items) {
+    if (parse_rollout_revision(gray.name)) return gray.name;
   }
   return std::string();
 }

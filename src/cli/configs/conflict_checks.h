@@ -8,13 +8,13 @@
 
 namespace cc::cli {
 
-// conflict when the draft of `key` belongs to another user. A missing draft is no conflict.
-Result<> check_draft_is_own(Session& session, const ConfigKey& key);
+// conflict when the draft of `address` belongs to another user. A missing draft is no conflict.
+Result<> check_draft_ownership(Session& session, const ConfigAddress& address);
 
 // The latest change of a config: "alice published version 3 at 2026-12-21T08:00:00.000Z (hotfix)".
-Result<std::string> newest_change(Session& session, const ConfigKey& key);
+Result<std::string> describe_latest_change(Session& session, const ConfigAddress& address);
 
 // The name of the running rollout of a config; empty if it has none.
-Result<std::string> running_rollout(Session& session, const ConfigKey& key);
+Result<std::string> find_active_rollout(Session& session, const ConfigAddress& address);
 
 }  // namespace cc::cli

@@ -8,14 +8,14 @@
 
 namespace cc::cli {
 
-void add_empty(CLI::App& command, bool& empty) {
-  command.add_flag("--empty", empty, "Allow empty content, even if it replaces existing content");
+void add_allow_empty_flag(CLI::App& command, bool& allow_empty) {
+  command.add_flag("--empty", allow_empty, "Allow empty content, even if it replaces existing content");
 }
 
-Result<std::string> read_content(const std::string& name, bool may_be_empty) {
-  TRY(std::string content, read_file_or_input(name));
-  if (name != "-" || may_be_empty || !is_blank_text(content)) return content;
-  return fail(Code::invalid_argument, translated("standard input is empty, so the previous command in the pipe "
+Result<std::string> read_content(const std::string& path, bool allow_empty) {
+  TRY(std::string content, read_file_or_stdin(path));
+  if (path != "-" || allow_empty || !is_blank_text(content)) return content;
+  return fail(Code::invalid_argument, tr("standard input is empty, so the previous command in the pipe "
                                                  "probably failed; to use empty content, add --empty"));
 }
 

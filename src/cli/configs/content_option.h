@@ -12,9 +12,9 @@ class App;
 namespace cc::cli {
 
 // Adds the option --empty for read_content().
-void add_empty(CLI::App& command, bool& empty);
-// Reads a file, or standard input for "-". Returns an error if standard input is blank and `may_be_empty` is false,
+void add_allow_empty_flag(CLI::App& command, bool& allow_empty);
+// Reads a file, or standard input for "-". Returns an error if standard input is blank and `allow_empty` is false,
 // because the program before the pipe has probably failed.
-Result<std::string> read_content(const std::string& name, bool may_be_empty);
+Result<std::string> read_content(const std::string& path, bool allow_empty);
 
 }  // namespace cc::cli

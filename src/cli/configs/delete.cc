@@ -10,47 +10,47 @@ namespace cc::cli {
 namespace {
 
 struct DeleteOptions {
-  std::string key, message;
+  std::string address, message;
   std::optional<std::uint64_t> if_match;
-  ChangeRequestOption change_request;
+  ChangeRequestOptions change_request;
 };
 
 Result<> delete_config(Session& session, const DeleteOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
-  if (options.change_request.is_given()) {
-    return propose(session, options.change_request, options.message,
-                   {{.key = key, .remove = true, .expected = options.if_match}});
+  TRY(const ConfigAddress address, parse_config_address(options.address));
+  if (options.change_request.is_set()) {
+    return propose_changes(session, options.change_request, options.message,
+                   {{.address = address, .remove = true, .expected_revision = options.if_match}});
   }
-  const std::string what = translated("delete {}", options.key);
-  const contract::ConfigToDelete config{.key = key, .comment = options.message, .if_match = etag_of(options.if_match)};
-  if (session.dry_run) return session.print_checked(client::request_of(contract::kDeleteConfig, config), what);
-  TRYV(session.confirm(what));
+  const std::string action = tr("delete {}", options.address);
+  const contract::DeleteConfigRequest config{.address = address, .comment = options.message, .if_match = format_etag(options.if_match)};
+  if (session.dry_run) return session.validate_and_print_dry_run(client::make_request(contract::kDeleteConfig, config), action);
+  TRYV(session.confirm(action));
   TRY(const auto deleted, session.call(contract::kDeleteConfig, config));
   return session.print(deleted.json, [&] {
-    return translated("deleted {}: release {}, revision {}\n", deleted.key, cell(deleted.version), deleted.revision);
+    return tr("deleted {}: release {}, revision {}\n", deleted.address, to_cell(deleted.release_number), deleted.revision);
   });
 }
 
 }  // namespace
 
-void add_delete(CLI::App& root, Session& session) {
+void add_delete_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<DeleteOptions>();
   CLI::App* command =
       add_command(root, "delete", "Delete a config; watching clients are notified, and the history is kept");
-  command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
+  command->add_option("config", options->address, "environment/application/cluster/name")->required()->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
       ->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the config is still at this revision");
-  add_emergency(*command, session);
-  add_change_request(*command, options->change_request);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({
+  add_if_match_option(*command, options->if_match, "Only if the config is still at this revision");
+  add_emergency_option(*command, session);
+  add_change_request_options(*command, options->change_request);
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({
       "config-center delete dev/shop/default/old.yaml",
       "config-center delete dev/shop/default/old.yaml --yes -m \"moved to application.yaml\"",
       "config-center delete prod/shop/default/old.yaml --change-request \"Remove old.yaml\"",
   }));
-  on_run(*command, session, [&session, options] { return delete_config(session, *options); });
+  set_handler(*command, session, [&session, options] { return delete_config(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -22,122 +22,122 @@ namespace cc::cli {
 namespace {
 
 // Returns whether there are differences, as all functions here that print them.
-Result<bool> print_unified(Session& session, const std::string& unified, const std::string& from,
+Result<bool> print_unified_diff(Session& session, const std::string& unified, const std::string& from,
                            const std::string& to) {
-  if (unified.empty() && session.output == Output::table)
-    fmt::print(stderr, "{}", translated("{} and {} are identical\n", from, to));
+  if (unified.empty() && session.output_format == OutputFormat::table)
+    fmt::print(stderr, "{}", tr("{} and {} are identical\n", from, to));
   TRYV(session.print({{"from", from}, {"to", to}, {"equal", unified.empty()}, {"diff", unified}},
-                     [&] { return printed_diff(unified); }));
+                     [&] { return render_diff(unified); }));
   return !unified.empty();
 }
 
-Result<bool> diff_with_file(Session& session, const DiffOptions& options, const ConfigKey& key) {
-  TRY(const std::string content, read_file_or_input(options.file));
-  TRY(const auto before, published(session, key, options.read_consistency));
-  if (!before) return fail(Code::not_found, translated("{} is not published", options.left));
-  if (before->masked) return fail(reveal_required(options.left));
-  const std::string from = translated("{} (release {})", options.left, before->version);
-  return print_unified(session, unified_diff(before->content, content, from, options.file), from, options.file);
+Result<bool> diff_with_file(Session& session, const DiffOptions& options, const ConfigAddress& address) {
+  TRY(const std::string content, read_file_or_stdin(options.file));
+  TRY(const auto before, fetch_published_config(session, address, options.read_consistency));
+  if (!before) return fail(Code::not_found, tr("{} is not published", options.left));
+  if (before->masked) return fail(reveal_required_error(options.left));
+  const std::string from = tr("{} (release {})", options.left, before->release_number);
+  return print_unified_diff(session, unified_diff(before->content, content, from, options.file), from, options.file);
 }
 
 // A draft, its base version, and the published version.
-struct DraftSides {
-  std::string draft, revision, base_version, base;
-  std::optional<Published> published;
+struct DraftComparison {
+  std::string draft, revision, base_release, base;
+  std::optional<PublishedConfig> published;
 
-  std::string published_version() const { return std::to_string(published ? published->version : 0); }
-  bool outdated() const { return base_version != published_version(); }
+  std::string published_release() const { return std::to_string(published ? published->release_number : 0); }
+  bool is_outdated() const { return base_release != published_release(); }
 };
 
-Result<DraftSides> sides_of(Session& session, const ConfigKey& key, const ReadConsistency& read_consistency) {
-  DraftSides sides;
-  auto answer = session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), read_consistency));
-  if (!answer && answer.error().is<errors::DraftNotFound>())
-    return fail(std::move(answer).error().with_advice(translated("; to compare two releases, add them, such as 1..2")));
-  TRY(http::ClientResponse draft, std::move(answer));
+Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAddress& address, const ReadConsistency& read_consistency) {
+  DraftComparison sides;
+  auto response = session.call(client::with_consistency(client::make_request(contract::kReadDraft, {address}), read_consistency));
+  if (!response && response.error().is<errors::DraftNotFound>())
+    return fail(std::move(response).error().with_advice(tr("; to compare two releases, add them, such as 1..2")));
+  TRY(http::ClientResponse draft, std::move(response));
   sides.revision = draft.header("X-Config-Revision");
-  sides.base_version = draft.header("X-Config-Base-Version");
+  sides.base_release = draft.header("X-Config-Base-Version");
   sides.draft = std::move(draft.body);
-  TRY(sides.published, published(session, key, read_consistency));
-  if (!sides.outdated()) return sides;
-  if (is_masked(draft) || (sides.published && sides.published->masked)) return fail(reveal_required(key.to_string()));
-  if (sides.base_version == "0") return sides;
-  TRY(const Version base_version, parse_uint(sides.base_version, "version"));
-  TRY(http::ClientResponse base, session.call(client::request_of(contract::kReadConfig, {key, base_version})));
-  if (is_masked(base)) return fail(reveal_required(key.to_string()));
+  TRY(sides.published, fetch_published_config(session, address, read_consistency));
+  if (!sides.is_outdated()) return sides;
+  if (is_masked(draft) || (sides.published && sides.published->masked)) return fail(reveal_required_error(address.to_string()));
+  if (sides.base_release == "0") return sides;
+  TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "version"));
+  TRY(http::ClientResponse base, session.call(client::make_request(contract::kReadConfig, {address, base_release})));
+  if (is_masked(base)) return fail(reveal_required_error(address.to_string()));
   sides.base = std::move(base.body);
   return sides;
 }
 
 // For a config that has changed since the draft was created: shows the changes of others first, then those of the
 // draft.
-Result<bool> diff_three_sides(Session& session, const DiffOptions& options, const DraftSides& sides) {
+Result<bool> diff_three_way(Session& session, const DiffOptions& options, const DraftComparison& sides) {
   const std::string base =
-      sides.base_version == "0" ? translated("nothing") : translated("release {}", sides.base_version);
-  const std::string now = sides.published ? translated("release {}", sides.published->version) : translated("deleted");
-  const std::string theirs = unified_diff(sides.base, sides.published ? sides.published->content : "", base, now);
-  const std::string yours = unified_diff(sides.base, sides.draft, base, translated("draft"));
+      sides.base_release == "0" ? tr("nothing") : tr("release {}", sides.base_release);
+  const std::string current = sides.published ? tr("release {}", sides.published->release_number) : tr("deleted");
+  const std::string theirs = unified_diff(sides.base, sides.published ? sides.published->content : "", base, current);
+  const std::string yours = unified_diff(sides.base, sides.draft, base, tr("draft"));
   TRYV(session.print(
-      {{"base_version", sides.base_version},
-       {"published_version", sides.published_version()},
+      {{"base_version", sides.base_release},
+       {"published_version", sides.published_release()},
        {"theirs", theirs},
        {"yours", yours}},
       [&] {
-        return translated(
+        return tr(
             "{0} has changed since its draft was made from {1}.\n\nChanged by others ({1} to {2}):\n{3}\nChanged by "
             "the "
             "draft:\n{4}\nSave the draft again with both changes: config-center draft save {0} --file FILE\n",
-            options.left, base, now, printed_diff(theirs), printed_diff(yours));
+            options.left, base, current, render_diff(theirs), render_diff(yours));
       }));
   return !theirs.empty() || !yours.empty();
 }
 
-Result<bool> diff_versions(Session& session, const DiffOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.left));
+Result<bool> diff_releases(Session& session, const DiffOptions& options) {
+  TRY(const ConfigAddress address, parse_config_address(options.left));
   if (!options.file.empty()) {
     if (!options.right.empty())
-      return wrong_usage(translated("--file compares with the published release; omit the range"));
-    return diff_with_file(session, options, key);
+      return usage_error(tr("--file compares with the published release; omit the range"));
+    return diff_with_file(session, options, address);
   }
   if (options.right.empty()) {
-    TRY(const DraftSides sides, sides_of(session, key, options.read_consistency));
-    if (sides.outdated()) return diff_three_sides(session, options, sides);
-    if (session.output == Output::table && !sides.revision.empty())
-      session.notice =
-          translated("to publish it: config-center draft publish {} --draft-revision {}", options.left, sides.revision);
+    TRY(const DraftComparison sides, fetch_draft_comparison(session, address, options.read_consistency));
+    if (sides.is_outdated()) return diff_three_way(session, options, sides);
+    if (session.output_format == OutputFormat::table && !sides.revision.empty())
+      session.notices =
+          tr("to publish it: config-center draft publish {} --draft-revision {}", options.left, sides.revision);
   }
-  TRY(const VersionRange range, parse_range(options.right));
-  const bool as_lines = session.output != Output::table;
+  TRY(const ReleaseRange range, parse_release_range(options.right));
+  const bool structured = session.output_format != OutputFormat::table;
   const contract::DiffQuery query{
-      .key = key, .diff = range.from + ".." + range.to, .output = as_lines ? "json" : "unified"};
-  TRY(const http::ClientResponse answer,
-      session.call(client::consistent(client::request_of(contract::kReadDiff, query), options.read_consistency)));
-  if (as_lines) {
-    TRY(const boost::json::value lines, session.json_of(answer));
+      .address = address, .diff_range = range.from + ".." + range.to, .output_format = structured ? "json" : "unified"};
+  TRY(const http::ClientResponse response,
+      session.call(client::with_consistency(client::make_request(contract::kReadDiff, query), options.read_consistency)));
+  if (structured) {
+    TRY(const boost::json::value lines, session.parse_json_body(response));
     TRYV(session.print(lines, [] { return std::string(); }));
     return !lines.at("equal").as_bool();
   }
-  return print_unified(session, answer.body, range.from, range.to);
+  return print_unified_diff(session, response.body, range.from, range.to);
 }
 
 // Whether the arguments mean one config and its versions, and not two places.
-bool names_versions(const DiffOptions& options) {
-  if (!options.left_at.empty() || !options.right_at.empty()) return false;
+bool is_release_diff(const DiffOptions& options) {
+  if (!options.left_as_of.empty() || !options.right_as_of.empty()) return false;
   if (!options.file.empty()) return true;
-  const bool right_is_place =
+  const bool right_is_scope =
       options.right.contains('/') && !options.right.starts_with('.') && !options.right.starts_with('/');
-  // A config whose cluster was left out counts too: parse_key() suggests its name.
-  return std::ranges::count(options.left, '/') >= 2 && !right_is_place;
+  // A config whose cluster was left out counts too: parse_config_address() suggests its name.
+  return std::ranges::count(options.left, '/') >= 2 && !right_is_scope;
 }
 
-Result<int> diff(Session& session, const DiffOptions& options) {
-  TRY(const bool differs, names_versions(options) ? diff_versions(session, options) : compare_places(session, options));
-  return options.exit_code && differs ? 1 : 0;
+Result<int> run_diff(Session& session, const DiffOptions& options) {
+  TRY(const bool differs, is_release_diff(options) ? diff_releases(session, options) : print_scope_diff(session, options));
+  return options.fail_on_diff && differs ? 1 : 0;
 }
 
 }  // namespace
 
-void add_diff(CLI::App& root, Session& session) {
+void add_diff_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<DiffOptions>();
   CLI::App* command = add_command(
       root, "diff", "Compare a config with its releases, its draft or a file; or two places or times, key by key");
@@ -150,18 +150,18 @@ void add_diff(CLI::App& root, Session& session) {
                    "release; A alone: compared with "
                    "published; default: published..draft")
       ->type_name("PLACE|A..B");
-  command->add_option("--left-at", options->left_at, "Compare the left side as of this revision or time")
+  command->add_option("--left-at", options->left_as_of, "Compare the left side as of this revision or time")
       ->type_name("REVISION|TIME");
-  command->add_option("--right-at", options->right_at, "Compare the right side as of this revision or time")
+  command->add_option("--right-at", options->right_as_of, "Compare the right side as of this revision or time")
       ->type_name("REVISION|TIME");
   command->add_option("-f,--file", options->file, "Compare the published content with this file; - for standard input")
       ->excludes("--left-at", "--right-at")
       ->type_name("FILE");
-  command->add_flag("--all", options->all, "Count environment-specific values as differences, and show passwords");
-  command->add_flag("--text", options->text, "Also show a text diff");
-  command->add_flag("--exit-code", options->exit_code, "Exit with status 1 if there are differences");
+  command->add_flag("--all", options->include_environment_specific, "Count environment-specific values as differences, and show passwords");
+  command->add_flag("--text", options->show_text_diff, "Also show a text diff");
+  command->add_flag("--exit-code", options->fail_on_diff, "Exit with status 1 if there are differences");
   add_consistency_options(*command, options->read_consistency);
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center diff dev/shop/default/application.yaml 1..2",
       "config-center diff dev/shop/default/application.yaml              what the draft would change",
       "config-center diff dev/shop/default/application.yaml --file application.yaml",
@@ -169,7 +169,7 @@ void add_diff(CLI::App& root, Session& session) {
       "config-center diff prod/shop --left-at 1h",
       "config-center diff prod --left-at 120 --right-at 135 -o json",
   }));
-  on_run(*command, session, [&session, options] { return diff(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_diff(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -22,246 +22,246 @@ namespace {
 
 using contract::LastChange;
 
-std::string why_change_is_unknown(const LastChange& change) {
-  if (change.unknown == contract::kHistoryDeleted) return translated("older releases were deleted");
-  if (change.unknown == contract::kHistoryUnavailable) return translated("the archive is not responding");
-  if (change.unknown == contract::kHistoryTooLong) return translated("older releases were not searched");
-  if (change.unknown == contract::kHistorySecret) return translated("the previous release is secret");
-  return visible(change.unknown);
+std::string format_unknown_change_reason(const LastChange& change) {
+  if (change.unknown_reason == contract::kHistoryDeleted) return tr("older releases were deleted");
+  if (change.unknown_reason == contract::kHistoryUnavailable) return tr("the archive is not responding");
+  if (change.unknown_reason == contract::kHistoryTooLong) return tr("older releases were not searched");
+  if (change.unknown_reason == contract::kHistorySecret) return tr("the previous release is secret");
+  return escape_for_terminal(change.unknown_reason);
 }
 
-std::string changed_release_name(Version version, const std::string& gray) {
-  return gray.empty() ? translated("release {}", version) : gray_title(gray);
+std::string format_release_label(ReleaseNumber release_number, const std::string& gray) {
+  return gray.empty() ? tr("release {}", release_number) : gray_display_name(gray);
 }
 
 // "li, 2026-01-02 04:04:05, version 3, change request 12, published by zhang: raise the pool"
-std::string last_change_text(const LastChange& change) {
-  const std::string release = changed_release_name(change.version, change.gray);
-  if (!change.unknown.empty())
-    return translated("unknown; unchanged at least since {}: {}", release, why_change_is_unknown(change));
+std::string format_last_change(const LastChange& change) {
+  const std::string release = format_release_label(change.release_number, change.gray_name);
+  if (!change.unknown_reason.empty())
+    return tr("unknown; unchanged at least since {}: {}", release, format_unknown_change_reason(change));
   std::vector<std::string> parts{change.draft_author.empty() ? change.author : change.draft_author,
-                                 time_text(change.time), release};
-  if (change.rolled_back_from) parts.push_back(translated("rollback to release {}", *change.rolled_back_from));
-  if (change.change_request != 0) parts.push_back(translated("change request {}", change.change_request));
-  if (!change.draft_author.empty()) parts.push_back(translated("published by {}", change.author));
-  if (const std::string source = source_text(change.source); !source.empty()) parts.push_back(source);
-  if (!change.emergency.empty()) parts.push_back(translated("emergency: {}", change.emergency));
-  return visible(list_text(parts) + (change.comment.empty() ? "" : ": " + change.comment));
+                                 format_display_time(change.time), release};
+  if (change.rolled_back_from) parts.push_back(tr("rollback to release {}", *change.rolled_back_from));
+  if (change.change_request != 0) parts.push_back(tr("change request {}", change.change_request));
+  if (!change.draft_author.empty()) parts.push_back(tr("published by {}", change.author));
+  if (const std::string source = format_release_source(change.source); !source.empty()) parts.push_back(source);
+  if (!change.emergency_reason.empty()) parts.push_back(tr("emergency: {}", change.emergency_reason));
+  return escape_for_terminal(format_list(parts) + (change.comment.empty() ? "" : ": " + change.comment));
 }
 
 // --- one value ---
 
 struct ExplainOptions {
-  std::string place;
-  contract::KeyToExplain wanted;  // without a key: all keys of the application `place`, or the lines of that config
-  std::optional<std::uint64_t> version;
+  std::string scope;
+  contract::ExplainKeyRequest request;  // without a key: all keys of the application `scope`, or the lines of that config
+  std::optional<std::uint64_t> release_number;
   ReadConsistency read_consistency;
 };
 
-std::string explained_value(const contract::KeySource& source) {
-  return source.value ? *source.value : translated("(secret)");
+std::string format_source_value(const contract::KeySource& source) {
+  return source.value ? *source.value : tr("(secret)");
 }
 
-std::string why_overridden(const contract::KeySource& source) {
-  if (source.overridden_by == contract::kByPriority) return translated("lower priority");
-  if (source.overridden_by == contract::kByList) return translated("its list is replaced");
-  if (source.overridden_by == contract::kByGrayRelease) return translated("replaced by a gray release");
-  if (source.overridden_by == contract::kByCluster) return translated("replaced by the cluster's own config");
+std::string format_override_reason(const contract::KeySource& source) {
+  if (source.overridden_by == contract::kOverriddenByPriority) return tr("lower priority");
+  if (source.overridden_by == contract::kOverriddenByList) return tr("its list is replaced");
+  if (source.overridden_by == contract::kOverriddenByGrayRelease) return tr("replaced by a gray release");
+  if (source.overridden_by == contract::kOverriddenByCluster) return tr("replaced by the cluster's own config");
   return source.overridden_by;
 }
 
-std::string unread_source_warning(const contract::UnreadSource& unread) {
-  const std::string name = visible(unread.name);
-  if (unread.reason == contract::kUnreadSecret)
-    return translated("The instance may get a different value: {} is secret, and requires the reveal permission", name);
-  if (unread.reason == contract::kUnreadShared)
-    return translated("The instance may get a different value: you cannot read the shared application ({})", name);
-  return translated("The instance may get a different value: an encrypted value in {} selects profiles or imports",
+std::string unread_source_warning(const contract::UnreadableSource& unread) {
+  const std::string name = escape_for_terminal(unread.name);
+  if (unread.reason == contract::kUnreadableSecret)
+    return tr("The instance may get a different value: {} is secret, and requires the reveal permission", name);
+  if (unread.reason == contract::kUnreadableSharedApplication)
+    return tr("The instance may get a different value: you cannot read the shared application ({})", name);
+  return tr("The instance may get a different value: an encrypted value in {} selects profiles or imports",
                     name);
 }
 
-std::string explained_instance_line(const contract::ExplainedInstance& instance) {
-  const std::string name = visible(trim(instance.name + " " + instance.address));
-  if (instance.seen != Wall{})
-    return translated("Instance:  {}, based on its request at {}\n", name, time_text(instance.seen));
-  return translated("Instance:  based on the options only, not on a recorded request\n");
+std::string format_explained_instance(const contract::InstanceSummary& instance) {
+  const std::string name = escape_for_terminal(trim(instance.name + " " + instance.ip));
+  if (instance.last_seen_at != Timestamp{})
+    return tr("Instance:  {}, based on its request at {}\n", name, format_display_time(instance.last_seen_at));
+  return tr("Instance:  based on the options only, not on a recorded request\n");
 }
 
-std::string explanation_text(const contract::Explanation& found) {
+std::string format_explanation(const contract::ExplainKeyResponse& explanation) {
   std::string out;
-  if (found.source) {
-    const contract::KeySource& source = *found.source;
-    out += fmt::format("{} = {}\n\n", visible(found.key), visible(explained_value(source)));
-    out += translated("From:      {}:{}, {}\n", visible(source.config), source.line,
-                      changed_release_name(source.version, source.gray));
+  if (explanation.source) {
+    const contract::KeySource& source = *explanation.source;
+    out += fmt::format("{} = {}\n\n", escape_for_terminal(explanation.key), escape_for_terminal(format_source_value(source)));
+    out += tr("From:      {}:{}, {}\n", escape_for_terminal(source.config), source.line,
+                      format_release_label(source.release_number, source.gray_name));
   } else {
-    out += translated("{} has no value\n\n", visible(found.key));
-    out += translated("Searched:  {}\n",
-                      found.configs.empty() ? translated("no configs") : visible(list_text(found.configs)));
-    if (!found.left_out.empty())
-      out += translated("Left out:  {}; include them with --configs\n", visible(list_text(found.left_out)));
+    out += tr("{} has no value\n\n", escape_for_terminal(explanation.key));
+    out += tr("Searched:  {}\n",
+                      explanation.configs.empty() ? tr("no configs") : escape_for_terminal(format_list(explanation.configs)));
+    if (!explanation.omitted_configs.empty())
+      out += tr("Left out:  {}; include them with --configs\n", escape_for_terminal(format_list(explanation.omitted_configs)));
   }
-  if (found.changed) out += translated("Changed:   {}\n", last_change_text(*found.changed));
-  if (found.previous) out += translated("Before:    {}\n", visible(*found.previous));
-  if (found.origin) out += translated("First set: {}\n", last_change_text(*found.origin));
-  if (found.instance) out += explained_instance_line(*found.instance);
-  if (!found.similar.empty()) out += translated("Similar:   {}\n", visible(list_text(found.similar)));
-  if (!found.overridden.empty()) {
-    Table table(columns({"OVERRIDDEN", "REASON", "VALUE"}));
-    for (const contract::KeySource& each : found.overridden)
-      table.add({fmt::format("{}:{}", each.config, each.line), why_overridden(each), explained_value(each)});
-    out += "\n" + table_text(table);
+  if (explanation.last_change) out += tr("Changed:   {}\n", format_last_change(*explanation.last_change));
+  if (explanation.previous_value) out += tr("Before:    {}\n", escape_for_terminal(*explanation.previous_value));
+  if (explanation.origin) out += tr("First set: {}\n", format_last_change(*explanation.origin));
+  if (explanation.instance) out += format_explained_instance(*explanation.instance);
+  if (!explanation.similar_keys.empty()) out += tr("Similar:   {}\n", escape_for_terminal(format_list(explanation.similar_keys)));
+  if (!explanation.overridden.empty()) {
+    Table table(translate_headers({"OVERRIDDEN", "REASON", "VALUE"}));
+    for (const contract::KeySource& entry : explanation.overridden)
+      table.add_row({fmt::format("{}:{}", entry.config, entry.line), format_override_reason(entry), format_source_value(entry)});
+    out += "\n" + render_table(table);
   }
-  if (!found.unread.empty()) out += "\n";
-  for (const contract::UnreadSource& each : found.unread)
-    out += unread_source_warning(each) + "\n";
+  if (!explanation.unreadable.empty()) out += "\n";
+  for (const contract::UnreadableSource& entry : explanation.unreadable)
+    out += unread_source_warning(entry) + "\n";
   return out;
 }
 
 // "500", "200 (lower priority)"
-std::string listed_value(const std::optional<contract::KeySource>& source) {
+std::string format_listed_value(const std::optional<contract::KeySource>& source) {
   if (!source) return {};
-  if (source->overridden_by.empty()) return explained_value(*source);
-  return translated("{} ({})", explained_value(*source), why_overridden(*source));
+  if (source->overridden_by.empty()) return format_source_value(*source);
+  return tr("{} ({})", format_source_value(*source), format_override_reason(*source));
 }
 
-std::string listed_keys_text(const contract::Explanation& found) {
-  Table table(columns({"KEY", "OWN VALUE", "INHERITED VALUE", "INHERITED FROM"}));
-  for (const contract::ListedKey& each : found.keys) {
-    table.add({each.key, listed_value(each.own), listed_value(each.inherited),
-               each.inherited ? each.inherited->config : std::string()});
+std::string format_key_list(const contract::ExplainKeyResponse& explanation) {
+  Table table(translate_headers({"KEY", "OWN VALUE", "INHERITED VALUE", "INHERITED FROM"}));
+  for (const contract::KeyInheritance& entry : explanation.keys) {
+    table.add_row({entry.key, format_listed_value(entry.local), format_listed_value(entry.inherited),
+               entry.inherited ? entry.inherited->config : std::string()});
   }
-  std::string out = table_text(table);
-  if (found.has_more_keys) out += translated("Only {} keys are listed\n", found.keys.size());
-  for (const contract::UnreadSource& each : found.unread)
-    out += unread_source_warning(each) + "\n";
+  std::string out = render_table(table);
+  if (explanation.has_more_keys) out += tr("Only {} keys are listed\n", explanation.keys.size());
+  for (const contract::UnreadableSource& entry : explanation.unreadable)
+    out += unread_source_warning(entry) + "\n";
   return out;
 }
 
 Result<int> explain_value(Session& session, const ExplainOptions& options) {
-  TRY(const Where where, parse_where(options.place));
-  if (!where.name_prefix.empty()) {
-    return wrong_usage(
-        translated("for a value, specify the application: explain ENVIRONMENT/APPLICATION/CLUSTER KEY. For the lines "
+  TRY(const AddressFilter scope, parse_address_filter(options.scope));
+  if (!scope.name_prefix.empty()) {
+    return usage_error(
+        tr("for a value, specify the application: explain ENVIRONMENT/APPLICATION/CLUSTER KEY. For the lines "
                    "of a config, leave out the key: explain {}",
-                   options.place));
+                   options.scope));
   }
-  if (where.application.empty()) {
-    return wrong_usage(translated(
-        "{} is not an application. Use environment/application or environment/application/cluster", options.place));
+  if (scope.application.empty()) {
+    return usage_error(tr(
+        "{} is not an application. Use environment/application or environment/application/cluster", options.scope));
   }
-  contract::KeyToExplain wanted = options.wanted;
-  wanted.environment = where.environment;
-  wanted.application = where.application;
-  wanted.cluster = where.cluster.empty() ? "default" : where.cluster;
+  contract::ExplainKeyRequest request = options.request;
+  request.environment = scope.environment;
+  request.application = scope.application;
+  request.cluster = scope.cluster.empty() ? "default" : scope.cluster;
   TRY(const http::ClientResponse response,
-      session.call(client::consistent(client::request_of(contract::kExplainKey, wanted), options.read_consistency)));
-  TRY(const auto found, client::response_of(contract::kExplainKey, response));
-  TRYV(check_sources(session, options.place, found.configs));
-  const bool lists = wanted.key.empty();
-  TRYV(session.print(found.json, [&] { return lists ? listed_keys_text(found) : explanation_text(found); }));
-  return lists || found.source ? 0 : 1;
+      session.call(client::with_consistency(client::make_request(contract::kExplainKey, request), options.read_consistency)));
+  TRY(const auto explanation, client::parse_response(contract::kExplainKey, response));
+  TRYV(validate_merged_scope(session, options.scope, explanation.configs));
+  const bool list_all = request.key.empty();
+  TRYV(session.print(explanation.json, [&] { return list_all ? format_key_list(explanation) : format_explanation(explanation); }));
+  return list_all || explanation.source ? 0 : 1;
 }
 
 // --- each line of a config (blame) ---
 
-std::string blame_text(const contract::Blame& blame, std::string_view content) {
+std::string format_blame(const contract::BlameResponse& blame, std::string_view content) {
   const std::vector<std::string_view> lines = split(content, '\n');
-  Table table(columns({"RELEASE", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
-  for (const contract::BlamedLines& range : blame.lines) {
-    const LastChange& change = blame.changes.at(range.change);
-    const bool is_known = change.unknown.empty();
+  Table table(translate_headers({"RELEASE", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
+  for (const contract::BlameHunk& range : blame.hunks) {
+    const LastChange& change = blame.changes.at(range.change_index);
+    const bool is_known = change.unknown_reason.empty();
     const std::string& author = change.draft_author.empty() ? change.author : change.draft_author;
-    for (std::size_t line = range.line; line < range.line + range.count && line <= lines.size(); ++line) {
+    for (std::size_t line = range.first_line; line < range.first_line + range.line_count && line <= lines.size(); ++line) {
       std::string_view text = lines.at(line - 1);
       if (text.ends_with('\r')) text.remove_suffix(1);
-      table.add(cells((is_known ? "" : "<=") + cell(change.version), is_known ? change.time : Wall{},
-                      is_known ? author : "?", cell_if_set(change.change_request), line, text));
+      table.add_row(make_row((is_known ? "" : "<=") + to_cell(change.release_number), is_known ? change.time : Timestamp{},
+                      is_known ? author : "?", to_cell_if_nonzero(change.change_request), line, text));
     }
   }
-  std::string out = table_text(table);
+  std::string out = render_table(table);
   for (const LastChange& change : blame.changes) {
-    if (const std::string source = source_text(change.source); !source.empty())
-      out += changed_release_name(change.version, change.gray) + ": " + visible(source) + "\n";
+    if (const std::string source = format_release_source(change.source); !source.empty())
+      out += format_release_label(change.release_number, change.gray_name) + ": " + escape_for_terminal(source) + "\n";
   }
-  if (!blame.changes.empty() && !blame.changes.back().unknown.empty())
-    out += "\n?: " + last_change_text(blame.changes.back()) + "\n";
+  if (!blame.changes.empty() && !blame.changes.back().unknown_reason.empty())
+    out += "\n?: " + format_last_change(blame.changes.back()) + "\n";
   return out;
 }
 
-Result<> blame(Session& session, const ExplainOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.place));
+Result<> run_blame(Session& session, const ExplainOptions& options) {
+  TRY(const ConfigAddress address, parse_config_address(options.scope));
   TRY(const http::ClientResponse response,
       session.call(
-          client::consistent(client::request_of(contract::kBlameConfig, {.key = key, .version = options.version}),
+          client::with_consistency(client::make_request(contract::kBlameConfig, {.address = address, .release_number = options.release_number}),
                              options.read_consistency)));
-  TRY(const auto found, client::response_of(contract::kBlameConfig, response));
-  if (session.output != Output::table) return session.print(found.json, {});
+  TRY(const auto result, client::parse_response(contract::kBlameConfig, response));
+  if (session.output_format != OutputFormat::table) return session.print(result.json, {});
   TRY(const http::ClientResponse release,
-      session.call(client::request_of(contract::kReadConfig, {.key = key, .version = found.version})));
-  return session.print(found.json, [&] { return blame_text(found, release.body); });
+      session.call(client::make_request(contract::kReadConfig, {.address = address, .release_number = result.release_number})));
+  return session.print(result.json, [&] { return format_blame(result, release.body); });
 }
 
-Result<int> explain(Session& session, const ExplainOptions& options) {
-  const contract::KeyToExplain& wanted = options.wanted;
-  const bool is_config = std::ranges::count(options.place, '/') > 2 || options.version;
-  if (!wanted.key.empty() || !is_config) return explain_value(session, options);
-  if (!wanted.apollo_namespace.empty() || wanted.profiles || wanted.configs || wanted.reveal)
-    return wrong_usage(translated("{} is required", "KEY"));
-  TRYV(blame(session, options));
+Result<int> run_explain(Session& session, const ExplainOptions& options) {
+  const contract::ExplainKeyRequest& request = options.request;
+  const bool is_config = std::ranges::count(options.scope, '/') > 2 || options.release_number;
+  if (!request.key.empty() || !is_config) return explain_value(session, options);
+  if (!request.apollo_namespace.empty() || request.profiles || request.configs || request.reveal)
+    return usage_error(tr("{} is required", "KEY"));
+  TRYV(run_blame(session, options));
   return 0;
 }
 
 }  // namespace
 
-void add_explain(CLI::App& root, Session& session) {
+void add_explain_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ExplainOptions>();
-  contract::KeyToExplain& wanted = options->wanted;
+  contract::ExplainKeyRequest& request = options->request;
   CLI::App* command = add_command(
       root, "explain",
       "Show where a value comes from and who changed it, or who last changed each line of a config (blame)");
   command
-      ->add_option("place", options->place,
+      ->add_option("place", options->scope,
                    "environment/application[/cluster], for one key or for all; or a config, if KEY is omitted")
       ->required()
       ->type_name("PLACE");
   CLI::Option* name = command
-                          ->add_option("key", wanted.key,
+                          ->add_option("key", request.key,
                                        "The full name of the key, such as pool.size; exit status 1 if it has no value")
                           ->type_name("KEY");
   CLI::Option* apollo = command
-                            ->add_option("--namespace", wanted.apollo_namespace,
+                            ->add_option("--namespace", request.apollo_namespace,
                                          "Resolve the key as an Apollo client reading this namespace would")
                             ->type_name("NAME");
-  command->add_option("--data-center", wanted.data_center, "With --namespace: the client's data center (idc)")
+  command->add_option("--data-center", request.data_center, "With --namespace: the client's data center (idc)")
       ->needs(apollo)
       ->type_name("NAME");
-  command->add_option("--profiles", wanted.profiles, "Spring Boot profiles, such as dev,eu; the last one wins")
+  command->add_option("--profiles", request.profiles, "Spring Boot profiles, such as dev,eu; the last one wins")
       ->excludes(apollo)
       ->type_name("NAMES");
   command
-      ->add_option("--configs", wanted.configs,
+      ->add_option("--configs", request.configs,
                    "Names without profile or extension; the last one wins. Default: application")
       ->excludes(apollo)
       ->type_name("NAMES");
   command
-      ->add_option("--instance", wanted.instance,
+      ->add_option("--instance", request.instance,
                    "Apply the gray releases that this instance gets: a name or IP address from config-center instances")
       ->type_name("NAME");
-  command->add_option("--labels", wanted.labels, "Instance labels; default: from its latest request")
+  command->add_option("--labels", request.labels, "Instance labels; default: from its latest request")
       ->type_name("NAMES");
-  command->add_option("--address", wanted.address, "Instance IP address; default: from its latest request")
+  command->add_option("--address", request.ip, "Instance IP address; default: from its latest request")
       ->type_name("ADDRESS");
-  command->add_flag("--reveal", wanted.reveal,
+  command->add_flag("--reveal", request.reveal,
                     "Also show secret values; requires the reveal permission, and is audited");
-  for (const char* of_value : {"--instance", "--labels", "--address"})
-    command->get_option(of_value)->needs(name);
-  command->add_option("--release", options->version, "Without KEY: this release instead of the published one")
+  for (const char* option_name : {"--instance", "--labels", "--address"})
+    command->get_option(option_name)->needs(name);
+  command->add_option("--release", options->release_number, "Without KEY: this release instead of the published one")
       ->excludes(name)
-      ->check(positive())
+      ->check(positive_integer())
       ->type_name("N");
   add_consistency_options(*command, options->read_consistency);
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center explain dev/shop server.port",
       "config-center explain dev/shop server.port --profiles dev,eu --instance shop-3",
       "config-center explain dev/shop server.port --namespace application",
@@ -269,7 +269,7 @@ void add_explain(CLI::App& root, Session& session) {
       "config-center explain dev/shop/default/application.yaml   who last changed each line",
       "config-center explain dev/shop/default/application.yaml --release 1",
   }));
-  on_run(*command, session, [&session, options] { return explain(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_explain(session, *options); });
 }
 
 }  // namespace cc::cli

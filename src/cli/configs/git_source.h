@@ -10,12 +10,12 @@ namespace cc::cli {
 
 // From Git if it has the file or folder, otherwise from the variables of the CI. Outside of a CI, there is no commit if
 // the files differ from it.
-ReleaseSource source_of_files(const std::filesystem::path& path);
+ReleaseSource detect_release_source(const std::filesystem::path& path);
 
 // Session::pipeline for a command that people use too: "" outside of a CI. `file` can be empty.
-std::string pipeline_in_ci(const std::filesystem::path& file, bool force);
+std::string make_ci_pipeline_header(const std::filesystem::path& file, bool force);
 
 // "github.com/acme/configs@4ed1a48, started by li, https://…" for ReleaseInfo::source; "" if it names nothing.
-std::string source_text(const std::string& stored);
+std::string format_release_source(const std::string& encoded_source);
 
 }  // namespace cc::cli

@@ -9,26 +9,26 @@
 
 namespace cc::cli {
 
-std::string key_change_text(const SummarizedKey& change) {
+std::string format_key_change(const KeyChangeSummary& change) {
   const auto value = [](const std::optional<std::string>& text) {
-    if (!text) return translated("(none)");
-    return text->empty() ? std::string("\"\"") : printable(*text);
+    if (!text) return tr("(none)");
+    return text->empty() ? std::string("\"\"") : escape_unprintable(*text);
   };
-  std::string text = fmt::format("{} {} → {}", printable(change.key), value(change.before), value(change.after));
-  if (change.configs == 1) return text;
-  return translated("{} in {} configs", text, change.configs);
+  std::string text = fmt::format("{} {} → {}", escape_unprintable(change.key), value(change.before), value(change.after));
+  if (change.config_count == 1) return text;
+  return tr("{} in {} configs", text, change.config_count);
 }
 
-std::string key_summary_text(const KeySummary& summary) {
+std::string format_key_summary(const KeySummary& summary) {
   if (summary.keys.empty()) return "";
   std::string text;
-  for (const SummarizedKey& each : summary.keys)
-    text += key_change_text(each) + "\n";
-  if (const auto count = summary.more_keys; count > 0)
-    text += translated_plural(count, "and {} more key\n", "and {} more keys\n", count);
-  if (const auto count = summary.other_configs; count > 0) {
+  for (const KeyChangeSummary& change : summary.keys)
+    text += format_key_change(change) + "\n";
+  if (const auto count = summary.omitted_key_count; count > 0)
+    text += tr_plural(count, "and {} more key\n", "and {} more keys\n", count);
+  if (const auto count = summary.omitted_config_count; count > 0) {
     text +=
-        translated_plural(count, "{} config is not in this summary\n", "{} configs are not in this summary\n", count);
+        tr_plural(count, "{} config is not in this summary\n", "{} configs are not in this summary\n", count);
   }
   return text;
 }

@@ -8,9 +8,9 @@
 namespace cc::cli {
 
 // "pool.size 10 → 3", and " in 15 configs" if there are several. Safe for a terminal.
-std::string key_change_text(const SummarizedKey& change);
+std::string format_key_change(const KeyChangeSummary& change);
 
 // One line for each change, and for what the summary leaves out; "" if it has no keys.
-std::string key_summary_text(const KeySummary& summary);
+std::string format_key_summary(const KeySummary& summary);
 
 }  // namespace cc::cli

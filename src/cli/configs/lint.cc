@@ -23,19 +23,19 @@ namespace {
 namespace json = boost::json;
 
 struct LintOptions {
-  std::vector<std::string> files, readers;
+  std::vector<std::string> files, parsers;
   std::string format, schema;
   bool sarif = false, strict = false, fix = false, allow_passwords = false;
 };
 
-struct LintedFile {
+struct FileLintResult {
   std::string name;
   lint::Verdict verdict = lint::Verdict::ok;
   std::vector<lint::Problem> problems;
-  std::size_t changed = 0;
+  std::size_t fixed_count = 0;
 };
 
-json::object file_json(const LintedFile& file) {
+json::object lint_result_to_json(const FileLintResult& file) {
   json::array problems;
   for (const lint::Problem& problem : file.problems)
     problems.push_back(to_json(problem));
@@ -43,16 +43,16 @@ json::object file_json(const LintedFile& file) {
 }
 
 // SARIF 2.1.0, a format for GitHub and editors.
-json::object sarif(const std::vector<LintedFile>& files) {
+json::object build_sarif_report(const std::vector<FileLintResult>& files) {
   json::array results;
-  for (const LintedFile& file : files) {
+  for (const FileLintResult& file : files) {
     for (const lint::Problem& problem : file.problems) {
       const json::object region{{"startLine", problem.line}, {"startColumn", problem.column}};
-      const json::object place{{"artifactLocation", {{"uri", percent_encode(file.name, true)}}}, {"region", region}};
+      const json::object location{{"artifactLocation", {{"uri", percent_encode(file.name, true)}}}, {"region", region}};
       results.push_back(json::object{{"ruleId", problem.code},
                                      {"level", to_string(problem.severity)},
                                      {"message", {{"text", problem.message}}},
-                                     {"locations", json::array{json::object{{"physicalLocation", place}}}}});
+                                     {"locations", json::array{json::object{{"physicalLocation", location}}}}});
     }
   }
   const json::object driver{{"name", "config-center"}, {"version", CC_VERSION}};
@@ -62,90 +62,90 @@ json::object sarif(const std::vector<LintedFile>& files) {
 }
 
 // Adds violations of the schema, unless the parser already rejects the file.
-void check_schema(const schema::Schema& schema, Format format, std::string_view content, const lint::Readers& readers,
+void check_schema(const schema::Schema& schema, Format format, std::string_view content, const lint::Parsers& parsers,
                   std::vector<lint::Problem>& problems) {
-  if (std::ranges::find(problems, lint::kSyntax, &lint::Problem::code) != problems.end()) return;
-  schema::add_problems(problems, schema.check(format, content, true, readers));
+  if (std::ranges::find(problems, lint::kSyntaxErrorCode, &lint::Problem::code) != problems.end()) return;
+  schema::merge_problems(problems, schema.check(format, content, true, parsers));
 }
 
-Result<LintedFile> lint_file(const LintOptions& options, const std::string& name, const lint::Readers& chosen,
+Result<FileLintResult> lint_file(const LintOptions& options, const std::string& name, const lint::Parsers& parsers,
                              const schema::Schema* schema) {
-  TRY(std::string content, read_file_or_input(name));
-  Format format = format_of_name(name);
+  TRY(std::string content, read_file_or_stdin(name));
+  Format format = format_from_extension(name);
   if (!options.format.empty()) {
     TRY(format, parse_format(options.format));
   }
-  LintedFile file{.name = name};
-  if (trim(content) == kMask) return file;  // an exported secret config
+  FileLintResult file{.name = name};
+  if (trim(content) == kSecretMask) return file;  // an exported secret config
   if (options.fix) {
-    lint::Corrected corrected = lint::correct(format, content, chosen);
-    if (corrected.changes > 0) {
+    lint::FixResult corrected = lint::apply_fixes(format, content, parsers);
+    if (corrected.fix_count > 0) {
       TRY(OutputFile out, OutputFile::open(name));
       TRYV(out.write(corrected.content));
       TRYV(out.finish());
     }
-    file.changed = corrected.changes;
-    file.problems = std::move(corrected.problems);
+    file.fixed_count = corrected.fix_count;
+    file.problems = std::move(corrected.remaining_problems);
     content = std::move(corrected.content);
   } else {
-    file.problems = lint::check(format, content, chosen);
+    file.problems = lint::check(format, content, parsers);
   }
   if (schema != nullptr)
-    check_schema(*schema, format, content, options.readers.empty() ? lint::Readers() : chosen, file.problems);
+    check_schema(*schema, format, content, options.parsers.empty() ? lint::Parsers() : parsers, file.problems);
   if (!options.allow_passwords) {
     for (lint::Problem& problem : lint::check_passwords(format, content))
       file.problems.push_back(std::move(problem));
   }
-  file.verdict = lint::verdict_of(file.problems);
+  file.verdict = lint::compute_verdict(file.problems);
   return file;
 }
 
 Result<int> run_lint(const Session& session, const LintOptions& options) {
   if (options.fix && std::ranges::find(options.files, "-") != options.files.end())
-    return wrong_usage(translated("--fix needs a file, not standard input"));
-  lint::Readers chosen;
-  for (const std::string& name : options.readers) {
-    auto reader = lint::parse_reader(name);
-    if (!reader) return wrong_usage(std::move(reader).error());
-    if (const int newest = lint::newest_major(reader->name); reader->version.major > newest) {
+    return usage_error(tr("--fix needs a file, not standard input"));
+  lint::Parsers parsers;
+  for (const std::string& name : options.parsers) {
+    auto parser = lint::resolve_parser(name);
+    if (!parser) return usage_error(std::move(parser).error());
+    if (const int latest = lint::latest_major_version(parser->name); parser->version.major > latest) {
       fmt::print(stderr, "{}",
-                 translated("note: {} is unknown; using the rules for version {}\n", visible(name), newest));
+                 tr("note: {} is unknown; using the rules for version {}\n", escape_for_terminal(name), latest));
     }
-    chosen.push_back(*std::move(reader));
+    parsers.push_back(*std::move(parser));
   }
-  if (chosen.empty()) chosen = lint::common_readers();
+  if (parsers.empty()) parsers = lint::default_parsers();
   std::optional<schema::Schema> schema;
   if (!options.schema.empty()) {
-    TRY(const std::string text, read_file_or_input(options.schema));
+    TRY(const std::string text, read_file_or_stdin(options.schema));
     auto parsed = schema::Schema::parse(text);
-    if (!parsed) return wrong_usage(std::move(parsed).error().with_context(options.schema));
+    if (!parsed) return usage_error(std::move(parsed).error().with_context(options.schema));
     schema = *std::move(parsed);
   }
-  std::vector<LintedFile> files;
+  std::vector<FileLintResult> files;
   int status = 0;
   for (const std::string& name : options.files) {
-    TRY(LintedFile file, lint_file(options, name, chosen, schema ? &*schema : nullptr));
-    if (file.verdict == lint::Verdict::refuse || (options.strict && file.verdict == lint::Verdict::warn)) status = 1;
+    TRY(FileLintResult file, lint_file(options, name, parsers, schema ? &*schema : nullptr));
+    if (file.verdict == lint::Verdict::reject || (options.strict && file.verdict == lint::Verdict::warn)) status = 1;
     files.push_back(std::move(file));
   }
   if (options.sarif) {
-    fmt::print("{}\n", json::serialize(sarif(files)));
+    fmt::print("{}\n", json::serialize(build_sarif_report(files)));
     return status;
   }
-  for (const LintedFile& file : files) {
+  for (const FileLintResult& file : files) {
     // One JSON line for each file, so that the output of several runs can be concatenated.
-    if (session.output != Output::table) {
-      fmt::print("{}\n", json::serialize(file_json(file)));
+    if (session.output_format != OutputFormat::table) {
+      fmt::print("{}\n", json::serialize(lint_result_to_json(file)));
       continue;
     }
-    if (file.changed > 0)
+    if (file.fixed_count > 0)
       fmt::print(stderr, "{}",
-                 translated_plural(file.changed, "{}: {} problem fixed\n", "{}: {} problems fixed\n",
-                                   visible(file.name), file.changed));
+                 tr_plural(file.fixed_count, "{}: {} problem fixed\n", "{}: {} problems fixed\n",
+                                   escape_for_terminal(file.name), file.fixed_count));
     for (const lint::Problem& problem : file.problems) {
-      fmt::print("{}:{}:{}: {}: {} [{}]\n", visible(file.name), problem.line, problem.column,
-                 translated_word("severity", std::string(to_string(problem.severity))),
-                 visible(translated_phrase(lint::description(problem))), problem.code);
+      fmt::print("{}:{}:{}: {}: {} [{}]\n", escape_for_terminal(file.name), problem.line, problem.column,
+                 translate_term("severity", std::string(to_string(problem.severity))),
+                 escape_for_terminal(localize_phrase(lint::to_error_value(problem))), problem.code);
     }
   }
   return status;
@@ -153,13 +153,13 @@ Result<int> run_lint(const Session& session, const LintOptions& options) {
 
 }  // namespace
 
-void add_lint(CLI::App& root, Session& session) {
+void add_lint_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<LintOptions>();
   CLI::App* command = add_command(
       root, "lint", "Check files for content that common parsers reject or read differently; no server required");
   command->add_option("files", options->files, "Files to check; - for standard input")->required()->type_name("FILE");
   command
-      ->add_option("--reader", options->readers,
+      ->add_option("--reader", options->parsers,
                    "Parser that the application uses, such as spring-boot@3.5; may be repeated. Default: common ones")
       ->type_name("READER");
   command->add_option("--format", options->format, "Format; default: inferred from the file name")
@@ -170,13 +170,13 @@ void add_lint(CLI::App& root, Session& session) {
   command->add_flag("--strict", options->strict, "Exit with status 1 on warnings too");
   command->add_flag("--allow-passwords", options->allow_passwords, "Do not warn about plaintext passwords");
   command->add_flag("--fix", options->fix, "Fix problems that have only one possible correction");
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center lint application.yaml",
       "config-center lint --strict --reader spring-boot@3.5 config/*.yaml",
       "config-center lint --schema schema.json application.yaml",
       "config-center lint -o json application.properties",
   }));
-  on_run(*command, session, std::function<Result<int>()>([options, &session] { return run_lint(session, *options); }));
+  set_handler(*command, session, std::function<Result<int>()>([options, &session] { return run_lint(session, *options); }));
 }
 
 }  // namespace cc::cli

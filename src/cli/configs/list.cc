@@ -10,49 +10,49 @@ namespace cc::cli {
 namespace {
 
 struct ConfigListOptions {
-  std::string where, search;
+  std::string scope, search;
   bool in_content = false;
   ListOptions page;
   ReadConsistency read_consistency;
 };
 
 Result<> list_configs(Session& session, const ConfigListOptions& options) {
-  TRY(const Where where, parse_where(options.where));
+  TRY(const AddressFilter scope, parse_address_filter(options.scope));
   if (options.in_content && options.search.empty()) {
-    return wrong_usage(translated("--content requires --search WORDS"));
+    return usage_error(tr("--content requires --search WORDS"));
   }
   TRY(const auto configs,
-      session.list(contract::kListConfigs,
-                   {.where = where, .text = options.search, .in = options.in_content ? "content" : ""}, options.page,
+      session.list_all(contract::kListConfigs,
+                   {.filter = scope, .search_text = options.search, .search_in = options.in_content ? "content" : ""}, options.page,
                    options.read_consistency));
   return session.print_list(
-      configs, columns({"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
-      [](const contract::Config& each) {
-        return cells(each.key, to_string(each.format), each.secret, each.version, each.revision, format_size(each.size),
-                     each.author, each.time, each.comment);
+      configs, translate_headers({"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
+      [](const contract::ConfigInfo& config) {
+        return make_row(config.address, to_string(config.format), config.secret, config.release_number, config.revision, format_size(config.size),
+                     config.author, config.time, config.comment);
       },
-      translated("no config matches"));
+      tr("no config matches"));
 }
 
 }  // namespace
 
-void add_list(CLI::App& root, Session& session) {
+void add_list_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ConfigListOptions>();
   CLI::App* command = add_command(root, "list", "List and search published configs");
-  command->add_option("where", options->where, "environment[/application[/cluster[/name prefix]]]; default: all")
+  command->add_option("where", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("WHERE");
   command->add_option("-s,--search", options->search, "Only configs whose address contains this text")
       ->type_name("WORDS");
   command->add_flag("--content", options->in_content, "Search the content instead of the addresses");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center list",
       "config-center list prod/shop",
       "config-center list prod --search redis --content",
       "config-center list dev --limit 50 -o json",
   }));
-  on_run(*command, session, [&session, options] { return list_configs(session, *options); });
+  set_handler(*command, session, [&session, options] { return list_configs(session, *options); });
 }
 
 }  // namespace cc::cli

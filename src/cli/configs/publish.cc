@@ -24,98 +24,98 @@ namespace cc::cli {
 namespace {
 
 struct PublishOptions {
-  std::string key, file, message, format;
+  std::string address, file, message, format;
   std::optional<std::uint64_t> if_match;
-  ChangeRequestOption change_request;
-  bool only_new = false, from_draft = false, secret = false, not_secret = false, force = false, empty = false;
+  ChangeRequestOptions change_request;
+  bool only_new = false, from_draft = false, secret = false, not_secret = false, force = false, allow_empty = false;
 };
 
-Result<> show_only(Session& session, const PublishOptions& options, const contract::ConfigToPublish& config) {
-  const ConfigKey& key = config.key;
+Result<> preview_publish(Session& session, const PublishOptions& options, const contract::PublishConfigRequest& config) {
+  const ConfigAddress& address = config.address;
   std::string content = config.content;
-  std::optional<Format> given_format = config.format;
+  std::optional<Format> requested_format = config.format;
   bool secret_draft = false;
   if (options.from_draft) {
-    TRY(http::ClientResponse draft, session.call(client::request_of(contract::kReadDraft, {key})));
+    TRY(http::ClientResponse draft, session.call(client::make_request(contract::kReadDraft, {address})));
     if (is_masked(draft)) {
-      TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
-      return print_planned_release(session, translated("publish the draft of {}", options.key), key, draft);
+      TRYV(session.send_dry_run(client::make_request(contract::kPublishConfig, config)));
+      return print_release_preview(session, tr("publish the draft of {}", options.address), address, draft);
     }
-    TRY(given_format, parse_format(draft.header("X-Config-Format")));
+    TRY(requested_format, parse_format(draft.header("X-Config-Format")));
     secret_draft = !draft.header("X-Config-Secret").empty();
     content = std::move(draft.body);
   }
-  TRY(const auto before, published(session, key));
-  const Format format = given_format.value_or(before ? before->format : format_of_new_config(key.name, content));
-  TRY(const bool was_secret, before ? before->secret : is_secret(session, key));
+  TRY(const auto before, fetch_published_config(session, address));
+  const Format format = requested_format.value_or(before ? before->format : detect_format(address.name, content));
+  TRY(const bool was_secret, before ? before->secret : is_secret_config(session, address));
   const bool secret = config.secret.value_or(was_secret || secret_draft);
-  const bool hidden = secret || secret_draft || (before && may_reveal(*before, content));
-  TRYV(check_content(session, key, format, content, hidden));
-  TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
+  const bool hidden = secret || secret_draft || (before && could_expose_secret(*before, content));
+  TRYV(validate_content_on_server(session, address, format, content, hidden));
+  TRYV(session.send_dry_run(client::make_request(contract::kPublishConfig, config)));
   const std::string size = format_size(content.size());
-  const std::string what = secret ? translated("publish {} ({}, {}, secret)", options.key, to_string(format), size)
-                                  : translated("publish {} ({}, {})", options.key, to_string(format), size);
-  return print_planned_release(session, what, key, before, content, hidden);
+  const std::string action = secret ? tr("publish {} ({}, {}, secret)", options.address, to_string(format), size)
+                                  : tr("publish {} ({}, {})", options.address, to_string(format), size);
+  return print_release_preview(session, action, address, before, content, hidden);
 }
 
-Result<> propose_config(Session& session, const PublishOptions& options, const contract::ConfigToPublish& config) {
-  const ConfigKey& key = config.key;
-  contract::WantedConfig wanted{.key = key,
+Result<> propose_config(Session& session, const PublishOptions& options, const contract::PublishConfigRequest& config) {
+  const ConfigAddress& address = config.address;
+  contract::ChangeRequestItem proposed{.address = address,
                                 .format = config.format,
                                 .secret = config.secret,
-                                .expected = options.only_new ? std::optional<Revision>(0) : options.if_match,
-                                .may_be_empty = options.empty};
+                                .expected_revision = options.only_new ? std::optional<Revision>(0) : options.if_match,
+                                .allow_empty = options.allow_empty};
   if (options.from_draft) {
-    TRY(const std::vector<Draft> drafts, matching_drafts(session, options.key));
-    wanted.draft = drafts.front().revision;
-    return propose(session, options.change_request, options.message, {wanted});
+    TRY(const std::vector<Draft> drafts, list_matching_drafts(session, options.address));
+    proposed.draft_revision = drafts.front().revision;
+    return propose_changes(session, options.change_request, options.message, {proposed});
   }
   // The caller may propose a secret content without seeing the published one.
-  const auto before = published(session, key).value_or(std::nullopt);
-  if (before && !before->masked && !wanted.expected && before->content == config.content &&
+  const auto before = fetch_published_config(session, address).value_or(std::nullopt);
+  if (before && !before->masked && !proposed.expected_revision && before->content == config.content &&
       config.format.value_or(before->format) == before->format &&
       config.secret.value_or(before->secret) == before->secret)
-    return propose(session, options.change_request, options.message, {}, {key});
-  wanted.content = config.content;
-  return propose(session, options.change_request, options.message, {wanted});
+    return propose_changes(session, options.change_request, options.message, {}, {address});
+  proposed.content = config.content;
+  return propose_changes(session, options.change_request, options.message, {proposed});
 }
 
 Result<> publish_config(Session& session, const PublishOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
+  TRY(const ConfigAddress address, parse_config_address(options.address));
   if (options.from_draft == !options.file.empty()) {
-    return wrong_usage(translated(
+    return usage_error(tr(
         "specify the content with --file FILE (--file - for standard input), or publish the draft with --from-draft"));
   }
   if (options.from_draft && !options.format.empty())
-    return wrong_usage(translated("a draft has its own format; omit --format"));
-  contract::ConfigToPublish config{
-      .key = key,
+    return usage_error(tr("a draft has its own format; omit --format"));
+  contract::PublishConfigRequest config{
+      .address = address,
       .comment = options.message,
-      .may_be_empty = options.empty,
+      .allow_empty = options.allow_empty,
       .force = options.force,
-      .precondition = {.if_match = etag_of(options.if_match), .if_none_match = options.only_new ? "*" : ""}};
+      .precondition = {.if_match = format_etag(options.if_match), .if_none_match = options.only_new ? "*" : ""}};
   TRY(config.format, parse_format_option(options.format));
   if (options.secret || options.not_secret) config.secret = options.secret;
   if (options.from_draft) {
-    config.from = contract::kFromDraft;
+    config.content_source = contract::kFromDraft;
   } else {
-    TRY(config.content, read_content(options.file, options.empty));
+    TRY(config.content, read_content(options.file, options.allow_empty));
   }
-  session.pipeline = pipeline_in_ci(options.file, options.force);
-  TRYV(confirm_new_application(session, key));
+  session.pipeline_header = make_ci_pipeline_header(options.file, options.force);
+  TRYV(confirm_new_application(session, address));
 
-  if (options.change_request.is_given()) return propose_config(session, options, config);
-  if (session.dry_run) return show_only(session, options, config);
+  if (options.change_request.is_set()) return propose_config(session, options, config);
+  if (session.dry_run) return preview_publish(session, options, config);
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
-  return print_published(session, outcome);
+  return await_and_print_publish(session, outcome);
 }
 
 }  // namespace
 
-void add_publish(CLI::App& root, Session& session) {
+void add_publish_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<PublishOptions>();
   CLI::App* command = add_command(root, "publish", "Publish a new release of a config from a file or from its draft");
-  command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
+  command->add_option("config", options->address, "environment/application/cluster/name")->required()->type_name("CONFIG");
   command->add_option("-f,--file", options->file, "File to read the content from; - for standard input")
       ->type_name("FILE");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
@@ -129,19 +129,19 @@ void add_publish(CLI::App& root, Session& session) {
       "--secret", options->secret,
       "Mark the config and its future releases as secret: stored encrypted, and readable only with permission");
   command->add_flag("--not-secret", options->not_secret, "Stop treating the config as secret")->excludes(secret);
-  add_if_match(*command, options->if_match, "Only if the config is still at this revision");
+  add_if_match_option(*command, options->if_match, "Only if the config is still at this revision");
   command->add_flag("--new", options->only_new, "Only if the config does not exist yet");
-  add_empty(*command, options->empty);
+  add_allow_empty_flag(*command, options->allow_empty);
   command->add_flag("--from-draft", options->from_draft, "Publish the draft");
   command->add_flag("--force", options->force,
                     "Publish even if the content is unchanged, the draft is based on an older release, or a pipeline "
                     "would overwrite manual changes");
-  add_no_wait(*command, session);
-  add_emergency(*command, session);
-  add_change_request(*command, options->change_request);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({
+  add_no_wait_flag(*command, session);
+  add_emergency_option(*command, session);
+  add_change_request_options(*command, options->change_request);
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({
       "config-center publish dev/shop/default/application.yaml --file application.yaml -m \"raise pool size\"",
       "sed s/debug/info/ log.yaml | config-center publish dev/shop/default/log.yaml --file -",
       "config-center publish dev/shop/default/application.yaml --from-draft",
@@ -150,7 +150,7 @@ void add_publish(CLI::App& root, Session& session) {
       "config-center publish dev/shop/default/application.yaml --file application.yaml --dry-run",
       "config-center publish prod/shop/default/log.yaml --file log.yaml --change-request \"Less logging\"",
   }));
-  on_run(*command, session, [&session, options] { return publish_config(session, *options); });
+  set_handler(*command, session, [&session, options] { return publish_config(session, *options); });
 }
 
 }  // namespace cc::cli

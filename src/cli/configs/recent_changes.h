@@ -9,12 +9,12 @@
 namespace cc::cli {
 
 // "  prod/shop/default/a.yaml: pool.size 10 → 3", one line for each key.
-std::string config_summary_text(const contract::ConfigSummary& config);
+std::string format_config_summary(const contract::ConfigDiffSummary& config);
 
 Result<> print_recent_changes(Session& session, const contract::RecentChangesQuery& query, const ListOptions& page,
                               const ReadConsistency& consistency);
 
 // Adds a notice if the release of the config with this revision and time is known to have failed.
-void tell_of_failed_release(Session& session, const ConfigKey& key, Revision revision, Wall time);
+void warn_if_release_failed(Session& session, const ConfigAddress& address, Revision revision, Timestamp published_at);
 
 }  // namespace cc::cli

@@ -20,9 +20,9 @@ namespace cc::cli {
 namespace {
 
 constexpr std::string_view kRed = "\033[31m", kGreen = "\033[32m", kCyan = "\033[36m", kBold = "\033[1m",
-                           kPlain = "\033[0m";
+                           kResetColor = "\033[0m";
 
-std::string_view colour_of(std::string_view line) {
+std::string_view diff_line_color(std::string_view line) {
   if (line.starts_with("--- ") || line.starts_with("+++ ")) return kBold;
   if (line.starts_with("@@")) return kCyan;
   if (line.starts_with('-')) return kRed;
@@ -30,161 +30,161 @@ std::string_view colour_of(std::string_view line) {
   return "";
 }
 
-std::multiset<std::string_view> sealed_values_in(std::string_view content) {
+std::multiset<std::string_view> collect_encrypted_values(std::string_view content) {
   constexpr std::string_view kBegin = "SEALED(";
   std::multiset<std::string_view> values;
-  for (auto at = content.find(kBegin); at != std::string_view::npos; at = content.find(kBegin, at + 1))
-    values.insert(content.substr(at, content.find_first_of("() \n", at + kBegin.size()) - at));
+  for (auto pos = content.find(kBegin); pos != std::string_view::npos; pos = content.find(kBegin, pos + 1))
+    values.insert(content.substr(pos, content.find_first_of("() \n", pos + kBegin.size()) - pos));
   return values;
 }
 
-Result<> print_dry_run_diff(Session& session, std::string_view sentence, const std::string& diff) {
-  return session.print({{"dry_run", true}, {"would", sentence}, {"diff", diff}}, [&] {
-    const std::string shown = diff.empty() ? translated("(the content is the same)\n") : printed_diff(diff);
-    return translated("would {}; nothing was changed\n", sentence) + shown;
+Result<> print_dry_run_diff(Session& session, std::string_view action, const std::string& diff) {
+  return session.print({{"dry_run", true}, {"would", action}, {"diff", diff}}, [&] {
+    const std::string rendered = diff.empty() ? tr("(the content is the same)\n") : render_diff(diff);
+    return tr("would {}; nothing was changed\n", action) + rendered;
   });
 }
 
 }  // namespace
 
-Result<> print_release(Session& session, const client::Received<contract::Published>& outcome,
-                       const std::string& done) {
-  print_warnings(session, {static_cast<const contract::Published&>(outcome)});
-  return session.print(outcome.json, [&] {
-    if (!outcome.unchanged) return done;
-    return translated(
+Result<> print_release(Session& session, const client::ParsedResponse<contract::PublishResponse>& result,
+                       const std::string& success_message) {
+  report_warnings(session, {static_cast<const contract::PublishResponse&>(result)});
+  return session.print(result.json, [&] {
+    if (!result.unchanged) return success_message;
+    return tr(
         "unchanged {}: same content as release {}; nothing was published (to publish it anyway: --force)\n",
-        outcome.key, outcome.version);
+        result.address, result.release_number);
   });
 }
 
-Result<> print_published(Session& session, client::Received<contract::Published> outcome) {
-  if (outcome.rollout) {
-    TRYV(await_rollout(session, *outcome.rollout));
-    take_release(*outcome.rollout, outcome);
-    outcome.json = contract::to_json<contract::Published>(outcome);
+Result<> await_and_print_publish(Session& session, client::ParsedResponse<contract::PublishResponse> result) {
+  if (result.rollout) {
+    TRYV(wait_for_rollout(session, *result.rollout));
+    update_release_from_rollout(*result.rollout, result);
+    result.json = contract::to_json<contract::PublishResponse>(result);
   }
-  tell_at_once(outcome.key, outcome.at_once);
-  if (is_rolling_out(outcome.rollout)) return print_release(session, outcome, rolling_out_text(*outcome.rollout));
+  report_skipped_rollout(result.address, result.rollout_skip_reason);
+  if (is_rolling_out(result.rollout)) return print_release(session, result, format_rollout_started(*result.rollout));
   return print_release(
-      session, outcome,
-      translated("published {}: release {}, revision {}\n", outcome.key, outcome.version, outcome.revision));
+      session, result,
+      tr("published {}: release {}, revision {}\n", result.address, result.release_number, result.revision));
 }
 
-Result<> print_commit(Session& session, client::Received<contract::Committed> outcome) {
-  TRYV(await_rollout_of(session, outcome));
-  print_warnings(session, outcome.published);
-  return session.print(outcome.json, [&] {
-    Table table(columns({"CONFIG", "RELEASE"}));
-    for (const contract::Published& each : outcome.published) {
-      const bool waits =
-          is_rolling_out(outcome.rollout) && each.version == 0 && each.at_once.empty() && !each.unchanged;
-      table.add(cells(each.key, waits ? translated("rolling out") : cell_if_set(each.version)));
+Result<> await_and_print_commit(Session& session, client::ParsedResponse<contract::CommitResponse> result) {
+  TRYV(wait_for_commit_rollout(session, result));
+  report_warnings(session, result.published);
+  return session.print(result.json, [&] {
+    Table table(translate_headers({"CONFIG", "RELEASE"}));
+    for (const contract::PublishResponse& config : result.published) {
+      const bool is_pending =
+          is_rolling_out(result.rollout) && config.release_number == 0 && config.rollout_skip_reason.empty() && !config.unchanged;
+      table.add_row(make_row(config.address, is_pending ? tr("rolling out") : to_cell_if_nonzero(config.release_number)));
     }
-    if (is_rolling_out(outcome.rollout)) return table.to_text() + rolling_out_text(*outcome.rollout);
-    const std::size_t count = outcome.published.size();
-    return table.to_text() + translated_plural(count, "published {} config; revision {}\n",
-                                               "published {} configs; revision {}\n", count, outcome.revision);
+    if (is_rolling_out(result.rollout)) return table.render() + format_rollout_started(*result.rollout);
+    const std::size_t count = result.published.size();
+    return table.render() + tr_plural(count, "published {} config; revision {}\n",
+                                               "published {} configs; revision {}\n", count, result.revision);
   });
 }
 
-Result<std::optional<Published>> published(Session& session, const ConfigKey& key,
+Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
                                            const ReadConsistency& read_consistency) {
-  TRY(http::ClientResponse answer,
+  TRY(http::ClientResponse response,
       session.send(
-          client::consistent(client::request_of(contract::kReadConfig, {.key = key, .values = contract::kSealedValues}),
+          client::with_consistency(client::make_request(contract::kReadConfig, {.address = address, .value_mode = contract::kEncryptedValues}),
                              read_consistency)));
-  if (answer.status == 404) return std::nullopt;
-  if (answer.status >= 400) return fail(session.error_of_answer(answer));
-  return published_of(std::move(answer));
+  if (response.status == 404) return std::nullopt;
+  if (response.status >= 400) return fail(session.to_error(response));
+  return parse_published_config(std::move(response));
 }
 
-Result<Published> published_of(http::ClientResponse answer) {
-  Published config{.content = std::move(answer.body),
-                   .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
-                   .secret = !answer.header("X-Config-Secret").empty(),
-                   .masked = is_masked(answer),
-                   .gray = std::string(answer.header("X-Config-Gray"))};
-  TRY(config.version, parse_uint(answer.header("X-Config-Version"), "X-Config-Version"));
-  TRY(config.revision, parse_uint(answer.header("X-Config-Revision"), "X-Config-Revision"));
+Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
+  PublishedConfig config{.content = std::move(response.body),
+                   .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
+                   .secret = !response.header("X-Config-Secret").empty(),
+                   .masked = is_masked(response),
+                   .gray_name = std::string(response.header("X-Config-Gray"))};
+  TRY(config.release_number, parse_uint(response.header("X-Config-Version"), "X-Config-Version"));
+  TRY(config.revision, parse_uint(response.header("X-Config-Revision"), "X-Config-Revision"));
   return config;
 }
 
-Result<bool> is_secret(Session& session, const ConfigKey& key) {
-  TRY(const http::ClientResponse answer,
-      session.send(client::request_of(contract::kReadConfigHead, {.key = key, .values = contract::kSealedValues})));
-  if (answer.status >= 400 && answer.status != 404) return fail(session.error_of_answer(answer));
-  return !answer.header("X-Config-Secret").empty();
+Result<bool> is_secret_config(Session& session, const ConfigAddress& address) {
+  TRY(const http::ClientResponse response,
+      session.send(client::make_request(contract::kReadConfigHead, {.address = address, .value_mode = contract::kEncryptedValues})));
+  if (response.status >= 400 && response.status != 404) return fail(session.to_error(response));
+  return !response.header("X-Config-Secret").empty();
 }
 
-bool is_masked(const http::ClientResponse& answer) {
-  return !answer.header("X-Config-Masked").empty();
+bool is_masked(const http::ClientResponse& response) {
+  return !response.header("X-Config-Masked").empty();
 }
 
-Error reveal_required(std::string_view key) {
-  return {Code::permission_denied, translated("{} is secret: reading its content requires the reveal permission", key)};
+Error reveal_required_error(std::string_view address) {
+  return {Code::permission_denied, tr("{} is secret: reading its content requires the reveal permission", address)};
 }
 
-Result<> check_draft_revision(std::string_view key, std::string_view is_at, std::optional<std::uint64_t> wanted) {
-  if (!wanted || is_at == std::to_string(*wanted)) return {};
-  if (is_at.empty()) {
+Result<> check_draft_revision(std::string_view address, std::string_view actual, std::optional<std::uint64_t> expected) {
+  if (!expected || actual == std::to_string(*expected)) return {};
+  if (actual.empty()) {
     return fail(Code::conflict,
-                translated("there is no draft of {}, but --if-match requires revision {}", key, *wanted));
+                tr("there is no draft of {}, but --if-match requires revision {}", address, *expected));
   }
   return fail(Code::conflict,
-              translated("the draft of {} has revision {}, but --if-match requires {}", key, is_at, *wanted));
+              tr("the draft of {} has revision {}, but --if-match requires {}", address, actual, *expected));
 }
 
-std::string hidden_diff(std::string_view key) {
-  return translated("{}: secret, content not shown\n", key);
+std::string secret_diff_placeholder(std::string_view address) {
+  return tr("{}: secret, content not shown\n", address);
 }
 
-std::string printed_diff(std::string unified) {
-  return coloured_diff(output_is_terminal() ? visible_diff(unified) : std::move(unified), has_colour());
+std::string render_diff(std::string diff_text) {
+  return colorize_diff(is_stdout_tty() ? escape_diff_for_terminal(diff_text) : std::move(diff_text), is_color_enabled());
 }
 
-std::string coloured_diff(std::string_view unified, bool colour) {
-  if (!colour) return std::string(unified);
+std::string colorize_diff(std::string_view diff_text, bool use_color) {
+  if (!use_color) return std::string(diff_text);
   std::string out;
   bool in_hunk = false;  // where "--- " is a removed line that starts with "-- "
-  for (std::string_view rest = unified; !rest.empty();) {
+  for (std::string_view rest = diff_text; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
     in_hunk = in_hunk || line.starts_with("@@");
     const std::string_view start = in_hunk && line.starts_with("--- ")   ? kRed
                                    : in_hunk && line.starts_with("+++ ") ? kGreen
-                                                                         : colour_of(line);
-    out += start.empty() ? fmt::format("{}\n", line) : fmt::format("{}{}{}\n", start, line, kPlain);
+                                                                         : diff_line_color(line);
+    out += start.empty() ? fmt::format("{}\n", line) : fmt::format("{}{}{}\n", start, line, kResetColor);
   }
   return out;
 }
 
-bool may_reveal(const Published& before, std::string_view content) {
-  return before.secret || !std::ranges::includes(sealed_values_in(content), sealed_values_in(before.content));
+bool could_expose_secret(const PublishedConfig& current, std::string_view content) {
+  return current.secret || !std::ranges::includes(collect_encrypted_values(content), collect_encrypted_values(current.content));
 }
 
-std::string planned_diff(const std::string& key, const std::optional<Published>& before, std::string_view content,
+std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current, std::string_view content,
                          bool secret) {
-  const bool masked = before && before->masked;
-  if (!masked && before && before->content == content) return "";
-  if (before && may_reveal(*before, content)) secret = true;
-  if (masked || (secret && !output_is_terminal())) return hidden_diff(key);
-  if (!before) return unified_diff("", content, translated("(nothing published)"), key);
-  const std::string label = before->gray.empty() ? translated("{} (release {})", key, before->version)
-                                                 : translated("{} (gray release {})", key, before->gray);
-  return unified_diff(before->content, content, label, key);
+  const bool masked = current && current->masked;
+  if (!masked && current && current->content == content) return "";
+  if (current && could_expose_secret(*current, content)) secret = true;
+  if (masked || (secret && !is_stdout_tty())) return secret_diff_placeholder(address);
+  if (!current) return unified_diff("", content, tr("(nothing published)"), address);
+  const std::string label = current->gray_name.empty() ? tr("{} (release {})", address, current->release_number)
+                                                 : tr("{} (gray release {})", address, current->gray_name);
+  return unified_diff(current->content, content, label, address);
 }
 
-Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
-                               const std::optional<Published>& before, std::string_view content, bool secret) {
-  return print_dry_run_diff(session, sentence, planned_diff(key.to_string(), before, content, secret));
+Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
+                               const std::optional<PublishedConfig>& current, std::string_view content, bool secret) {
+  return print_dry_run_diff(session, action, make_preview_diff(address.to_string(), current, content, secret));
 }
 
-Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
+Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const http::ClientResponse& content) {
-  if (is_masked(content)) return print_dry_run_diff(session, sentence, hidden_diff(key.to_string()));
-  TRY(const auto before, published(session, key));
-  return print_planned_release(session, sentence, key, before, content.body,
+  if (is_masked(content)) return print_dry_run_diff(session, action, secret_diff_placeholder(address.to_string()));
+  TRY(const auto current, fetch_published_config(session, address));
+  return print_release_preview(session, action, address, current, content.body,
                                !content.header("X-Config-Secret").empty());
 }
 

@@ -11,61 +11,61 @@
 namespace cc::cli {
 
 // Waits for its rollout, if there is one. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
-Result<> print_published(Session& session, client::Received<contract::Published> outcome);
-// Prints `done`, unless the config was unchanged.
-Result<> print_release(Session& session, const client::Received<contract::Published>& outcome, const std::string& done);
+Result<> await_and_print_publish(Session& session, client::ParsedResponse<contract::PublishResponse> result);
+// Prints `success_message`, unless the config was unchanged.
+Result<> print_release(Session& session, const client::ParsedResponse<contract::PublishResponse>& result, const std::string& success_message);
 
 // The same for the result of POST /v1/configs.
-Result<> print_commit(Session& session, client::Received<contract::Committed> outcome);
+Result<> await_and_print_commit(Session& session, client::ParsedResponse<contract::CommitResponse> result);
 
 // What the server sends instead of a secret that the caller may not see. No secret config can be published with it.
-inline constexpr std::string_view kMask = "***";
+inline constexpr std::string_view kSecretMask = "***";
 
 // The published content of a config.
-struct Published {
+struct PublishedConfig {
   std::string content;
-  Version version = 0;
+  ReleaseNumber release_number = 0;
   Revision revision = 0;
   Format format = Format::text;
   bool secret = false;
   bool masked = false;    // the caller may not see it, and `content` is only a placeholder
-  std::string gray = {};  // the name of the gray release that has this content, if any
+  std::string gray_name = {};  // the name of the gray release that has this content, if any
 };
-Result<std::optional<Published>> published(Session& session, const ConfigKey& key,
+Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
                                            const ReadConsistency& read_consistency = {});
 // From a successful response to contract::kReadConfig.
-Result<Published> published_of(http::ClientResponse answer);
+Result<PublishedConfig> parse_published_config(http::ClientResponse response);
 
 // Whether the next release will be secret. A deleted config stays so.
-Result<bool> is_secret(Session& session, const ConfigKey& key);
+Result<bool> is_secret_config(Session& session, const ConfigAddress& address);
 // Whether the body is only the placeholder for a secret content that the caller may not see.
-bool is_masked(const http::ClientResponse& answer);
+bool is_masked(const http::ClientResponse& response);
 // The error of a command that needs the content of a secret config, and has got the placeholder.
-Error reveal_required(std::string_view key);
+Error reveal_required_error(std::string_view address);
 
-// Returns an error if the draft does not have the wanted revision. `is_at`: its current revision; empty: there is none.
-Result<> check_draft_revision(std::string_view key, std::string_view is_at, std::optional<std::uint64_t> wanted);
+// Returns an error if the draft does not have the wanted revision. `actual`: its current revision; empty: there is none.
+Result<> check_draft_revision(std::string_view address, std::string_view actual, std::optional<std::uint64_t> expected);
 
 // The line that replaces the diff of a secret config.
-std::string hidden_diff(std::string_view key);
+std::string secret_diff_placeholder(std::string_view address);
 // Formats a unified diff for output. On a terminal it is coloured, and invisible characters are shown.
-std::string printed_diff(std::string unified);
-std::string coloured_diff(std::string_view unified, bool colour);
+std::string render_diff(std::string diff_text);
+std::string colorize_diff(std::string_view diff_text, bool use_color);
 
-// Whether `content` may have a secret of `before` in plain text. That holds as soon as one sealed value is missing:
+// Whether `content` may have a secret of `current` in plain text. That holds as soon as one sealed value is missing:
 // `get` decrypts them, and only the server seals them again.
-bool may_reveal(const Published& before, std::string_view content);
+bool could_expose_secret(const PublishedConfig& current, std::string_view content);
 
 // The difference between the published content and `content`. For secret contents only on a terminal, because other
-// output may be stored, for example by a pipeline. So also if may_reveal().
-std::string planned_diff(const std::string& key, const std::optional<Published>& before, std::string_view content,
+// output may be stored, for example by a pipeline. So also if could_expose_secret().
+std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current, std::string_view content,
                          bool secret);
 
 // For --dry-run: prints the sentence, and the difference to the published content.
-Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
-                               const std::optional<Published>& before, std::string_view content, bool secret = false);
+Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
+                               const std::optional<PublishedConfig>& current, std::string_view content, bool secret = false);
 // The same for a content that was read from the server: a draft, an old version or a gray release.
-Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
+Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const http::ClientResponse& content);
 
 }  // namespace cc::cli

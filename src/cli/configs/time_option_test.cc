@@ -12,13 +12,13 @@
 namespace cc::cli {
 namespace {
 
-constexpr Wall kNoon = std::chrono::sys_days(std::chrono::year(2026) / 1 / 10) + std::chrono::hours(12);
+constexpr Timestamp kNoon = std::chrono::sys_days(std::chrono::year(2026) / 1 / 10) + std::chrono::hours(12);
 
-Result<Freeze> freeze_of(std::string_view text) {
+Result<Freeze> parse_test_freeze(std::string_view text) {
   return parse_freeze(text, kNoon);
 }
 
-std::string utc(std::string_view text, Relative relative = Relative::before_now) {
+std::string utc(std::string_view text, TimeDirection relative = TimeDirection::past) {
   const auto time = parse_time_option(text, kNoon, relative);
   return time ? format_time(*time) : "";
 }
@@ -38,67 +38,67 @@ TEST(TimeOption, UseTheLocalTimeZoneUnlessOneIsGiven) {
   EXPECT_EQ(utc("2026-12-24T22:00:01.678Z"), "2026-12-24T22:00:01.678Z");
   EXPECT_EQ(utc("2026-12-24 22:00 Asia/Shanghai"), "2026-12-24T14:00:00.000Z");
   EXPECT_EQ(utc("2026-12-24 UTC"), "2026-12-24T00:00:00.000Z");
-  for (const char* wrong :
+  for (const char* invalid :
        {"", "tomorrow", "2026", "2026-12-24T", "2026-12-24T22", "2026-13-24T22:00", "2026-12-24T22:00+1",
         "2026-12-24T22:00 x", "2026-12-24T22:00 CST", "2026-12-24T22:00 Asia/Shanghi"})
-    EXPECT_EQ(utc(wrong), "") << wrong;
+    EXPECT_EQ(utc(invalid), "") << invalid;
 }
 
 TEST(TimeOption, CountsADurationFromNow) {
-  EXPECT_EQ(utc("30m", Relative::before_now), "2026-01-10T11:30:00.000Z");
-  EXPECT_EQ(utc("7d", Relative::after_now), "2026-01-17T12:00:00.000Z");
+  EXPECT_EQ(utc("30m", TimeDirection::past), "2026-01-10T11:30:00.000Z");
+  EXPECT_EQ(utc("7d", TimeDirection::future), "2026-01-17T12:00:00.000Z");
 }
 
 TEST(TimeOption, ATimeFromATableIncludesItsRow) {
   EXPECT_EQ(parse_revision_or_time("2026-01-10 11:00:05Z", kNoon).value(), "2026-01-10T11:00:05.999Z");
   EXPECT_EQ(parse_revision_or_time("2026-01-10T11:00:05.120Z", kNoon).value(), "2026-01-10T11:00:05.120Z");
   EXPECT_EQ(parse_revision_or_time("2026-01-10T11:00Z", kNoon).value(), "2026-01-10T11:00:00.000Z");
-  const Period second = parse_period({.since = "2026-01-10 12:00:00Z", .until = "2026-01-10 12:00:00Z"}, kNoon).value();
+  const TimeRange second = parse_time_range({.since = "2026-01-10 12:00:00Z", .until = "2026-01-10 12:00:00Z"}, kNoon).value();
   EXPECT_EQ(second.since, kNoon);
   EXPECT_EQ(second.until, kNoon + std::chrono::seconds(1));
 }
 
 TEST(TimeOption, RefusesAPeriodThatEndsBeforeItBegins) {
-  EXPECT_TRUE(parse_period({.since = "2h", .until = "1h"}, kNoon));
-  EXPECT_FALSE(parse_period({.since = "1h", .until = "2h"}, kNoon));
+  EXPECT_TRUE(parse_time_range({.since = "2h", .until = "1h"}, kNoon));
+  EXPECT_FALSE(parse_time_range({.since = "1h", .until = "2h"}, kNoon));
 }
 
 TEST(FreezeTimes, AcceptTheTimesOfOtherOptions) {
-  EXPECT_EQ(freeze_of("0s/2h release").value().until, kNoon + std::chrono::hours(2));
-  const Freeze freeze = freeze_of("2026-01-10 12:00/2026-01-11 UTC release").value();
+  EXPECT_EQ(parse_test_freeze("0s/2h release").value().until, kNoon + std::chrono::hours(2));
+  const Freeze freeze = parse_test_freeze("2026-01-10 12:00/2026-01-11 UTC release").value();
   EXPECT_EQ(freeze.from, kNoon);
   EXPECT_EQ(freeze.until, kNoon + std::chrono::hours(12));
   EXPECT_EQ(freeze.reason, "release");
 }
 
 TEST(FreezeTimes, ParseRangesAndWeeklyPeriodsWithAReason) {
-  EXPECT_EQ(contract::to_json(freeze_of("2026-12-24T18:00+01:00/2026-12-27T08:00+01:00 Christmas and after").value()),
+  EXPECT_EQ(contract::to_json(parse_test_freeze("2026-12-24T18:00+01:00/2026-12-27T08:00+01:00 Christmas and after").value()),
             (boost::json::object{{"from", "2026-12-24T17:00:00.000Z"},
                                  {"until", "2026-12-27T07:00:00.000Z"},
                                  {"reason", "Christmas and after"}}));
-  EXPECT_EQ(contract::to_json(freeze_of("Fri 16:00-Mon 08:00 Europe/Berlin no weekend work").value()),
+  EXPECT_EQ(contract::to_json(parse_test_freeze("Fri 16:00-Mon 08:00 Europe/Berlin no weekend work").value()),
             (boost::json::object{
                 {"weekly", "Fri 16:00-Mon 08:00"}, {"zone", "Europe/Berlin"}, {"reason", "no weekend work"}}));
-  for (const char* wrong :
+  for (const char* invalid :
        {"", "Christmas", "2026-12-24T18:00Z", "2026-12-24T18:00Z/soon", "Fri 16:00-Mon 08:00", "Fri"})
-    EXPECT_FALSE(freeze_of(wrong)) << wrong;
+    EXPECT_FALSE(parse_test_freeze(invalid)) << invalid;
 }
 
 TEST(FreezeTimes, UseTheZoneOfASingleRange) {
-  EXPECT_EQ(contract::to_json(freeze_of("2026-11-11T00:00/2026-11-12T00:00 Asia/Shanghai big sale").value()),
+  EXPECT_EQ(contract::to_json(parse_test_freeze("2026-11-11T00:00/2026-11-12T00:00 Asia/Shanghai big sale").value()),
             (boost::json::object{
                 {"from", "2026-11-10T16:00:00.000Z"}, {"until", "2026-11-11T16:00:00.000Z"}, {"reason", "big sale"}}));
   // Daylight saving time ends in between.
-  EXPECT_EQ(contract::to_json(freeze_of("2026-10-24T12:00/2026-10-25T12:00 Europe/Berlin").value()),
+  EXPECT_EQ(contract::to_json(parse_test_freeze("2026-10-24T12:00/2026-10-25T12:00 Europe/Berlin").value()),
             (boost::json::object{
                 {"from", "2026-10-24T10:00:00.000Z"}, {"until", "2026-10-25T11:00:00.000Z"}, {"reason", ""}}));
-  EXPECT_EQ(freeze_of("2026-11-11T00:00/2026-11-12T00:00 CI/CD move").value().reason, "CI/CD move");
+  EXPECT_EQ(parse_test_freeze("2026-11-11T00:00/2026-11-12T00:00 CI/CD move").value().reason, "CI/CD move");
 }
 
 TEST(FreezeTimes, RefuseAZoneThatWouldHaveNoEffect) {
   for (const char* zone : {"Asia/Shanghi", "CST", "UTC+8", "+08:00"})
-    EXPECT_FALSE(freeze_of(std::string("2026-11-11T00:00/2026-11-12T00:00 ") + zone + " sale")) << zone;
-  EXPECT_FALSE(freeze_of("2026-11-11T00:00Z/2026-11-12T00:00Z Asia/Shanghai sale"));
+    EXPECT_FALSE(parse_test_freeze(std::string("2026-11-11T00:00/2026-11-12T00:00 ") + zone + " sale")) << zone;
+  EXPECT_FALSE(parse_test_freeze("2026-11-11T00:00Z/2026-11-12T00:00Z Asia/Shanghai sale"));
 }
 
 }  // namespace

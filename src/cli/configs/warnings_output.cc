@@ -12,42 +12,42 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::size_t kMaxListed = 20;
+constexpr std::size_t kMaxListedWarnings = 20;
 
-std::string sentence(const contract::Warning& warning) {
-  if (const auto& known = warning.sentence)
-    return translated_error(restore_error(Code::invalid_argument, known->reason, known->values, warning.message));
+std::string localize_warning(const contract::Warning& warning) {
+  if (const auto& known = warning.localized)
+    return localize_error(restore_error(Code::invalid_argument, known->reason, known->values, warning.message));
   return warning.message;
 }
 
-std::string sentence_without_position(const contract::Problem& problem) {
-  Error error = error_of(problem);
+std::string message_without_position(const contract::Problem& problem) {
+  Error error = to_error(problem);
   if (!error.is<errors::SyntaxError>()) return problem.reason;
-  return translated_error(
+  return localize_error(
       restore_error(error.code, errors::Other::kReason, {{"text", error.values["problem"]}}, problem.reason));
 }
 
-class Notices {
+class WarningReporter {
  public:
-  explicit Notices(Session& session) : session_(session) {}
+  explicit WarningReporter(Session& session) : session_(session) {}
 
-  void add(const std::string& key, const std::vector<contract::Warning>& warnings) {
+  void add(const std::string& address, const std::vector<contract::Warning>& warnings) {
     for (const contract::Warning& warning : warnings)
-      add(key, warning, sentence(warning));
+      add(address, warning, localize_warning(warning));
   }
 
-  void add(const std::string& key, const contract::Warning& warning, const std::string& why) {
-    if (++count_ > kMaxListed) return;
+  void add(const std::string& address, const contract::Warning& warning, const std::string& message) {
+    if (++count_ > kMaxListedWarnings) return;
     session_.add_notice(
-        translated("warning: {}:{}:{}: {} [{}]", key, warning.line, warning.column, visible(why), warning.code));
-    if (!warning.text.empty()) session_.add_notice(fmt::format("{:>5} | {}", warning.line, visible(warning.text)));
+        tr("warning: {}:{}:{}: {} [{}]", address, warning.line, warning.column, escape_for_terminal(message), warning.code));
+    if (!warning.text.empty()) session_.add_notice(fmt::format("{:>5} | {}", warning.line, escape_for_terminal(warning.text)));
   }
 
   void finish() {
-    if (count_ > kMaxListed)
+    if (count_ > kMaxListedWarnings)
       session_.add_notice(
-          translated_plural(count_ - kMaxListed, "and {} more warning; to show all: config-center lint FILE",
-                            "and {} more warnings; to show all: config-center lint FILE", count_ - kMaxListed));
+          tr_plural(count_ - kMaxListedWarnings, "and {} more warning; to show all: config-center lint FILE",
+                            "and {} more warnings; to show all: config-center lint FILE", count_ - kMaxListedWarnings));
   }
 
  private:
@@ -57,48 +57,48 @@ class Notices {
 
 }  // namespace
 
-void print_warnings(Session& session, const std::string& key, const std::vector<contract::Warning>& warnings) {
-  Notices notices(session);
-  notices.add(key, warnings);
-  notices.finish();
+void report_warnings(Session& session, const std::string& address, const std::vector<contract::Warning>& warnings) {
+  WarningReporter reporter(session);
+  reporter.add(address, warnings);
+  reporter.finish();
 }
 
-void print_warnings(Session& session, const std::vector<contract::Published>& configs) {
-  Notices notices(session);
-  for (const contract::Published& config : configs) {
-    notices.add(config.key, config.warnings);
+void report_warnings(Session& session, const std::vector<contract::PublishResponse>& configs) {
+  WarningReporter reporter(session);
+  for (const contract::PublishResponse& config : configs) {
+    reporter.add(config.address, config.warnings);
     for (const std::string& name : config.gray_releases)
-      session.warn_of_gray_release(config.key, name);
+      session.warn_about_gray_release(config.address, name);
   }
-  notices.finish();
+  reporter.finish();
 }
 
-Result<> check_content(Session& session, const ConfigKey& key, Format format, std::string_view content, bool secret) {
-  TRY(const auto checked, session.call(contract::kCheckConfig, {key, std::string(content), format}));
+Result<> validate_content_on_server(Session& session, const ConfigAddress& address, Format format, std::string_view content, bool secret) {
+  TRY(const auto result, session.call(contract::kCheckConfig, {address, std::string(content), format}));
   const auto is_hidden = [&](const contract::Problem& problem) {
-    return secret && !problem.code.empty() && problem.code != lint::kSyntax;
+    return secret && !problem.code.empty() && problem.code != lint::kSyntaxErrorCode;
   };
   std::string errors;  // one on each line
-  for (const contract::Problem& problem : checked.problems) {
+  for (const contract::Problem& problem : result.problems) {
     if (problem.severity != "error") continue;
     errors += errors.empty() ? "" : "\n";
-    errors += is_hidden(problem) ? translated("{}: line {}, column {}: violates the rule {}", key.name,
-                                              cell(problem.line), cell(problem.column), problem.code)
-                                 : translated_error(error_of(problem));
+    errors += is_hidden(problem) ? tr("{}: line {}, column {}: violates the rule {}", address.name,
+                                              to_cell(problem.line), to_cell(problem.column), problem.code)
+                                 : localize_error(to_error(problem));
   }
   if (!errors.empty()) return fail(Code::invalid_argument, std::move(errors));
-  Notices notices(session);
-  for (const contract::Problem& problem : checked.problems) {
+  WarningReporter reporter(session);
+  for (const contract::Problem& problem : result.problems) {
     contract::Warning warning{
         .code = problem.code, .line = problem.line.value_or(0), .column = problem.column.value_or(0)};
     if (is_hidden(problem)) {
-      notices.add(key.to_string(), warning, translated("parsers reject this or read it differently"));
+      reporter.add(address.to_string(), warning, tr("parsers reject this or read it differently"));
     } else if (problem.severity == "warning" && !problem.code.empty()) {
       warning.text = problem.text.value_or("");
-      notices.add(key.to_string(), warning, sentence_without_position(problem));
+      reporter.add(address.to_string(), warning, message_without_position(problem));
     }
   }
-  notices.finish();
+  reporter.finish();
   return {};
 }
 

@@ -7,13 +7,13 @@
 
 namespace cc::cli {
 
-// Adds warnings to the notices after the command's output, with their lines. `key`: of the config or the schema.
-void print_warnings(Session& session, const std::string& key, const std::vector<contract::Warning>& warnings);
+// Adds warnings to the notices after the command's output, with their lines. `address`: of the config or the schema.
+void report_warnings(Session& session, const std::string& address, const std::vector<contract::Warning>& warnings);
 // The same for all these configs, and their gray releases.
-void print_warnings(Session& session, const std::vector<contract::Published>& configs);
+void report_warnings(Session& session, const std::vector<contract::PublishResponse>& configs);
 
 // For --dry-run: checks the content with POST /v1/check. Returns invalid_argument if it is rejected, and prints its
 // warnings. For a secret content these contain only the rule and the line.
-Result<> check_content(Session& session, const ConfigKey& key, Format format, std::string_view content, bool secret);
+Result<> validate_content_on_server(Session& session, const ConfigAddress& address, Format format, std::string_view content, bool secret);
 
 }  // namespace cc::cli

@@ -30,82 +30,82 @@ namespace cc::cli {
 namespace {
 
 using contract::ChangeRequestWithContent;
-using contract::ShownConfig;
-using contract::WantedConfig;
+using contract::ProposedConfigDetails;
+using contract::ChangeRequestItem;
 
 struct ChangeOptions {
-  std::vector<std::string> keys, deleted, without, reviewers, without_reviewers;
+  std::vector<std::string> addresses, deleted, without, reviewers, without_reviewers;
   std::uint64_t number = 0;
   std::uint32_t thread = 0;
-  std::string title, file, format, text, on, where, status, author, at, gray;
+  std::string title, file, format, text, comment_location, scope, status, author, at, gray;
   std::optional<std::string> description;
   TargetingOptions targeting;
   std::optional<std::uint64_t> if_match;
-  bool secret = false, empty = false, force = false, unschedule = false, waiting = false, undo = false;
+  bool secret = false, allow_empty = false, force = false, unschedule = false, waiting = false, undo = false;
   ListOptions page;
 };
 
 // --- open, update ---
 
 // Drafts selected by key or pattern, or one config with the content of a file; and configs to delete.
-Result<std::vector<WantedConfig>> configs_of(Session& session, const ChangeOptions& options) {
-  session.pipeline = pipeline_in_ci(options.file, options.force);
-  std::vector<WantedConfig> configs;
+Result<std::vector<ChangeRequestItem>> collect_proposed_configs(Session& session, const ChangeOptions& options) {
+  session.pipeline_header = make_ci_pipeline_header(options.file, options.force);
+  std::vector<ChangeRequestItem> configs;
   if (!options.file.empty()) {
-    if (options.keys.size() != 1) return wrong_usage(translated("--file requires exactly one config"));
-    TRY(const ConfigKey key, parse_key(options.keys.front()));
-    WantedConfig config{.key = key, .may_be_empty = options.empty};
-    TRY(config.content, read_content(options.file, options.empty));
+    if (options.addresses.size() != 1) return usage_error(tr("--file requires exactly one config"));
+    TRY(const ConfigAddress address, parse_config_address(options.addresses.front()));
+    ChangeRequestItem config{.address = address, .allow_empty = options.allow_empty};
+    TRY(config.content, read_content(options.file, options.allow_empty));
     TRY(config.format, parse_format_option(options.format));
     if (options.secret) config.secret = true;
     configs.push_back(std::move(config));
   } else {
-    if (!options.format.empty() || options.secret || options.empty)
-      return wrong_usage(translated("--format, --secret and --empty require --file; a draft has its own format"));
-    std::set<std::string> named;
-    for (const std::string& key : options.keys) {
-      TRY(const std::vector<Draft> drafts, matching_drafts(session, key));
+    if (!options.format.empty() || options.secret || options.allow_empty)
+      return usage_error(tr("--format, --secret and --empty require --file; a draft has its own format"));
+    std::set<std::string> seen;
+    for (const std::string& address : options.addresses) {
+      TRY(const std::vector<Draft> drafts, list_matching_drafts(session, address));
       for (const Draft& draft : drafts) {
-        if (!named.insert(draft.key).second) continue;
-        TRY(ConfigKey drafted, parse_key(draft.key));
-        configs.push_back({.key = std::move(drafted), .draft = draft.revision});
+        if (!seen.insert(draft.address).second) continue;
+        TRY(ConfigAddress drafted, parse_config_address(draft.address));
+        configs.push_back({.address = std::move(drafted), .draft_revision = draft.revision});
       }
     }
   }
-  for (const std::string& each : options.deleted) {
-    TRY(const ConfigKey key, parse_key(each));
-    configs.push_back({.key = key, .remove = true});
+  for (const std::string& name : options.deleted) {
+    TRY(const ConfigAddress address, parse_config_address(name));
+    configs.push_back({.address = address, .remove = true});
   }
   return configs;
 }
 
 Result<> open_change(Session& session, const ChangeOptions& options) {
-  if (options.keys.empty() && options.deleted.empty())
-    return wrong_usage(translated("specify the drafts to publish, or configs to delete with --delete"));
-  contract::NewChangeRequest wanted{.title = options.title, .description = options.description.value_or("")};
-  TRY(wanted.configs, configs_of(session, options));
-  wanted.reviewers = options.reviewers;
-  TRY(const auto request, session.call(contract::kOpenChangeRequest, wanted));
-  session.notice = translated("to see the changes: config-center change show {}", request.number);
-  return print_request(session, request);
+  if (options.addresses.empty() && options.deleted.empty())
+    return usage_error(tr("specify the drafts to publish, or configs to delete with --delete"));
+  contract::NewChangeRequest body{.title = options.title, .description = options.description.value_or("")};
+  TRY(body.configs, collect_proposed_configs(session, options));
+  body.reviewers = options.reviewers;
+  TRY(const auto request, session.call(contract::kOpenChangeRequest, body));
+  session.notices = tr("to see the changes: config-center change show {}", request.number);
+  return print_change_request(session, request);
 }
 
 // "removed the approvals of li, wang: the contents are new\n"; "" if all approvals are still valid.
-std::string removed_approvals(const ChangeRequest& before, const ChangeRequest& after) {
+std::string format_removed_approvals(const ChangeRequest& before, const ChangeRequest& after) {
   std::vector<std::string_view> removed;
   for (const std::string& user : before.approvals) {
     if (std::ranges::count(after.approvals, user) == 0) removed.push_back(user);
   }
   if (removed.empty()) return "";
-  return translated_plural(removed.size(), "removed the approval of {}, because the content changed\n",
-                           "removed the approvals of {}, because the content changed\n", list_text(removed));
+  return tr_plural(removed.size(), "removed the approval of {}, because the content changed\n",
+                           "removed the approvals of {}, because the content changed\n", format_list(removed));
 }
 
 // "" if it was not scheduled, or still is.
-std::string cancelled_schedule(const ChangeRequest& before, const ChangeRequest& after) {
-  if (!before.due || after.due) return "";
-  return translated("canceled the publish that was scheduled for {}, because the content changed\n",
-                    time_text(*before.due));
+std::string format_cancelled_schedule(const ChangeRequest& before, const ChangeRequest& after) {
+  if (!before.publish_at || after.publish_at) return "";
+  return tr("canceled the publish that was scheduled for {}, because the content changed\n",
+                    format_display_time(*before.publish_at));
 }
 
 std::vector<std::string> updated_reviewers(std::vector<std::string> names, const ChangeOptions& options) {
@@ -119,249 +119,249 @@ Result<> update_change(Session& session, const ChangeOptions& options) {
   contract::ChangeRequestEdit edit{.description = options.description};
   std::optional<std::uint64_t> seen = options.if_match;
   TRY(const auto before, session.call(contract::kReadChangeRequest, {options.number}));
-  if (!options.keys.empty() || !options.deleted.empty() || !options.without.empty()) {
-    TRY(auto configs, configs_of(session, options));
-    TRY(edit.configs, updated_configs(before, std::move(configs), options.without));
+  if (!options.addresses.empty() || !options.deleted.empty() || !options.without.empty()) {
+    TRY(auto configs, collect_proposed_configs(session, options));
+    TRY(edit.configs, merge_proposed_configs(before, std::move(configs), options.without));
     if (!seen) seen = before.request.revision;
   }
   if (!options.title.empty()) edit.title = options.title;
   if (!options.reviewers.empty() || !options.without_reviewers.empty())
     edit.reviewers = updated_reviewers(before.request.reviewers, options);
   TRY(const auto request,
-      session.call(contract::kUpdateChangeRequest, {contract::seen_at(options.number, seen), std::move(edit)}));
+      session.call(contract::kUpdateChangeRequest, {contract::make_change_request_ref(options.number, seen), std::move(edit)}));
   return session.print(request.json, [&] {
-    return translated("updated {}\n", summary_of(request)) + removed_approvals(before.request, request) +
-           cancelled_schedule(before.request, request);
+    return tr("updated {}\n", summarize_change_request(request)) + format_removed_approvals(before.request, request) +
+           format_cancelled_schedule(before.request, request);
   });
 }
 
 // --- list, show ---
 
 std::string request_status(const ChangeRequest& request) {
-  if (request.due) return translated("at {}", time_text(*request.due));
-  if (!request.gray.empty() && request.status == "open") return translated("gray release {}", list_text(request.gray));
-  return request.status == "sent_back" ? translated("sent back") : translated_word("status", request.status);
+  if (request.publish_at) return tr("at {}", format_display_time(*request.publish_at));
+  if (!request.gray_names.empty() && request.status == "open") return tr("gray release {}", format_list(request.gray_names));
+  return request.status == "sent_back" ? tr("sent back") : translate_term("status", request.status);
 }
 
 // A deleted user is known by old change requests.
 Result<> check_request_author(Session& session, const std::string& author) {
-  TRY(const auto own, session.call(contract::kListChangeRequests,
+  TRY(const auto matches, session.call(contract::kListChangeRequests,
                                    {.filter = {.author = author, .status = "all"}, .page = {.limit = 1}}));
-  if (!own.items.empty()) return {};
-  TRY(const auto newest, session.call(contract::kListChangeRequests, {.filter = {.status = "all"}}));
+  if (!matches.items.empty()) return {};
+  TRY(const auto latest, session.call(contract::kListChangeRequests, {.filter = {.status = "all"}}));
   std::vector<std::string> authors;
-  authors.reserve(newest.items.size());
-  for (const ChangeRequest& each : newest.items)
-    authors.push_back(each.author);
-  return check_user(session, author, std::move(authors));
+  authors.reserve(latest.items.size());
+  for (const ChangeRequest& request : latest.items)
+    authors.push_back(request.author);
+  return validate_actor_name(session, author, std::move(authors));
 }
 
 Result<> list_changes(Session& session, const ChangeOptions& options) {
-  TRY(const Where where, parse_where(options.where));
-  if (!where.cluster.empty()) return wrong_usage(translated("specify an environment, or environment/application"));
-  const ChangeRequestFilter filter{.environment = where.environment,
-                                   .application = where.application,
+  TRY(const AddressFilter scope, parse_address_filter(options.scope));
+  if (!scope.cluster.empty()) return usage_error(tr("specify an environment, or environment/application"));
+  const ChangeRequestFilter filter{.environment = scope.environment,
+                                   .application = scope.application,
                                    .author = options.author,
                                    .status = options.status == "sent-back" ? "sent_back" : options.status,
-                                   .waiting = options.waiting};
-  TRY(const auto requests, session.list(contract::kListChangeRequests, {.filter = filter}, options.page));
+                                   .awaiting_caller = options.waiting};
+  TRY(const auto requests, session.list_all(contract::kListChangeRequests, {.filter = filter}, options.page));
   if (requests.empty() && !options.author.empty()) TRYV(check_request_author(session, options.author));
   return session.print(requests.json, [&] {
-    if (requests.empty()) return translated("no change requests\n");
-    Table table(columns({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
-    for (const ChangeRequest& each : requests) {
-      table.add(cells(each.number, each.environment, each.title, each.configs.size(), request_status(each),
-                      approvals_of(each), each.author, each.updated));
+    if (requests.empty()) return tr("no change requests\n");
+    Table table(translate_headers({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
+    for (const ChangeRequest& request : requests) {
+      table.add_row(make_row(request.number, request.environment, request.title, request.configs.size(), request_status(request),
+                      format_approval_count(request), request.author, request.updated_at));
     }
-    return table_text(table);
+    return render_table(table);
   });
 }
 
 // What the publish changes besides the text, one line for each change.
-std::string changes_besides_text(const ShownConfig& config) {
+std::string format_metadata_changes(const ProposedConfigDetails& config) {
   if (!config.published_secret) return "";  // the request is closed
-  const std::string key = config.key.to_string();
-  if (config.remove) return translated("{}: will be deleted\n", key);
+  const std::string address = config.address.to_string();
+  if (config.remove) return tr("{}: will be deleted\n", address);
   const std::string_view format = to_string(config.format.value_or(Format::text));
   std::string text;
-  for (const std::string& name : config.abandons)
-    text += translated("{}: abandons the gray release {}\n", key, name);
+  for (const std::string& name : config.gray_releases_to_abandon)
+    text += tr("{}: abandons the gray release {}\n", address, name);
   if (!config.published_format) {
-    text += translated("{}: new config in {} format\n", key, format);
+    text += tr("{}: new config in {} format\n", address, format);
   } else if (config.published_format != config.format) {
-    text += translated("{}: the format changes from {} to {}\n", key, to_string(*config.published_format), format);
+    text += tr("{}: the format changes from {} to {}\n", address, to_string(*config.published_format), format);
   }
   if (!config.secret || config.secret == config.published_secret) return text;
-  return text + (*config.secret ? translated("{}: becomes secret\n", key)
-                                : translated("{}: will no longer be secret; all readers will see its content\n", key));
+  return text + (*config.secret ? tr("{}: becomes secret\n", address)
+                                : tr("{}: will no longer be secret; all readers will see its content\n", address));
 }
 
 // An auditor gets no content of any config. Whether that of a closed request was secret is not known.
-std::string masked_config_text(const ShownConfig& config) {
-  const std::string key = config.key.to_string();
-  if (config.secret.value_or(false) || config.published_secret.value_or(false)) return hidden_diff(key);
-  return translated("{}: you do not have permission to see its content\n", key);
+std::string format_masked_config(const ProposedConfigDetails& config) {
+  const std::string address = config.address.to_string();
+  if (config.secret.value_or(false) || config.published_secret.value_or(false)) return secret_diff_placeholder(address);
+  return tr("{}: you do not have permission to see its content\n", address);
 }
 
-std::string config_text(const ShownConfig& config) {
-  const std::string key = config.key.to_string();
-  if (config.version != 0) {
-    return translated("{}: release {}\n", key, config.version) +
-           (config.masked ? masked_config_text(config) : printed_diff(config.diff.value_or("")));
+std::string format_proposed_config(const ProposedConfigDetails& config) {
+  const std::string address = config.address.to_string();
+  if (config.release_number != 0) {
+    return tr("{}: release {}\n", address, config.release_number) +
+           (config.masked ? format_masked_config(config) : render_diff(config.diff.value_or("")));
   }
   std::string text;
   if (config.outdated.value_or(false)) {
-    text = config.published_version == 0
-               ? translated("{}: deleted after the request was opened; update the change request\n", key)
-               : translated("{}: release {} was published after the request was opened; update the change request\n",
-                            key, config.published_version);
+    text = config.published_release == 0
+               ? tr("{}: deleted after the request was opened; update the change request\n", address)
+               : tr("{}: release {} was published after the request was opened; update the change request\n",
+                            address, config.published_release);
   }
-  const std::string others = changes_besides_text(config);
+  const std::string others = format_metadata_changes(config);
   text += others;
-  if (config.masked) return text + masked_config_text(config);
-  if (!config.diff) return text + translated("{}: the content is no longer kept\n", key);
-  if (!config.diff->empty()) return text + printed_diff(*config.diff);
-  return others.empty() ? text + translated("{}: no difference\n", key) : text;
+  if (config.masked) return text + format_masked_config(config);
+  if (!config.diff) return text + tr("{}: the content is no longer kept\n", address);
+  if (!config.diff->empty()) return text + render_diff(*config.diff);
+  return others.empty() ? text + tr("{}: no difference\n", address) : text;
 }
 
 // "#3 prod/shop/default/a.yaml:2 (outdated)", the line, and the comments of the thread.
-std::string thread_text(const ReviewEvent& first, const std::vector<ReviewEvent>& events) {
+std::string format_thread(const ReviewEvent& first, const std::vector<ReviewEvent>& events) {
   std::string text = fmt::format("#{}", first.id);
-  if (!first.key.empty()) text += " " + first.key;
+  if (!first.address.empty()) text += " " + first.address;
   if (first.line != 0) text += fmt::format(":{}", first.current_line != 0 ? first.current_line : first.line);
-  if (first.outdated) text += translated(" (outdated)");
-  if (!first.resolved_by.empty()) text += translated(" (resolved by {})", first.resolved_by);
+  if (first.outdated) text += tr(" (outdated)");
+  if (!first.resolved_by.empty()) text += tr(" (resolved by {})", first.resolved_by);
   text += '\n';
-  if (!first.quote.empty()) text += fmt::format("  > {}\n", visible(first.quote));
-  for (const ReviewEvent& each : events) {
-    if (each.what != "comment" || (&each != &first && (each.thread == 0 || each.thread != first.id))) continue;
-    text += fmt::format("  {} {}:\n", time_text(each.time), each.user);
+  if (!first.quote.empty()) text += fmt::format("  > {}\n", escape_for_terminal(first.quote));
+  for (const ReviewEvent& event : events) {
+    if (event.action != "comment" || (&event != &first && (event.thread == 0 || event.thread != first.id))) continue;
+    text += fmt::format("  {} {}:\n", format_display_time(event.time), event.user);
     // Indented, so that a comment cannot look like other output.
-    const std::string comment = escape_lines_for_terminal(each.text);
+    const std::string comment = escape_lines_for_terminal(event.text);
     for (const std::string_view line : split(comment, '\n'))
       text += fmt::format("    {}\n", line);
   }
   return text;
 }
 
-std::string threads_text(const std::vector<ReviewEvent>& events) {
+std::string format_threads(const std::vector<ReviewEvent>& events) {
   std::string text;
-  for (const ReviewEvent& each : events) {
-    if (each.what == "comment" && each.thread == 0) text += "\n" + thread_text(each, events);
+  for (const ReviewEvent& event : events) {
+    if (event.action == "comment" && event.thread == 0) text += "\n" + format_thread(event, events);
   }
   return text;
 }
 
-std::string events_text(const std::vector<ReviewEvent>& events) {
-  Table table(columns({"TIME", "USER", "WHAT", "ABOUT", "TEXT"}));
-  for (const ReviewEvent& each : events) {
-    if (each.what == "comment") continue;
-    table.add(cells(each.time, each.user, translated_word("event", each.what),
-                    each.line == 0 ? each.key : fmt::format("{}:{}", each.key, each.line), each.text));
+std::string format_review_events(const std::vector<ReviewEvent>& events) {
+  Table table(translate_headers({"TIME", "USER", "WHAT", "ABOUT", "TEXT"}));
+  for (const ReviewEvent& event : events) {
+    if (event.action == "comment") continue;
+    table.add_row(make_row(event.time, event.user, translate_term("event", event.action),
+                    event.line == 0 ? event.address : fmt::format("{}:{}", event.address, event.line), event.text));
   }
-  return table_text(table);
+  return render_table(table);
 }
 
 // Which configs still need approvals, unless that is all of them; and which cannot get them.
-std::string parts_text(const ChangeRequestWithContent& shown) {
-  const std::size_t others = shown.request.other_configs;
+std::string format_pending_approvals(const ChangeRequestWithContent& details) {
+  const std::size_t others = details.request.hidden_config_count;
   std::string text;
   if (others != 0) {
-    text += translated_plural(others, "it also has {} config that you cannot read\n",
+    text += tr_plural(others, "it also has {} config that you cannot read\n",
                               "it also has {} configs that you cannot read\n", others);
   }
-  if (shown.request.status != "open") return text;
+  if (details.request.status != "open") return text;
   std::vector<std::string> waiting;
-  for (const ShownConfig& config : shown.configs) {
-    if (config.approvals.size() < config.approvals_needed) waiting.push_back(config.key.to_string());
+  for (const ProposedConfigDetails& config : details.configs) {
+    if (config.approvals.size() < config.approvals_needed) waiting.push_back(config.address.to_string());
   }
-  if (waiting.empty() && !is_approved(shown.request)) {
-    text += translated("your part is approved; the other configs are still waiting for approval\n");
-  } else if (!waiting.empty() && waiting.size() < shown.configs.size()) {
-    text += translated("waiting for approvals: {}\n", list_text(waiting));
+  if (waiting.empty() && !is_approved(details.request)) {
+    text += tr("your part is approved; the other configs are still waiting for approval\n");
+  } else if (!waiting.empty() && waiting.size() < details.configs.size()) {
+    text += tr("waiting for approvals: {}\n", format_list(waiting));
   }
-  const auto stuck = std::ranges::find_if(shown.configs, [](const ShownConfig& each) { return each.lacks_approvers; });
-  if (stuck != shown.configs.end()) text += too_few_approvers_text(stuck->key, stuck->approvals_needed) + "\n";
+  const auto stuck = std::ranges::find_if(details.configs, [](const ProposedConfigDetails& config) { return config.insufficient_approvers; });
+  if (stuck != details.configs.end()) text += format_approver_shortage(stuck->address, stuck->approvals_needed) + "\n";
   return text;
 }
 
-std::string request_text(const ChangeRequestWithContent& shown) {
-  const ChangeRequest& request = shown.request;
-  std::string text = visible(request.title) + "\n" +
-                     translated("{}, {}\n", summary_of(request, shown.configs.size()), request_status(request));
+std::string format_change_request(const ChangeRequestWithContent& details) {
+  const ChangeRequest& request = details.request;
+  std::string text = escape_for_terminal(request.title) + "\n" +
+                     tr("{}, {}\n", summarize_change_request(request, details.configs.size()), request_status(request));
   if (!request.ignored_approvals.empty()) {
-    text += translated("not counted: {}, who have lost the permission to publish or to read what they approved\n",
-                       list_text(request.ignored_approvals));
+    text += tr("not counted: {}, who have lost the permission to publish or to read what they approved\n",
+                       format_list(request.ignored_approvals));
   }
-  if (!request.reviewers.empty()) text += translated("reviewers: {}\n", list_text(request.reviewers));
-  if (!request.approvals.empty()) text += translated("approved by: {}\n", list_text(request.approvals));
-  if (!shown.possible_approvers.empty()) text += translated("can approve: {}\n", list_text(shown.possible_approvers));
-  text += parts_text(shown);
-  if (request.published_revision != 0) text += translated("published in revision {}\n", request.published_revision);
+  if (!request.reviewers.empty()) text += tr("reviewers: {}\n", format_list(request.reviewers));
+  if (!request.approvals.empty()) text += tr("approved by: {}\n", format_list(request.approvals));
+  if (!details.possible_approvers.empty()) text += tr("can approve: {}\n", format_list(details.possible_approvers));
+  text += format_pending_approvals(details);
+  if (request.published_revision != 0) text += tr("published in revision {}\n", request.published_revision);
   if (!request.description.empty()) text += fmt::format("\n{}\n", escape_lines_for_terminal(request.description));
   text += '\n';
-  if (shown.summary && !shown.summary->keys.empty()) text += key_summary_text(*shown.summary) + "\n";
-  for (const ShownConfig& config : shown.configs)
-    text += config_text(config);
-  return text + threads_text(shown.events) + "\n" + events_text(shown.events);
+  if (details.summary && !details.summary->keys.empty()) text += format_key_summary(*details.summary) + "\n";
+  for (const ProposedConfigDetails& config : details.configs)
+    text += format_proposed_config(config);
+  return text + format_threads(details.events) + "\n" + format_review_events(details.events);
 }
 
 // The event that has paused or abandoned the latest gray release of the current contents; null if there is none.
-const ReviewEvent* stop_of_gray_release(const ChangeRequestWithContent& shown) {
+const ReviewEvent* find_gray_stop_event(const ChangeRequestWithContent& details) {
   const ReviewEvent* stop = nullptr;
-  for (const ReviewEvent& each : shown.events) {
-    if (each.what.starts_with("gray") && each.revision == shown.request.revision)
-      stop = each.what == "gray" ? nullptr : &each;
+  for (const ReviewEvent& event : details.events) {
+    if (event.action.starts_with("gray") && event.revision == details.request.revision)
+      stop = event.action == "gray" ? nullptr : &event;
   }
   return stop;
 }
 
 // The command that an open change request needs next.
-std::string next_command(const ChangeRequestWithContent& shown) {
-  const ChangeRequest& request = shown.request;
-  for (const ShownConfig& config : shown.configs) {
+std::string next_command_hint(const ChangeRequestWithContent& details) {
+  const ChangeRequest& request = details.request;
+  for (const ProposedConfigDetails& config : details.configs) {
     if (config.outdated.value_or(false)) {
-      return translated("to update it: config-center change update {} {} --file FILE", request.number,
-                        config.key.to_string());
+      return tr("to update it: config-center change update {} {} --file FILE", request.number,
+                        config.address.to_string());
     }
   }
-  if (const ReviewEvent* const stop = stop_of_gray_release(shown)) {
-    return translated("its gray release was stopped ({}); check the cause before you publish it", visible(stop->text));
+  if (const ReviewEvent* const stop = find_gray_stop_event(details)) {
+    return tr("its gray release was stopped ({}); check the cause before you publish it", escape_for_terminal(stop->text));
   }
-  for (const std::string& name : request.gray) {
-    if (start_of_rollout(name))
-      return translated("it is rolling out as {}; to follow it: config-center gray list", name);
+  for (const std::string& name : request.gray_names) {
+    if (parse_rollout_revision(name))
+      return tr("it is rolling out as {}; to follow it: config-center gray list", name);
   }
-  const auto needs_approval = [](const ShownConfig& config) {
+  const auto needs_approval = [](const ProposedConfigDetails& config) {
     return config.approvals.size() < config.approvals_needed;
   };
-  if (request.other_configs != 0 && std::ranges::none_of(shown.configs, needs_approval))
-    return translated("it must be published by a user or pipeline with permission for all its configs");
+  if (request.hidden_config_count != 0 && std::ranges::none_of(details.configs, needs_approval))
+    return tr("it must be published by a user or pipeline with permission for all its configs");
   // With --if-match, it would also approve parts for which the user gets a role until then.
-  if (request.other_configs != 0)
-    return translated("to approve your part: config-center change approve {}", request.number);
-  return is_approved(request) ? translated("to publish it: config-center change publish {} --if-match {}",
+  if (request.hidden_config_count != 0)
+    return tr("to approve your part: config-center change approve {}", request.number);
+  return is_approved(request) ? tr("to publish it: config-center change publish {} --if-match {}",
                                            request.number, request.revision)
-                              : translated("to approve it: config-center change approve {} --if-match {}",
+                              : tr("to approve it: config-center change approve {} --if-match {}",
                                            request.number, request.revision);
 }
 
 Result<> show_change(Session& session, const ChangeOptions& options) {
-  TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
-  if (shown.request.status == "open" && session.output == Output::table) session.notice = next_command(shown);
-  return session.print(shown.json, [&] { return request_text(shown); });
+  TRY(const auto details, session.call(contract::kReadChangeRequest, {options.number}));
+  if (details.request.status == "open" && session.output_format == OutputFormat::table) session.notices = next_command_hint(details);
+  return session.print(details.json, [&] { return format_change_request(details); });
 }
 
 // --- reviews ---
 
 // "prod/shop/default/application.yaml:12", or without a line.
-void put_place(const std::string& on, contract::Review& review) {
-  review.key = on;
-  const std::size_t colon = on.rfind(':');
+void set_review_location(const std::string& comment_location, contract::ReviewRequest& review) {
+  review.address = comment_location;
+  const std::size_t colon = comment_location.rfind(':');
   if (colon == std::string::npos) return;
-  const auto line = parse_uint(on.substr(colon + 1), "line");
+  const auto line = parse_uint(comment_location.substr(colon + 1), "line");
   if (!line) return;
-  review.key.resize(colon);
+  review.address.resize(colon);
   review.line = static_cast<std::uint32_t>(std::min<std::uint64_t>(*line, UINT32_MAX));
 }
 
@@ -370,49 +370,49 @@ void put_place(const std::string& on, contract::Review& review) {
 Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions& options,
                                           std::vector<std::string>& configs) {
   if (options.if_match) return *options.if_match;
-  if (!input_is_terminal()) {
-    return wrong_usage(
-        translated("specify the revision that you reviewed with --if-match REVISION. To find it: config-center change "
+  if (!is_stdin_tty()) {
+    return usage_error(
+        tr("specify the revision that you reviewed with --if-match REVISION. To find it: config-center change "
                    "show {} -o json",
                    options.number));
   }
-  TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
-  fmt::print(stderr, "{}", request_text(shown));
-  TRYV(session.confirm(translated("approve change request {}", options.number)));
-  for (const ShownConfig& config : shown.configs) {
-    if (!config.masked || config.remove) configs.push_back(config.key.to_string());
+  TRY(const auto details, session.call(contract::kReadChangeRequest, {options.number}));
+  fmt::print(stderr, "{}", format_change_request(details));
+  TRYV(session.confirm(tr("approve change request {}", options.number)));
+  for (const ProposedConfigDetails& config : details.configs) {
+    if (!config.masked || config.remove) configs.push_back(config.address.to_string());
   }
-  return shown.request.revision;
+  return details.request.revision;
 }
 
-std::string review_text(std::string_view verdict, const std::string& request) {
-  if (verdict == "comment") return translated("commented on {}\n", request);
-  if (verdict == "resolve") return translated("resolved the comment in {}\n", request);
-  if (verdict == "unresolve") return translated("reopened the comment in {}\n", request);
-  if (verdict == "approve") return translated("approved {}\n", request);
-  if (verdict == "send_back") return translated("sent back {}\n", request);
-  return translated("withdrew {}\n", request);
+std::string format_review_result(std::string_view verdict, const std::string& request) {
+  if (verdict == "comment") return tr("commented on {}\n", request);
+  if (verdict == "resolve") return tr("resolved the comment in {}\n", request);
+  if (verdict == "unresolve") return tr("reopened the comment in {}\n", request);
+  if (verdict == "approve") return tr("approved {}\n", request);
+  if (verdict == "send_back") return tr("sent back {}\n", request);
+  return tr("withdrew {}\n", request);
 }
 
-Result<> review(Session& session, const ChangeOptions& options, std::string_view verdict) {
+Result<> submit_review(Session& session, const ChangeOptions& options, std::string_view verdict) {
   std::optional<std::uint64_t> seen = options.if_match;
   std::vector<std::string> configs;
   if (verdict == "approve") {
     TRY(seen, revision_to_approve(session, options, configs));
   }
-  contract::Review wanted{.request = contract::seen_at(options.number, seen),
+  contract::ReviewRequest body{.request = contract::make_change_request_ref(options.number, seen),
                           .verdict = std::string(verdict),
                           .text = options.text,
                           .thread = options.thread,
                           .configs = std::move(configs)};
-  put_place(options.on, wanted);
-  TRY(const auto request, session.call(contract::kReviewChangeRequest, wanted));
-  return session.print(request.json, [&] { return review_text(verdict, summary_of(request)); });
+  set_review_location(options.comment_location, body);
+  TRY(const auto request, session.call(contract::kReviewChangeRequest, body));
+  return session.print(request.json, [&] { return format_review_result(verdict, summarize_change_request(request)); });
 }
 
-Result<> withdraw(Session& session, const ChangeOptions& options) {
-  TRYV(session.confirm(translated("withdraw change request {}", options.number)));
-  return review(session, options, "withdraw");
+Result<> withdraw_change(Session& session, const ChangeOptions& options) {
+  TRYV(session.confirm(tr("withdraw change request {}", options.number)));
+  return submit_review(session, options, "withdraw");
 }
 
 // --- publish ---
@@ -420,79 +420,79 @@ Result<> withdraw(Session& session, const ChangeOptions& options) {
 // Shows contents of other users that are not approved, and asks for confirmation.
 Result<std::uint64_t> revision_to_publish(Session& session, const ChangeOptions& options) {
   if (options.if_match) return *options.if_match;
-  TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
-  const ChangeRequest& request = shown.request;
+  TRY(const auto details, session.call(contract::kReadChangeRequest, {options.number}));
+  const ChangeRequest& request = details.request;
   const Revision revision = request.revision;
   if (request.status != "open" || !request.approvals.empty()) return revision;
-  if (!is_approved(request) && session.emergency.empty()) return revision;  // the server refuses it with the reason
+  if (!is_approved(request) && session.emergency_reason.empty()) return revision;  // the server refuses it with the reason
   TRY(const auto caller, session.call(contract::kWhoAmI));
-  const auto is_own = [&](const ShownConfig& config) { return config.author == caller.name; };
-  if (std::ranges::all_of(shown.configs, is_own)) return revision;
-  if (input_is_terminal() && !session.yes) fmt::print(stderr, "{}", request_text(shown));
-  TRYV(session.confirm(translated("publish change request {}, which has no approval", options.number)));
+  const auto is_own = [&](const ProposedConfigDetails& config) { return config.author == caller.name; };
+  if (std::ranges::all_of(details.configs, is_own)) return revision;
+  if (is_stdin_tty() && !session.assume_yes) fmt::print(stderr, "{}", format_change_request(details));
+  TRYV(session.confirm(tr("publish change request {}, which has no approval", options.number)));
   return revision;
 }
 
-Result<> start_gray(Session& session, const ChangeOptions& options, const contract::PublishChangeRequest& wanted) {
-  TRY(const auto request, session.call(contract::kPublishChangeRequestLater, wanted));
-  if (request.selects_no_instance) warn_of_no_instance(session, options.gray);
-  session.add_notice(translated("to publish it to all instances: config-center change publish {}", options.number));
+Result<> start_gray(Session& session, const ChangeOptions& options, const contract::PublishChangeRequest& body) {
+  TRY(const auto request, session.call(contract::kPublishChangeRequestLater, body));
+  if (request.selects_no_instance) warn_no_matching_instances(session, options.gray);
+  session.add_notice(tr("to publish it to all instances: config-center change publish {}", options.number));
   return session.print(request.json, [&] {
-    return translated("started the gray release {} of {}\n", options.gray, summary_of(request));
+    return tr("started the gray release {} of {}\n", options.gray, summarize_change_request(request));
   });
 }
 
-Result<> publish_request_now(Session& session, const contract::PublishChangeRequest& wanted) {
-  TRY(const http::ClientResponse response, session.call(client::request_of(contract::kPublishChangeRequest, wanted)));
-  if (response.status != contract::kRollingOut.status) {
-    TRY(const auto committed, client::response_of(contract::kPublishChangeRequestNow, response));
-    return print_commit(session, committed);
+Result<> publish_request_now(Session& session, const contract::PublishChangeRequest& body) {
+  TRY(const http::ClientResponse response, session.call(client::make_request(contract::kPublishChangeRequest, body)));
+  if (response.status != contract::kRolloutStartedResponse.status) {
+    TRY(const auto committed, client::parse_response(contract::kPublishChangeRequestNow, response));
+    return await_and_print_commit(session, committed);
   }
-  TRY(const auto request, client::response_of(contract::kPublishChangeRequestLater, response));
-  client::Received<contract::Committed> commit{};
+  TRY(const auto request, client::parse_response(contract::kPublishChangeRequestLater, response));
+  client::ParsedResponse<contract::CommitResponse> commit{};
   commit.rollout = request.rollout;
   commit.revision = request.rollout.value().revision;
   for (const ProposedConfig& config : request.configs) {
-    commit.published.push_back({.key = config.key.to_string(),
-                                .version = config.version,
+    commit.published.push_back({.address = config.address.to_string(),
+                                .release_number = config.release_number,
                                 .revision = commit.revision,
                                 .md5 = {},
                                 .sha256 = {},
                                 .deleted = config.remove});
   }
-  return print_commit(session, std::move(commit));
+  return await_and_print_commit(session, std::move(commit));
 }
 
 Result<> publish_change(Session& session, const ChangeOptions& options) {
   if (options.unschedule) {
     TRY(const auto request, session.call(contract::kUnscheduleChangeRequest, {options.number}));
-    return session.print(request.json, [&] { return translated("unscheduled {}\n", summary_of(request)); });
+    return session.print(request.json, [&] { return tr("unscheduled {}\n", summarize_change_request(request)); });
   }
-  TRY(const contract::GrayTargeting targeting, targeting_of(options.targeting, true));
+  TRY(const contract::GrayTargeting targeting, build_gray_targeting(options.targeting, true));
   if (options.gray.empty() && !targeting.is_empty())
-    return wrong_usage(translated("--percent, --label, --address and --steps require --gray NAME"));
+    return usage_error(tr("--percent, --label, --address and --steps require --gray NAME"));
   if (!options.gray.empty() && targeting.is_empty())
-    return wrong_usage(translated("--gray NAME requires --percent, --label, --address or --steps"));
-  contract::PublishChangeRequest wanted{.request = {}, .comment = options.text};
+    return usage_error(tr("--gray NAME requires --percent, --label, --address or --steps"));
+  contract::PublishChangeRequest body{.request = {}, .comment = options.text};
   if (!options.at.empty()) {
-    TRY(wanted.at, parse_time_option(options.at, SystemClock().wall(), Relative::after_now));
+    TRY(body.publish_at, parse_time_option(options.at, SystemClock().wall_time(), TimeDirection::future));
   }
   TRY(const std::uint64_t seen, revision_to_publish(session, options));
-  wanted.request = contract::seen_at(options.number, seen);
+  body.request = contract::make_change_request_ref(options.number, seen);
   if (!options.gray.empty()) {
-    wanted.gray = {.name = options.gray, .targeting = targeting};
-    return start_gray(session, options, wanted);
+    body.gray = {.name = options.gray, .targeting = targeting};
+    return start_gray(session, options, body);
   }
-  if (!wanted.at) return publish_request_now(session, wanted);
-  TRY(const auto request, session.call(contract::kPublishChangeRequestLater, wanted));
+  if (!body.publish_at) return publish_request_now(session, body);
+  TRY(const auto request, session.call(contract::kPublishChangeRequestLater, body));
   return session.print(
-      request.json, [&] { return translated("to be published at {}: {}\n", cell(request.due), summary_of(request)); });
+      request.json, [&] { return tr("to be published at {}: {}\n", to_cell(request.publish_at), summarize_change_request(request)); });
 }
 
-void add_contents(CLI::App& command, ChangeOptions& options) {
+void add_content_options(CLI::App& command, ChangeOptions& options) {
   command
       .add_option(
-          "key", options.keys,
+          "key", options.addresses,
           "Configs whose drafts to publish: environment/application/cluster/name, or a pattern: 'prod/shop/*/*'")
       ->type_name("CONFIG");
   command.add_option("-f,--file", options.file, "New content of a single config, instead of its draft")
@@ -504,7 +504,7 @@ void add_contents(CLI::App& command, ChangeOptions& options) {
       ->check(one_of(format_names()))
       ->type_name("FORMAT");
   command.add_flag("--secret", options.secret, "With --file: make the config secret");
-  add_empty(command, options.empty);
+  add_allow_empty_flag(command, options.allow_empty);
   command.add_flag("--force", options.force, "Let a pipeline overwrite manual changes");
 }
 
@@ -514,107 +514,107 @@ void add_reviewer_option(CLI::App& command, ChangeOptions& options) {
       ->type_name("USER");
 }
 
-CLI::App* add_numbered(CLI::App& group, const std::string& name, const std::string& meaning, ChangeOptions& options) {
-  CLI::App* command = add_command(group, name, meaning);
+CLI::App* add_numbered_command(CLI::App& group, const std::string& name, const std::string& description, ChangeOptions& options) {
+  CLI::App* command = add_command(group, name, description);
   command->add_option("number", options.number, "Change request number")
       ->required()
-      ->check(positive())
+      ->check(positive_integer())
       ->type_name("NUMBER");
   return command;
 }
 
-void add_reviews(CLI::App& group, Session& session, const std::shared_ptr<ChangeOptions>& options) {
-  constexpr auto kSeen = "Revision that you reviewed, from change show";
-  CLI::App* command = add_numbered(group, "comment", "Comment on a change request, or on a line of a config", *options);
+void add_review_commands(CLI::App& group, Session& session, const std::shared_ptr<ChangeOptions>& options) {
+  constexpr auto kIfMatchHelp = "Revision that you reviewed, from change show";
+  CLI::App* command = add_numbered_command(group, "comment", "Comment on a change request, or on a line of a config", *options);
   command->add_option("text", options->text, "Comment text")->required()->type_name("TEXT");
-  command->add_option("--on", options->on, "Config in the change request, and a line of its new content")
+  command->add_option("--on", options->comment_location, "Config in the change request, and a line of its new content")
       ->type_name("CONFIG[:LINE]");
   command->add_option("--reply-to", options->thread, "Comment number, from change show")
-      ->check(positive())
+      ->check(positive_integer())
       ->excludes("--on")
       ->type_name("COMMENT");
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center change comment 12 \"What is it for?\"",
       "config-center change comment 12 \"50 is too many\" --on prod/shop/default/application.yaml:2",
       "config-center change comment 12 \"Now 20\" --reply-to 3",
   }));
-  on_run(*command, session, [&session, options] { return review(session, *options, "comment"); });
+  set_handler(*command, session, [&session, options] { return submit_review(session, *options, "comment"); });
 
-  command = add_numbered(group, "resolve", "Mark a comment and its replies as resolved", *options);
+  command = add_numbered_command(group, "resolve", "Mark a comment and its replies as resolved", *options);
   command->add_option("comment", options->thread, "Comment number, from change show")
       ->required()
-      ->check(positive())
+      ->check(positive_integer())
       ->type_name("COMMENT");
   command->add_flag("--undo", options->undo, "Mark them as unresolved");
-  command->footer(examples({"config-center change resolve 12 3"}));
-  on_run(*command, session,
-         [&session, options] { return review(session, *options, options->undo ? "unresolve" : "resolve"); });
+  command->footer(format_examples({"config-center change resolve 12 3"}));
+  set_handler(*command, session,
+         [&session, options] { return submit_review(session, *options, options->undo ? "unresolve" : "resolve"); });
 
-  command = add_numbered(group, "approve", "Approve another user's change request", *options);
+  command = add_numbered_command(group, "approve", "Approve another user's change request", *options);
   command->add_option("-m,--message", options->text, "A comment")->type_name("TEXT");
-  add_if_match(*command, options->if_match, kSeen);
-  command->footer(examples({
+  add_if_match_option(*command, options->if_match, kIfMatchHelp);
+  command->footer(format_examples({
       "config-center change approve 12                  shows the changes and asks for confirmation",
       "config-center change approve 12 --if-match 57    approves exactly this revision",
   }));
-  on_run(*command, session, [&session, options] { return review(session, *options, "approve"); });
+  set_handler(*command, session, [&session, options] { return submit_review(session, *options, "approve"); });
 
-  command = add_numbered(group, "send-back", "Request changes from the author; dismisses existing approvals", *options);
+  command = add_numbered_command(group, "send-back", "Request changes from the author; dismisses existing approvals", *options);
   command->add_option("-m,--message", options->text, "What needs to change")->required()->type_name("TEXT");
-  command->footer(examples({"config-center change send-back 12 -m \"the port is taken\""}));
-  on_run(*command, session, [&session, options] { return review(session, *options, "send_back"); });
+  command->footer(format_examples({"config-center change send-back 12 -m \"the port is taken\""}));
+  set_handler(*command, session, [&session, options] { return submit_review(session, *options, "send_back"); });
 
-  command = add_numbered(group, "withdraw", "Close a change request without publishing; drafts are kept", *options);
+  command = add_numbered_command(group, "withdraw", "Close a change request without publishing; drafts are kept", *options);
   command->add_option("-m,--message", options->text, "Reason for withdrawing")->type_name("TEXT");
-  add_yes(*command, session);
-  command->footer(examples({"config-center change withdraw 12 --yes"}));
-  on_run(*command, session, [&session, options] { return withdraw(session, *options); });
+  add_yes_flag(*command, session);
+  command->footer(format_examples({"config-center change withdraw 12 --yes"}));
+  set_handler(*command, session, [&session, options] { return withdraw_change(session, *options); });
 }
 
 }  // namespace
 
-void add_change(CLI::App& root, Session& session) {
+void add_change_request_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ChangeOptions>();
   CLI::App* group =
       add_command(root, "change", "Review config changes and publish them together")->require_subcommand(1);
-  group->footer(examples({
+  group->footer(format_examples({
       "config-center draft save prod/shop/default/application.yaml --file application.yaml",
       "config-center change open prod/shop/default/application.yaml --title \"Raise pool size\"",
       "config-center change publish 12",
   }));
 
   CLI::App* command = add_command(*group, "open", "Open a change request from drafts, a file, or configs to delete");
-  add_contents(*command, *options);
+  add_content_options(*command, *options);
   add_reviewer_option(*command, *options);
   command->add_option("-t,--title", options->title, "Title of the change request")->required()->type_name("TITLE");
   command->add_option("-d,--description", options->description, "Why the change is needed, and notes for reviewers")
       ->type_name("TEXT");
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center change open prod/shop/default/application.yaml --title \"Raise pool size\"",
       "config-center change open 'prod/shop/*/*' --delete prod/shop/default/old.yaml -t \"Release 2.1\"",
       "config-center change open prod/shop/default/log.yaml --file log.yaml -t \"Less logging\" -r zhang",
   }));
-  on_run(*command, session, [&session, options] { return open_change(session, *options); });
+  set_handler(*command, session, [&session, options] { return open_change(session, *options); });
 
   command = add_command(*group, "list", "List change requests, newest first");
-  command->add_option("where", options->where, "environment[/application]; default: all")->type_name("WHERE");
+  command->add_option("where", options->scope, "environment[/application]; default: all")->type_name("WHERE");
   command->add_option("--status", options->status, "Filter by status; default: open and sent back")
       ->check(one_of({"open", "sent-back", "published", "withdrawn", "all"}))
       ->type_name("STATUS");
   command->add_option("--author", options->author, "Only those opened by this user")->type_name("USER");
   command->add_flag("--waiting", options->waiting, "Only those awaiting your review or sent back to you");
   add_page_options(*command, options->page);
-  command->footer(examples({"config-center change list", "config-center change list --waiting",
+  command->footer(format_examples({"config-center change list", "config-center change list --waiting",
                             "config-center change list prod/shop --status all"}));
-  on_run(*command, session, [&session, options] { return list_changes(session, *options); });
+  set_handler(*command, session, [&session, options] { return list_changes(session, *options); });
 
-  command = add_numbered(*group, "show", "Show the changes and comments", *options);
-  command->footer(examples({"config-center change show 12", "config-center change show 12 -o json"}));
-  on_run(*command, session, [&session, options] { return show_change(session, *options); });
+  command = add_numbered_command(*group, "show", "Show the changes and comments", *options);
+  command->footer(format_examples({"config-center change show 12", "config-center change show 12 -o json"}));
+  set_handler(*command, session, [&session, options] { return show_change(session, *options); });
 
   command =
-      add_numbered(*group, "update", "Replace or add configs, or change the title; requires a new review", *options);
-  add_contents(*command, *options);
+      add_numbered_command(*group, "update", "Replace or add configs, or change the title; requires a new review", *options);
+  add_content_options(*command, *options);
   command->add_option("--without", options->without, "Remove this config from the change request; may be repeated")
       ->allow_extra_args(false)
       ->type_name("CONFIG");
@@ -625,17 +625,17 @@ void add_change(CLI::App& root, Session& session) {
   command->add_option("--without-reviewer", options->without_reviewers, "Remove this reviewer; may be repeated")
       ->allow_extra_args(false)
       ->type_name("USER");
-  add_if_match(*command, options->if_match, "Only if the content is still at this revision");
-  command->footer(examples({
+  add_if_match_option(*command, options->if_match, "Only if the content is still at this revision");
+  command->footer(format_examples({
       "config-center change update 12 prod/shop/default/application.yaml     picks up the latest draft",
       "config-center change update 12 --without prod/shop/default/log.yaml   leaves this config as it is published",
       "config-center change update 12                                        asks for another review",
   }));
-  on_run(*command, session, [&session, options] { return update_change(session, *options); });
+  set_handler(*command, session, [&session, options] { return update_change(session, *options); });
 
-  add_reviews(*group, session, options);
+  add_review_commands(*group, session, options);
 
-  command = add_numbered(*group, "publish", "Publish all changes in one revision, now or at a given time", *options);
+  command = add_numbered_command(*group, "publish", "Publish all changes in one revision, now or at a given time", *options);
   command->add_option("--at", options->at, "Time, or a duration from now: 2026-12-24T22:00 (local), 2h")
       ->type_name("TIME");
   command->add_flag("--unschedule", options->unschedule, "Cancel the scheduled publish")->excludes("--at");
@@ -645,20 +645,20 @@ void add_change(CLI::App& root, Session& session) {
       ->excludes("--at")
       ->excludes("--unschedule")
       ->type_name("NAME");
-  add_targeting(*command, options->targeting);
+  add_targeting_options(*command, options->targeting);
   command->add_option("-m,--message", options->text, "Message for the history; default: the title")->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the content is still at this revision");
-  add_no_wait(*command, session);
-  add_emergency(*command, session);
-  add_yes(*command, session);
-  command->footer(examples({
+  add_if_match_option(*command, options->if_match, "Only if the content is still at this revision");
+  add_no_wait_flag(*command, session);
+  add_emergency_option(*command, session);
+  add_yes_flag(*command, session);
+  command->footer(format_examples({
       "config-center change publish 12",
       "config-center change publish 12 --at 2026-12-24T22:00",
       "config-center change publish 12 --gray canary --percent 20",
       "config-center change publish 12 --gray canary --steps 5%,25%,100% --every 30m --then-promote",
       "config-center change publish 12 --emergency \"the shop is down\"",
   }));
-  on_run(*command, session, [&session, options] { return publish_change(session, *options); });
+  set_handler(*command, session, [&session, options] { return publish_change(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -30,198 +30,198 @@ namespace cc::cli {
 namespace {
 
 struct DraftOptions {
-  std::vector<std::string> keys;
-  std::string key, file, format, message, where;
-  std::optional<std::uint64_t> if_match, draft_revision, base_version;
-  ChangeRequestOption change_request;
-  bool force = false, empty = false;
+  std::vector<std::string> addresses;
+  std::string address, file, format, message, scope;
+  std::optional<std::uint64_t> if_match, draft_revision, base_release;
+  ChangeRequestOptions change_request;
+  bool force = false, allow_empty = false;
   ListOptions page;
   ReadConsistency read_consistency;
 };
 
 // For --dry-run: returns the error that the server would return.
-Result<> check_draft(Session& session, const DraftOptions& options, const ConfigKey& key) {
-  TRY(const http::ClientResponse draft, session.send(client::request_of(contract::kReadDraft, {key})));
-  if (draft.status >= 400 && draft.status != 404) return fail(session.error_of_answer(draft));
-  if (draft.status == 404) TRYV(session.call(contract::kReadEnvironment, {key.environment}));
+Result<> check_draft(Session& session, const DraftOptions& options, const ConfigAddress& address) {
+  TRY(const http::ClientResponse draft, session.send(client::make_request(contract::kReadDraft, {address})));
+  if (draft.status >= 400 && draft.status != 404) return fail(session.to_error(draft));
+  if (draft.status == 404) TRYV(session.call(contract::kReadEnvironment, {address.environment}));
   const std::string revision(draft.status == 404 ? "" : draft.header("X-Config-Revision"));
-  if (!options.if_match && !options.force) TRYV(check_draft_is_own(session, key));
-  return check_draft_revision(options.key, revision, options.if_match);
+  if (!options.if_match && !options.force) TRYV(check_draft_ownership(session, address));
+  return check_draft_revision(options.address, revision, options.if_match);
 }
 
 // Adds advice on --force to a conflict with another user's draft.
 template <class Outcome>
-Result<Outcome> with_way_out(Result<Outcome> outcome) {
+Result<Outcome> add_force_advice(Result<Outcome> outcome) {
   if (!outcome && outcome.error().code == Code::conflict)
     outcome = fail(std::move(outcome).error().with_advice(
-        translated(" (--if-match REVISION), or replace any draft with --force")));
+        tr(" (--if-match REVISION), or replace any draft with --force")));
   return outcome;
 }
 
-Result<> save(Session& session, const DraftOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
-  TRY(std::string content, read_content(options.file, options.empty));
-  TRYV(confirm_new_application(session, key));
+Result<> run_draft_save(Session& session, const DraftOptions& options) {
+  TRY(const ConfigAddress address, parse_config_address(options.address));
+  TRY(std::string content, read_content(options.file, options.allow_empty));
+  TRYV(confirm_new_application(session, address));
   if (session.dry_run) {
-    TRYV(check_draft(session, options, key));
-    return session.print_dry_run(translated("save the draft of {} ({} bytes)", options.key, content.size()));
+    TRYV(check_draft(session, options, address));
+    return session.print_dry_run(tr("save the draft of {} ({} bytes)", options.address, content.size()));
   }
   TRY(const auto format, parse_format_option(options.format));
   TRY(const auto draft,
-      with_way_out(session.call(contract::kSaveDraft, {.key = key,
+      add_force_advice(session.call(contract::kSaveDraft, {.address = address,
                                                        .content = std::move(content),
                                                        .format = format,
-                                                       .base_version = options.base_version,
-                                                       .may_be_empty = options.empty,
+                                                       .base_release = options.base_release,
+                                                       .allow_empty = options.allow_empty,
                                                        .force = options.force,
-                                                       .precondition = {etag_of(options.if_match), {}}})));
+                                                       .precondition = {format_etag(options.if_match), {}}})));
   if (draft.problem)
-    session.notice =
-        translated("warning: the draft cannot be published as is: {}", translated_error(draft.problem->error));
-  print_warnings(session, draft.key, draft.warnings);
+    session.notices =
+        tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
+  report_warnings(session, draft.address, draft.warnings);
   return session.print(draft.json, [&] {
-    const std::string saved = draft.base_version == 0
-                                  ? translated("saved the draft of {}: revision {}\n", options.key, draft.revision)
-                                  : translated("saved the draft of {}, based on release {}: revision {}\n", options.key,
-                                               draft.base_version, draft.revision);
-    return saved + translated("to see the changes: config-center diff {}\n", options.key);
+    const std::string saved = draft.base_release == 0
+                                  ? tr("saved the draft of {}: revision {}\n", options.address, draft.revision)
+                                  : tr("saved the draft of {}, based on release {}: revision {}\n", options.address,
+                                               draft.base_release, draft.revision);
+    return saved + tr("to see the changes: config-center diff {}\n", options.address);
   });
 }
 
 Result<> show_draft(Session& session, const DraftOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
-  TRY(const http::ClientResponse answer,
-      session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), options.read_consistency)));
-  if (is_masked(answer) && session.output == Output::table) return fail(reveal_required(options.key));
-  if (is_masked(answer)) session.add_notice(reveal_required(options.key).message);
-  return session.print({{"key", options.key},
-                        {"format", answer.header("X-Config-Format")},
-                        {"base_version", answer.header("X-Config-Base-Version")},
-                        {"etag", answer.header("ETag")},
-                        {"masked", is_masked(answer)},
-                        {"content", answer.body}},
-                       [&] { return for_output(answer.body); });
+  TRY(const ConfigAddress address, parse_config_address(options.address));
+  TRY(const http::ClientResponse response,
+      session.call(client::with_consistency(client::make_request(contract::kReadDraft, {address}), options.read_consistency)));
+  if (is_masked(response) && session.output_format == OutputFormat::table) return fail(reveal_required_error(options.address));
+  if (is_masked(response)) session.add_notice(reveal_required_error(options.address).message);
+  return session.print({{"key", options.address},
+                        {"format", response.header("X-Config-Format")},
+                        {"base_version", response.header("X-Config-Base-Version")},
+                        {"etag", response.header("ETag")},
+                        {"masked", is_masked(response)},
+                        {"content", response.body}},
+                       [&] { return escape_if_tty(response.body); });
 }
 
-Result<> discard(Session& session, const DraftOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
-  const std::string what = translated("discard the draft of {}", options.key);
+Result<> run_draft_discard(Session& session, const DraftOptions& options) {
+  TRY(const ConfigAddress address, parse_config_address(options.address));
+  const std::string action = tr("discard the draft of {}", options.address);
   if (session.dry_run) {
-    TRYV(session.call(client::request_of(contract::kReadDraft, {key})));
-    TRYV(check_draft(session, options, key));
-    return session.print_dry_run(what);
+    TRYV(session.call(client::make_request(contract::kReadDraft, {address})));
+    TRYV(check_draft(session, options, address));
+    return session.print_dry_run(action);
   }
-  TRYV(session.confirm(what));
+  TRYV(session.confirm(action));
   TRY(const auto discarded,
-      with_way_out(session.call(contract::kDiscardDraft,
-                                {.key = key, .force = options.force, .if_match = etag_of(options.if_match)})));
-  return session.print(discarded.json, [&] { return translated("discarded the draft of {}\n", options.key); });
+      add_force_advice(session.call(contract::kDiscardDraft,
+                                {.address = address, .force = options.force, .if_match = format_etag(options.if_match)})));
+  return session.print(discarded.json, [&] { return tr("discarded the draft of {}\n", options.address); });
 }
 
 Result<> list_drafts(Session& session, const DraftOptions& options) {
-  TRY(const Where where, parse_where(options.where));
-  TRY(const auto drafts, session.list(contract::kListDrafts, {.where = where}, options.page, options.read_consistency));
+  TRY(const AddressFilter scope, parse_address_filter(options.scope));
+  TRY(const auto drafts, session.list_all(contract::kListDrafts, {.filter = scope}, options.page, options.read_consistency));
   return session.print_list(
-      drafts, columns({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
-      [](const Draft& each) {
-        return cells(each.key, to_string(each.format), each.base_version, each.revision, format_size(each.size),
-                     each.author, each.time);
+      drafts, translate_headers({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
+      [](const Draft& draft) {
+        return make_row(draft.address, to_string(draft.format), draft.base_release, draft.revision, format_size(draft.size),
+                     draft.author, draft.time);
       },
-      translated("no drafts"));
+      tr("no drafts"));
 }
 
 Result<> publish_draft(Session& session, const DraftOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
-  const contract::ConfigToPublish config{.key = key,
+  TRY(const ConfigAddress address, parse_config_address(options.address));
+  const contract::PublishConfigRequest config{.address = address,
                                          .comment = options.message,
-                                         .from = contract::kFromDraft,
+                                         .content_source = contract::kFromDraft,
                                          .draft_revision = options.draft_revision,
                                          .force = options.force,
-                                         .precondition = {etag_of(options.if_match), {}}};
+                                         .precondition = {format_etag(options.if_match), {}}};
   if (session.dry_run) {
-    TRY(const http::ClientResponse draft, session.call(client::request_of(contract::kReadDraft, {key})));
-    TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
-    return print_planned_release(session, translated("publish the draft of {}", options.key), key, draft);
+    TRY(const http::ClientResponse draft, session.call(client::make_request(contract::kReadDraft, {address})));
+    TRYV(session.send_dry_run(client::make_request(contract::kPublishConfig, config)));
+    return print_release_preview(session, tr("publish the draft of {}", options.address), address, draft);
   }
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
-  return print_published(session, outcome);
+  return await_and_print_publish(session, outcome);
 }
 
 // Publishes the current drafts in one revision.
 Result<> publish_drafts(Session& session, const DraftOptions& options) {
-  contract::ConfigWrites writes{.configs = {}, .comment = options.message};
-  std::set<std::string> named;
+  contract::WriteConfigsRequest writes{.configs = {}, .comment = options.message};
+  std::set<std::string> seen;
   std::string list;
-  for (const std::string& pattern : options.keys) {
-    TRY(const std::vector<Draft> drafts, matching_drafts(session, pattern));
+  for (const std::string& pattern : options.addresses) {
+    TRY(const std::vector<Draft> drafts, list_matching_drafts(session, pattern));
     for (const Draft& draft : drafts) {
-      if (!named.insert(draft.key).second) continue;
-      TRY(ConfigKey key, parse_key(draft.key));
-      writes.configs.push_back({.key = std::move(key), .draft_revision = draft.revision});
-      list += translated("to be published: {}\n", draft.key);
+      if (!seen.insert(draft.address).second) continue;
+      TRY(ConfigAddress address, parse_config_address(draft.address));
+      writes.configs.push_back({.address = std::move(address), .draft_revision = draft.revision});
+      list += tr("to be published: {}\n", draft.address);
     }
   }
-  const std::string what = translated_plural(named.size(), "publish {} draft", "publish {} drafts", named.size());
+  const std::string action = tr_plural(seen.size(), "publish {} draft", "publish {} drafts", seen.size());
   if (session.dry_run) {
-    TRYV(session.check_change(client::request_of(contract::kWriteConfigs, writes)));
+    TRYV(session.send_dry_run(client::make_request(contract::kWriteConfigs, writes)));
     return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}},
-                         [&] { return list + translated("would {}; nothing was changed\n", what); });
+                         [&] { return list + tr("would {}; nothing was changed\n", action); });
   }
-  if (std::ranges::any_of(options.keys, is_pattern)) {
+  if (std::ranges::any_of(options.addresses, is_glob)) {
     fmt::print(stderr, "{}", list);
-    TRYV(session.confirm(what));
+    TRYV(session.confirm(action));
   }
   TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
-  return print_commit(session, outcome);
+  return await_and_print_commit(session, outcome);
 }
 
 Result<> propose_drafts(Session& session, const DraftOptions& options) {
-  std::vector<contract::WantedConfig> configs;
-  std::set<std::string> named;
-  for (const std::string& pattern : options.keys) {
-    TRY(const std::vector<Draft> drafts, matching_drafts(session, pattern));
+  std::vector<contract::ChangeRequestItem> configs;
+  std::set<std::string> seen;
+  for (const std::string& pattern : options.addresses) {
+    TRY(const std::vector<Draft> drafts, list_matching_drafts(session, pattern));
     for (const Draft& draft : drafts) {
-      if (!named.insert(draft.key).second) continue;
-      TRY(ConfigKey key, parse_key(draft.key));
-      configs.push_back({.key = std::move(key),
-                         .draft = options.draft_revision.value_or(draft.revision),
-                         .expected = options.if_match});
+      if (!seen.insert(draft.address).second) continue;
+      TRY(ConfigAddress address, parse_config_address(draft.address));
+      configs.push_back({.address = std::move(address),
+                         .draft_revision = options.draft_revision.value_or(draft.revision),
+                         .expected_revision = options.if_match});
     }
   }
-  return propose(session, options.change_request, options.message, std::move(configs));
+  return propose_changes(session, options.change_request, options.message, std::move(configs));
 }
 
-Result<> publish_named(Session& session, DraftOptions& options) {
-  const bool several = options.keys.size() > 1 || is_pattern(options.keys.front());
-  session.pipeline = pipeline_in_ci("", options.force);
+Result<> run_draft_publish(Session& session, DraftOptions& options) {
+  const bool multiple = options.addresses.size() > 1 || is_glob(options.addresses.front());
+  session.pipeline_header = make_ci_pipeline_header("", options.force);
   // For several drafts, --force only lets a pipeline pass.
-  if (several && (options.if_match || options.draft_revision || (options.force && session.pipeline.empty())))
-    return wrong_usage(translated("--if-match, --draft-revision and --force require a single config"));
-  if (options.change_request.is_given()) return propose_drafts(session, options);
-  if (several) return publish_drafts(session, options);
-  options.key = options.keys.front();
+  if (multiple && (options.if_match || options.draft_revision || (options.force && session.pipeline_header.empty())))
+    return usage_error(tr("--if-match, --draft-revision and --force require a single config"));
+  if (options.change_request.is_set()) return propose_drafts(session, options);
+  if (multiple) return publish_drafts(session, options);
+  options.address = options.addresses.front();
   return publish_draft(session, options);
 }
 
-CLI::App* add_with_key(CLI::App& group, const std::string& name, const std::string& meaning, DraftOptions& options) {
-  CLI::App* command = add_command(group, name, meaning);
-  command->add_option("config", options.key, "environment/application/cluster/name")->required()->type_name("CONFIG");
+CLI::App* add_draft_subcommand(CLI::App& group, const std::string& name, const std::string& description, DraftOptions& options) {
+  CLI::App* command = add_command(group, name, description);
+  command->add_option("config", options.address, "environment/application/cluster/name")->required()->type_name("CONFIG");
   return command;
 }
 
 }  // namespace
 
-void add_draft(CLI::App& root, Session& session) {
+void add_draft_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<DraftOptions>();
   CLI::App* group =
       add_command(root, "draft", "Edit content that clients do not see until it is published")->require_subcommand(1);
-  group->footer(examples({
+  group->footer(format_examples({
       "config-center draft save dev/shop/default/application.yaml --file application.yaml",
       "config-center diff dev/shop/default/application.yaml",
       "config-center draft publish dev/shop/default/application.yaml -m \"raise pool size\"",
   }));
 
-  CLI::App* command = add_with_key(*group, "save", "Save the draft of a config", *options);
+  CLI::App* command = add_draft_subcommand(*group, "save", "Save the draft of a config", *options);
   command->add_option("-f,--file", options->file, "File to read the content from; - for standard input")
       ->required()
       ->type_name("FILE");
@@ -230,66 +230,66 @@ void add_draft(CLI::App& root, Session& session) {
                    "Format; default: the config's current format, or inferred from its name")
       ->check(one_of(format_names()))
       ->type_name("FORMAT");
-  add_if_match(*command, options->if_match, "Only if the draft is still at this revision");
+  add_if_match_option(*command, options->if_match, "Only if the draft is still at this revision");
   command
-      ->add_option("--base-release", options->base_version, "Release that the content is based on; default: the latest")
-      ->check(whole_number())
+      ->add_option("--base-release", options->base_release, "Release that the content is based on; default: the latest")
+      ->check(non_negative_integer())
       ->type_name("RELEASE");
   command->add_flag("--force", options->force, "Overwrite the draft even if it belongs to another user");
-  add_empty(*command, options->empty);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({
+  add_allow_empty_flag(*command, options->allow_empty);
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({
       "config-center draft save dev/shop/default/application.yaml --file application.yaml",
       "config-center draft save dev/shop/default/application.yaml --file application.yaml --base-release 3",
   }));
-  on_run(*command, session, [&session, options] { return save(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_draft_save(session, *options); });
 
-  command = add_with_key(*group, "show", "Print the content of a draft", *options);
+  command = add_draft_subcommand(*group, "show", "Print the content of a draft", *options);
   add_consistency_options(*command, options->read_consistency);
-  command->footer(examples({"config-center draft show dev/shop/default/application.yaml"}));
-  on_run(*command, session, [&session, options] { return show_draft(session, *options); });
+  command->footer(format_examples({"config-center draft show dev/shop/default/application.yaml"}));
+  set_handler(*command, session, [&session, options] { return show_draft(session, *options); });
 
-  command = add_with_key(*group, "discard", "Discard a draft", *options);
-  add_if_match(*command, options->if_match, "Only if the draft is still at this revision");
+  command = add_draft_subcommand(*group, "discard", "Discard a draft", *options);
+  add_if_match_option(*command, options->if_match, "Only if the draft is still at this revision");
   command->add_flag("--force", options->force, "Discard the draft even if it belongs to another user");
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center draft discard dev/shop/default/application.yaml --yes"}));
-  on_run(*command, session, [&session, options] { return discard(session, *options); });
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center draft discard dev/shop/default/application.yaml --yes"}));
+  set_handler(*command, session, [&session, options] { return run_draft_discard(session, *options); });
 
   command = add_command(*group, "list", "List drafts");
-  command->add_option("where", options->where, "environment[/application[/cluster[/name prefix]]]; default: all")
+  command->add_option("where", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("WHERE");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
-  command->footer(examples({"config-center draft list", "config-center draft list dev/shop"}));
-  on_run(*command, session, [&session, options] { return list_drafts(session, *options); });
+  command->footer(format_examples({"config-center draft list", "config-center draft list dev/shop"}));
+  set_handler(*command, session, [&session, options] { return list_drafts(session, *options); });
 
   command = add_command(*group, "publish", "Publish one or more drafts in one revision");
-  command->add_option("config", options->keys, "environment/application/cluster/name; or a pattern: 'dev/shop/*/*'")
+  command->add_option("config", options->addresses, "environment/application/cluster/name; or a pattern: 'dev/shop/*/*'")
       ->required()
       ->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
       ->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the config is still at this revision");
+  add_if_match_option(*command, options->if_match, "Only if the config is still at this revision");
   command->add_option("--draft-revision", options->draft_revision, "Only if the draft is still at this revision")
       ->type_name("REVISION");
   command->add_flag(
       "--force", options->force,
       "Publish even if the draft is based on an older release, or a pipeline would overwrite manual changes");
-  add_no_wait(*command, session);
-  add_emergency(*command, session);
-  add_change_request(*command, options->change_request);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({
+  add_no_wait_flag(*command, session);
+  add_emergency_option(*command, session);
+  add_change_request_options(*command, options->change_request);
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({
       "config-center draft publish dev/shop/default/application.yaml -m \"raise pool size\"",
       "config-center draft publish 'dev/shop/*/*' -m \"release 2.1\"",
       "config-center draft publish dev/shop/default/application.yaml --draft-revision 44",
       "config-center draft publish 'prod/shop/*/*' --change-request \"Release 2.1\"",
   }));
-  on_run(*command, session, [&session, options] { return publish_named(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_draft_publish(session, *options); });
 }
 
 }  // namespace cc::cli

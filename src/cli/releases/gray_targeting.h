@@ -17,21 +17,21 @@ class Session;
 
 struct TargetingOptions {
   std::string percent;
-  std::vector<std::string> labels, addresses, members, steps;
-  std::string every, prometheus, query, webhook, token_file, on_failure;
+  std::vector<std::string> labels, addresses, instances, steps;
+  std::string step_interval, prometheus_url, guard_query, webhook_url, token_file, on_failure;
   bool then_promote = false;
 };
 
 // The values of --steps and --every: "default", or percentages such as "10%", of which the first can be a number of
 // instances. Only "default" has the promotion.
-Result<contract::StepPlan> step_plan_of(const std::vector<std::string>& steps, const std::string& every);
+Result<contract::StepPlan> parse_step_plan(const std::vector<std::string>& steps, const std::string& step_interval);
 
-void add_targeting(CLI::App& command, TargetingOptions& options);
-// The options in the format of the API; empty without options. `starts`: without a percentage, the first step starts
+void add_targeting_options(CLI::App& command, TargetingOptions& options);
+// The options in the format of the API; empty without options. `is_new`: without a percentage, the first step starts
 // now.
-Result<contract::GrayTargeting> targeting_of(const TargetingOptions& options, bool starts);
+Result<contract::GrayTargeting> build_gray_targeting(const TargetingOptions& options, bool is_new);
 
 // Adds the notice for a response with selects_no_instance.
-void warn_of_no_instance(Session& session, const std::string& name);
+void warn_no_matching_instances(Session& session, const std::string& gray_name);
 
 }  // namespace cc::cli

@@ -5,8 +5,8 @@
 
 namespace cc::cli {
 
-std::string gray_title(const std::string& name) {
-  return start_of_rollout(name) ? name : translated("gray release {}", name);
+std::string gray_display_name(const std::string& name) {
+  return parse_rollout_revision(name) ? name : tr("gray release {}", name);
 }
 
 }  // namespace cc::cli

@@ -6,6 +6,6 @@
 namespace cc::cli {
 
 // "gray release canary", or "rollout-42", whose name already says what it is.
-std::string gray_title(const std::string& name);
+std::string gray_display_name(const std::string& name);
 
 }  // namespace cc::cli

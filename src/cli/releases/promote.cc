@@ -29,53 +29,53 @@
 namespace cc::cli {
 namespace {
 
-using contract::Promoted;
+using contract::PromotionOutcome;
 using contract::PromotedConfig;
-using contract::Promotion;
+using contract::PromotionResponse;
 
 struct PromoteOptions {
   std::string from, to;
-  ChangeRequestOption change_request;
+  ChangeRequestOptions change_request;
   std::vector<std::string> configs, keys, take, keep, set, unset;
   bool force = false, diff = false, prune = false;
 };
 
-Result<contract::PromotionRequest> promotion_of(const PromoteOptions& options) {
+Result<contract::PromotionRequest> build_promotion_request(const PromoteOptions& options) {
   contract::PromotionRequest body{.from = options.from,
                                   .to = options.to,
                                   .configs = options.configs,
                                   .keys = options.keys,
-                                  .take = options.take,
-                                  .keep = options.keep,
+                                  .overwrite_keys = options.take,
+                                  .keep_keys = options.keep,
                                   .force = options.force,
                                   .with_diff = options.diff};
-  for (const std::string& each : options.set) {
-    const std::size_t equals = each.find('=');
-    if (equals == std::string::npos || equals == 0) return wrong_usage(translated("--set {}: use KEY=VALUE", each));
-    body.values[each.substr(0, equals)] = each.substr(equals + 1);
+  for (const std::string& assignment : options.set) {
+    const std::size_t equals = assignment.find('=');
+    if (equals == std::string::npos || equals == 0) return usage_error(tr("--set {}: use KEY=VALUE", assignment));
+    body.values[assignment.substr(0, equals)] = assignment.substr(equals + 1);
   }
-  for (const std::string& each : options.unset)
-    body.values[each] = std::nullopt;
+  for (const std::string& key : options.unset)
+    body.values[key] = std::nullopt;
   return body;
 }
 
 // The key as one word of a command that the user can copy.
-std::string key_as_argument(const std::string& key) {
+std::string shell_quote_key(const std::string& key) {
   const auto is_plain = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("._-/@:").contains(c);
   };
-  return std::ranges::all_of(key, is_plain) ? key : deploy::shell_word(visible(key));
+  return std::ranges::all_of(key, is_plain) ? key : deploy::shell_quote(escape_for_terminal(key));
 }
 
 // Asks for each missing value in the target. An empty answer is an error.
-Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::Values& values) {
+Result<> prompt_for_missing_values(const PromotionResponse& planned, contract::PromotionRequest::Values& values) {
   for (const auto& [config, key, in_source] : planned.missing) {
-    const bool is_secret = in_source == kMask || kind_of_value(key, in_source) == ValueKind::secret;
-    TRY(const std::string value, ask(translated("{} of {}: ", key, config), is_secret));
+    const bool is_secret = in_source == kSecretMask || classify_value(key, in_source) == ValueKind::secret;
+    TRY(const std::string value, prompt_line(tr("{} of {}: ", key, config), is_secret));
     if (value.empty()) {
-      return wrong_usage(translated(
+      return usage_error(tr(
           "no value for {0}; nothing was changed. To promote without it: --unset {0}. For an empty value: --set {0}=",
-          key_as_argument(key)));
+          shell_quote_key(key)));
     }
     values[config.substr(config.find('/') + 1) + ":" + key] = value;
   }
@@ -83,18 +83,18 @@ Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::V
 }
 
 // What follows the environment: "/shop/default" for "staging/shop/default", and "" for "staging".
-std::string below_environment(const PromoteOptions& options) {
+std::string path_after_environment(const PromoteOptions& options) {
   return options.from.substr(std::min(options.from.find('/'), options.from.size()));
 }
 
 // Empty for a whole environment.
 std::string promoted_application(const PromoteOptions& options) {
-  const std::string below = below_environment(options);
-  return below.empty() ? "" : below.substr(1, below.find('/', 1) - 1);
+  const std::string suffix = path_after_environment(options);
+  return suffix.empty() ? "" : suffix.substr(1, suffix.find('/', 1) - 1);
 }
 
-std::string name_in_source(const PromoteOptions& options, const PromotedConfig& config) {
-  return (options.from.contains('/') ? "" : config.key.application + "/") + config.key.cluster + "/" + config.key.name;
+std::string relative_config_name(const PromoteOptions& options, const PromotedConfig& config) {
+  return (options.from.contains('/') ? "" : config.address.application + "/") + config.address.cluster + "/" + config.address.name;
 }
 
 // "prod/shop" for a promotion from "staging/shop/default" to "prod"; "prod/*" for one from "staging".
@@ -103,255 +103,255 @@ std::string target_application(const PromoteOptions& options) {
   return options.to + "/" + (application.empty() ? "*" : application);
 }
 
-std::string promoted_key_text(const contract::PromotedKey& row) {
-  return compared_key_text({.key = row.key, .left = {}, .right = {}, .item = row.item, .moved = row.moved});
+std::string format_promoted_key(const contract::PromotedKey& row) {
+  return format_compared_key({.key = row.key, .left = {}, .right = {}, .item_name = row.item_name, .moved = row.moved});
 }
 
-struct Counts {
+struct PromotionCounts {
   std::size_t changed = 0, unchanged = 0, deleted = 0;
 };
 
-Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, const PromoteOptions& options) {
+PromotionCounts add_promotion_rows(Table& table, const std::vector<PromotedConfig>& configs, const PromoteOptions& options) {
   const bool prune = options.prune;
-  Counts counts;
+  PromotionCounts counts;
   for (const PromotedConfig& config : configs) {
-    const std::string name = name_in_source(options, config);
-    const Promoted result = config.result;
-    const std::string now = config.version ? translated("release {}", *config.version) : "-";
-    if (result == Promoted::unchanged) {
+    const std::string name = relative_config_name(options, config);
+    const PromotionOutcome result = config.result;
+    const std::string current = config.target_release ? tr("release {}", *config.target_release) : "-";
+    if (result == PromotionOutcome::unchanged) {
       ++counts.unchanged;
-    } else if (result == Promoted::hidden) {
-      table.add({name, translated("(secret, not promoted: requires the reveal permission)"), now, "-"});
-    } else if (result == Promoted::target_only) {
+    } else if (result == PromotionOutcome::hidden) {
+      table.add_row({name, tr("(secret, not promoted: requires the reveal permission)"), current, "-"});
+    } else if (result == PromotionOutcome::target_only) {
       if (prune) ++counts.deleted;
-      table.add(
+      table.add_row(
           {name,
-           prune ? translated("(only in the target, will be deleted)") : translated("(only in the target, unchanged)"),
-           now, prune ? "-" : now});
+           prune ? tr("(only in the target, will be deleted)") : tr("(only in the target, unchanged)"),
+           current, prune ? "-" : current});
     } else {
       ++counts.changed;
       for (const contract::PromotedKey& key : config.keys) {
-        const auto [before, after] = compared_values_text(key.before, key.after);
-        table.add({name, promoted_key_text(key), before, after});
+        const auto [before, after] = format_compared_values(key.before, key.after);
+        table.add_row({name, format_promoted_key(key), before, after});
       }
-      if (result != Promoted::keys) {
-        table.add({name, result == Promoted::created ? translated("(new)") : translated("(different text)"), now,
-                   translated("release {} of {}", cell(config.from_version), config.from.environment)});
+      if (result != PromotionOutcome::keys_changed) {
+        table.add_row({name, result == PromotionOutcome::created ? tr("(new)") : tr("(different text)"), current,
+                   tr("release {} of {}", to_cell(config.source_release), config.source_address.environment)});
       }
     }
   }
   return counts;
 }
 
-std::string kept_text(const PromoteOptions& options, const std::vector<PromotedConfig>& configs) {
+std::string format_retained_values(const PromoteOptions& options, const std::vector<PromotedConfig>& configs) {
   std::string out;
   for (const PromotedConfig& config : configs) {
-    for (const contract::PromotedKey& kept : config.kept_values) {
-      const auto [in_target, in_source] = compared_values_text(kept.before, kept.after);
+    for (const contract::PromotedKey& retained : config.retained_values) {
+      const auto [in_target, in_source] = format_compared_values(retained.before, retained.after);
       out +=
-          translated("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, name_in_source(options, config),
-                     visible(promoted_key_text(kept)), visible(in_target), config.from.environment, visible(in_source));
+          tr("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, relative_config_name(options, config),
+                     escape_for_terminal(format_promoted_key(retained)), escape_for_terminal(in_target), config.source_address.environment, escape_for_terminal(in_source));
     }
   }
   return out;
 }
 
-void warn_of_later_changes(Session& session, const PromotedConfig& config) {
-  const auto warn = [&](const std::string& key, const std::optional<contract::ChangeInTarget>& change) {
+void warn_about_later_changes(Session& session, const PromotedConfig& config) {
+  const auto warn = [&](const std::string& key, const std::optional<contract::TargetChange>& change) {
     if (!change) return;
     session.add_notice(
-        translated("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
-                   change->author, key_as_argument(key), change->version, config.key.to_string()));
+        tr("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
+                   change->author, shell_quote_key(key), change->release_number, config.address.to_string()));
   };
-  warn(config.key.name, config.changed_in_target);
+  warn(config.address.name, config.changed_in_target);
   for (const contract::PromotedKey& key : config.keys)
     warn(key.key, key.changed_in_target);
 }
 
 // Only published releases are promoted, although instances of the source may run something else.
-void warn_of_gray_sources(Session& session, const PromoteOptions& options, const Promotion& promotion) {
+void warn_about_gray_sources(Session& session, const PromoteOptions& options, const PromotionResponse& promotion) {
   const auto running = session.call(contract::kListGrayReleases, {.prefix = options.from});
   if (!running) return;
-  for (const contract::ShownGrayRelease& gray : running->items) {
-    if (std::ranges::any_of(promotion.configs, [&](const auto& config) { return config.from.to_string() == gray.key; }))
-      session.add_notice(translated("warning: the content of {} of {} is not promoted", gray.name, gray.key));
+  for (const contract::GrayReleaseResponse& gray : running->items) {
+    if (std::ranges::any_of(promotion.configs, [&](const auto& config) { return config.source_address.to_string() == gray.address; }))
+      session.add_notice(tr("warning: the content of {} of {} is not promoted", gray.name, gray.address));
   }
 }
 
 // Whether the rules of the environment or of a team accept one of the changes only through a change request.
 Result<bool> needs_change_request(Session& session, const std::string& environment,
                                   const std::vector<PromotedConfig>& configs) {
-  TRY(const auto environments, session.list(contract::kListEnvironments));
+  TRY(const auto environments, session.list_all(contract::kListEnvironments));
   const auto blocks = [](const auto& rules) { return rules.approvals != 0 || rules.frozen_until.has_value(); };
-  const auto blocks_a_change = [&](const contract::TeamRulesNow& team) {
+  const auto blocks_a_change = [&](const contract::EffectiveTeamRules& team) {
     return blocks(team) && std::ranges::any_of(configs, [&](const PromotedConfig& config) {
-             const ConfigKey& key = config.key;
-             return config.changes() && (std::ranges::count(team.applications, key.application) != 0 ||
-                                         std::ranges::count(team.configs, key.application + "/" + key.name) != 0);
+             const ConfigAddress& address = config.address;
+             return config.has_changes() && (std::ranges::count(team.applications, address.application) != 0 ||
+                                         std::ranges::count(team.configs, address.application + "/" + address.name) != 0);
            });
   };
-  for (const contract::EnvironmentNow& each : environments) {
-    if (each.name == environment) return blocks(each) || std::ranges::any_of(each.teams, blocks_a_change);
+  for (const contract::EnvironmentResponse& candidate : environments) {
+    if (candidate.name == environment) return blocks(candidate) || std::ranges::any_of(candidate.teams, blocks_a_change);
   }
   return false;
 }
 
 // The drafts to publish or to review: a pattern, if it selects exactly these; otherwise their keys. It would include
 // other drafts of the application, and does not match names with a slash.
-std::string promoted_text(const std::string& application, const std::vector<PromotedConfig>& configs, bool has_others) {
-  std::string keys;
+std::string format_draft_selector(const std::string& application, const std::vector<PromotedConfig>& configs, bool has_others) {
+  std::string addresses;
   for (const PromotedConfig& config : configs) {
-    if (!config.changes()) continue;
-    const std::string key = config.key.to_string();
-    keys += (keys.empty() ? "" : " ") + key;
-    has_others = has_others || std::ranges::count(key, '/') != 3;
+    if (!config.has_changes()) continue;
+    const std::string address = config.address.to_string();
+    addresses += (addresses.empty() ? "" : " ") + address;
+    has_others = has_others || std::ranges::count(address, '/') != 3;
   }
-  return has_others ? keys : fmt::format("'{}/*/*'", application);
+  return has_others ? addresses : fmt::format("'{}/*/*'", application);
 }
 
-std::string next_steps_text(const PromoteOptions& options, const std::vector<PromotedConfig>& configs, bool has_others,
+std::string format_next_steps(const PromoteOptions& options, const std::vector<PromotedConfig>& configs, bool has_others,
                             bool needs_request) {
-  const std::string key = std::ranges::find_if(configs, &PromotedConfig::changes)->key.to_string();
-  const std::string promoted = promoted_text(target_application(options), configs, has_others);
+  const std::string address = std::ranges::find_if(configs, &PromotedConfig::has_changes)->address.to_string();
+  const std::string promoted = format_draft_selector(target_application(options), configs, has_others);
   if (needs_request) {
-    return translated(
+    return tr(
         "to see the changes: config-center diff {}\n"
         "to request a review: config-center change open {} --title TEXT\n",
-        key, promoted);
+        address, promoted);
   }
-  return translated(
+  return tr(
       "to see the changes: config-center diff {}\n"
       "to publish them: config-center draft publish {}\n",
-      key, promoted);
+      address, promoted);
 }
 
 // Whether the promotion has compared a config of the target: all below the source, or only the selected ones.
-std::function<bool(const std::string&)> compared_by(const PromoteOptions& options, const Promotion& promotion) {
+std::function<bool(const std::string&)> make_scope_predicate(const PromoteOptions& options, const PromotionResponse& promotion) {
   std::set<std::string> compared, hidden;
   for (const PromotedConfig& config : promotion.configs)
-    (config.result == Promoted::hidden ? hidden : compared).insert(config.key.to_string());
-  const std::string place = options.to + below_environment(options);
+    (config.result == PromotionOutcome::hidden ? hidden : compared).insert(config.address.to_string());
+  const std::string scope = options.to + path_after_environment(options);
   const bool is_whole = options.configs.empty() && options.keys.empty();
-  return [=](const std::string& key) {
-    if (hidden.contains(key)) return false;
-    return compared.contains(key) || (is_whole && (key == place || key.starts_with(place + "/")));
+  return [=](const std::string& address) {
+    if (hidden.contains(address)) return false;
+    return compared.contains(address) || (is_whole && (address == scope || address.starts_with(scope + "/")));
   };
 }
 
 // Whether the application has drafts that this promotion did not save. Names those that are left from an earlier one.
-bool find_other_drafts(Session& session, const PromoteOptions& options, const Promotion& promotion) {
+bool report_other_drafts(Session& session, const PromoteOptions& options, const PromotionResponse& promotion) {
   std::set<std::string> promoted, target_only;
   for (const PromotedConfig& config : promotion.configs) {
-    if (config.changes()) promoted.insert(config.key.to_string());
-    if (config.result == Promoted::target_only) target_only.insert(config.key.to_string());
+    if (config.has_changes()) promoted.insert(config.address.to_string());
+    if (config.result == PromotionOutcome::target_only) target_only.insert(config.address.to_string());
   }
   const std::string application = promoted_application(options);
-  const auto drafts = session.list(contract::kListDrafts, {{options.to, application}});
+  const auto drafts = session.list_all(contract::kListDrafts, {{options.to, application}});
   if (!drafts) return true;  // not known
   std::vector<Draft> others;
   for (const Draft& draft : *drafts)
-    if (!promoted.contains(draft.key)) others.push_back(draft);
-  const auto compares = compared_by(options, promotion);
-  name_older_drafts(session, others,
-                    [&](const std::string& key) { return compares(key) && !target_only.contains(key); });
+    if (!promoted.contains(draft.address)) others.push_back(draft);
+  const auto is_in_scope = make_scope_predicate(options, promotion);
+  warn_about_stale_drafts(session, others,
+                    [&](const std::string& address) { return is_in_scope(address) && !target_only.contains(address); });
   return !others.empty();
 }
 
 Result<> print_promotion(Session& session, const PromoteOptions& options,
-                         const client::Received<Promotion>& promotion) {
+                         const client::ParsedResponse<PromotionResponse>& promotion) {
   const std::vector<PromotedConfig>& configs = promotion.configs;
   for (const PromotedConfig& config : configs) {
-    print_warnings(session, config.key.to_string(), config.warnings);
-    warn_of_later_changes(session, config);
+    report_warnings(session, config.address.to_string(), config.warnings);
+    warn_about_later_changes(session, config);
     if (config.problem) {
-      session.add_notice(translated("warning: {} cannot be published as is: {}", config.key.to_string(),
-                                    translated_error(config.problem->error)));
+      session.add_notice(tr("warning: {} cannot be published as is: {}", config.address.to_string(),
+                                    localize_error(config.problem->error)));
     }
   }
-  warn_of_gray_sources(session, options, promotion);
-  const bool saved = promotion.saved, proposes = options.change_request.is_given();
+  warn_about_gray_sources(session, options, promotion);
+  const bool saved = promotion.saved, proposes = options.change_request.is_set();
   const bool needs_request = saved && !proposes && needs_change_request(session, options.to, configs).value_or(false);
-  const bool has_others = !session.dry_run && find_other_drafts(session, options, promotion);
+  const bool has_others = !session.dry_run && report_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
-    Table table({translated("CONFIG"), translated("KEY"), options.to, translated("PROMOTED")});
-    const Counts counts = add_promoted(table, configs, options);
+    Table table({tr("CONFIG"), tr("KEY"), options.to, tr("PROMOTED")});
+    const PromotionCounts counts = add_promotion_rows(table, configs, options);
     // Not fitted to the terminal, which could cut off the difference.
-    std::string out = table.rows() == 0 ? "" : table.to_text();
+    std::string out = table.row_count() == 0 ? "" : table.render();
     for (const PromotedConfig& config : configs)
-      out += printed_diff(config.diff);
-    out += kept_text(options, configs);
-    for (const contract::MissingValue& each : promotion.missing) {
-      const std::string key = key_as_argument(each.key);
-      out += translated("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, each.config,
-                        visible(each.key), key, key);
+      out += render_diff(config.diff);
+    out += format_retained_values(options, configs);
+    for (const contract::MissingValue& missing : promotion.missing) {
+      const std::string key = shell_quote_key(missing.key);
+      out += tr("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, missing.config,
+                        escape_for_terminal(missing.key), key, key);
     }
-    out += saved ? translated_plural(counts.changed, "{} config changed, {} unchanged",
+    out += saved ? tr_plural(counts.changed, "{} config changed, {} unchanged",
                                      "{} configs changed, {} unchanged", counts.changed, counts.unchanged)
-                 : translated_plural(counts.changed, "{} config would change, {} unchanged",
+                 : tr_plural(counts.changed, "{} config would change, {} unchanged",
                                      "{} configs would change, {} unchanged", counts.changed, counts.unchanged);
-    if (counts.deleted != 0) out += translated(", {} to be deleted", counts.deleted);
-    if (!saved) return out + (session.dry_run ? translated("; nothing was saved\n") : "\n");
-    out += translated("; saved as drafts in {}, revision {}\n", options.to, promotion.revision);
-    return proposes ? out : out + next_steps_text(options, configs, has_others, needs_request);
+    if (counts.deleted != 0) out += tr(", {} to be deleted", counts.deleted);
+    if (!saved) return out + (session.dry_run ? tr("; nothing was saved\n") : "\n");
+    out += tr("; saved as drafts in {}, revision {}\n", options.to, promotion.revision);
+    return proposes ? out : out + format_next_steps(options, configs, has_others, needs_request);
   });
 }
 
 // Promotes, and opens or updates the change request in the same step: if that is refused, no drafts are saved either.
 // `planned`: the result of a dry run.
 Result<> promote_for_review(Session& session, const PromoteOptions& options, contract::PromotionRequest body,
-                            const Promotion& planned) {
-  Proposal proposal{.environment = options.to,
+                            const PromotionResponse& planned) {
+  ChangeProposal proposal{.environment = options.to,
                     .title = options.change_request.title,
                     .description = "Promoted from " + options.from,
                     .reviewers = options.change_request.reviewers,
-                    .compares = compared_by(options, planned)};
+                    .is_in_scope = make_scope_predicate(options, planned)};
   for (const PromotedConfig& config : planned.configs)
-    if (options.prune && config.result == Promoted::target_only)
-      proposal.configs.push_back({.key = config.key, .remove = true});
-  TRY(const ProposedRequest request, plan_request(session, std::move(proposal)));
-  const std::string up_to_date = translated("{} is already up to date; no change request is needed\n", options.to);
-  if (std::ranges::none_of(planned.configs, &PromotedConfig::changes) && (!request.changes || request.is_empty())) {
-    if (session.dry_run) return check_request(session, request);
-    find_other_drafts(session, options, planned);
-    return put_request(session, request, up_to_date);
+    if (options.prune && config.result == PromotionOutcome::target_only)
+      proposal.configs.push_back({.address = config.address, .remove = true});
+  TRY(const ChangeRequestPlan request, plan_change_request(session, std::move(proposal)));
+  const std::string up_to_date = tr("{} is already up to date; no change request is needed\n", options.to);
+  if (std::ranges::none_of(planned.configs, &PromotedConfig::has_changes) && (!request.has_changes || request.is_empty())) {
+    if (session.dry_run) return dry_run_change_request(session, request);
+    report_other_drafts(session, options, planned);
+    return submit_change_request(session, request, up_to_date);
   }
 
-  contract::ChangeRequestOfPromotion change{.number = request.number, .edit = request.edit()};
+  contract::PromotionChangeRequest change{.number = request.number, .edit = request.to_edit()};
   if (request.number != 0) change.if_match = request.revision;
   body.change_request = std::move(change);
-  TRY(const auto done, session.call(contract::kPromote, body));
+  TRY(const auto result, session.call(contract::kPromote, body));
   if (session.dry_run) return {};
-  if (session.output == Output::table) TRYV(print_promotion(session, options, done));
-  if (!done.change_request) return put_request(session, request, up_to_date);
-  return print_request(session, {*done.change_request, done.json.at("change_request")});
+  if (session.output_format == OutputFormat::table) TRYV(print_promotion(session, options, result));
+  if (!result.change_request) return submit_change_request(session, request, up_to_date);
+  return print_change_request(session, {*result.change_request, result.json.at("change_request")});
 }
 
-Result<> promote(Session& session, PromoteOptions options) {
+Result<> run_promote(Session& session, PromoteOptions options) {
   while (options.from.ends_with('/'))
     options.from.pop_back();
-  TRY(contract::PromotionRequest body, promotion_of(options));
-  const bool proposes = options.change_request.is_given(), asks = input_is_terminal() && errors_are_terminal();
-  client::Received<Promotion> planned{};
-  if (session.dry_run || proposes || asks) {
+  TRY(contract::PromotionRequest body, build_promotion_request(options));
+  const bool proposes = options.change_request.is_set(), interactive = is_stdin_tty() && is_stderr_tty();
+  client::ParsedResponse<PromotionResponse> planned{};
+  if (session.dry_run || proposes || interactive) {
     body.dry_run = true;
     TRY(planned, session.call(contract::kPromote, body));
     if (session.dry_run) {
       TRYV(print_promotion(session, options, planned));
-      if (planned.refusal) return fail(*planned.refusal);
+      if (planned.rejection) return fail(*planned.rejection);
     }
-    if (asks && !session.dry_run) TRYV(ask_for_missing(planned, body.values));
+    if (interactive && !session.dry_run) TRYV(prompt_for_missing_values(planned, body.values));
     body.dry_run = session.dry_run;
     body.fingerprint = planned.fingerprint;
   }
   if (proposes) return promote_for_review(session, options, std::move(body), planned);
   if (session.dry_run) return {};
-  TRY(const auto done, session.call(contract::kPromote, body));
-  return print_promotion(session, options, done);
+  TRY(const auto result, session.call(contract::kPromote, body));
+  return print_promotion(session, options, result);
 }
 
 }  // namespace
 
-void add_promote(CLI::App& root, Session& session) {
+void add_promote_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<PromoteOptions>();
   CLI::App* command =
       add_command(root, "promote", "Copy configs or keys from one environment to another as drafts; publishes nothing");
@@ -378,12 +378,12 @@ void add_promote(CLI::App& root, Session& session) {
       ->type_name("KEY");
   command->add_flag("--force", options->force, "Replace drafts of other users, and your own outdated ones");
   command->add_flag("--diff", options->diff, "Also show a text diff");
-  CLI::Option* request = add_change_request(*command, options->change_request);
+  CLI::Option* request = add_change_request_options(*command, options->change_request);
   command->add_flag("--prune", options->prune, "In the change request: delete configs that exist only in the target")
       ->needs(request)
       ->excludes("--key");
-  add_dry_run(*command, session);
-  command->footer(examples({
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({
       "config-center promote staging/shop prod --dry-run",
       "config-center promote dev staging",
       "config-center promote staging/shop prod --set spring.datasource.url=jdbc:mysql://db/shop",
@@ -391,7 +391,7 @@ void add_promote(CLI::App& root, Session& session) {
       "config-center promote staging/shop/default/application.yaml prod --diff",
       "config-center promote staging/shop prod --prune --change-request \"Release 2.1\"",
   }));
-  on_run(*command, session, [&session, options] { return promote(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_promote(session, *options); });
 }
 
 }  // namespace cc::cli

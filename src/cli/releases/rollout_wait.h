@@ -11,42 +11,42 @@
 
 namespace cc::cli {
 
-void add_no_wait(CLI::App& command, Session& session);
+void add_no_wait_flag(CLI::App& command, Session& session);
 
 // Waits until the rollout is published for all instances, shows its progress on standard error, and updates `rollout`.
 // Outages of the servers do not end the wait. If it is paused or abandoned, prints its status as JSON or YAML, and
-// returns an error with is_stopped_rollout(). With --no-wait it returns at once.
-Result<> await_rollout(Session& session, RolloutStatus& rollout);
+// returns an error with is_rollout_stopped_error(). With --no-wait it returns at once.
+Result<> wait_for_rollout(Session& session, RolloutStatus& rollout);
 // Exit status 3. Inline, because config-center-agent has none of these commands.
-inline bool is_stopped_rollout(const Error& error) {
-  return details_of(error).contains("stopped");
+inline bool is_rollout_stopped_error(const Error& error) {
+  return error_details(error).contains("stopped");
 }
 
 // Gives a config of a response the release that the rollout has made of it, if any.
 template <class Config>
-void take_release(const RolloutStatus& rollout, Config& config) {
-  if (config.version != 0 || rollout.phase != RolloutStatus::Phase::published) return;
-  for (const RolloutStatus::Config& each : rollout.configs) {
-    if (each.key != config.key) continue;
-    config.version = each.version;
+void update_release_from_rollout(const RolloutStatus& rollout, Config& config) {
+  if (config.release_number != 0 || rollout.phase != RolloutStatus::Phase::published) return;
+  for (const RolloutStatus::Config& entry : rollout.configs) {
+    if (entry.address != config.address) continue;
+    config.release_number = entry.release_number;
     config.revision = rollout.revision;
   }
 }
 
-// Says on standard error why the config needed no steps. `at_once`: as in contract::Published.
-void tell_at_once(const std::string& key, const std::string& at_once);
+// Says on standard error why the config needed no steps. `skip_reason`: as in contract::Published.
+void report_skipped_rollout(const std::string& address, const std::string& skip_reason);
 
-// await_rollout() for a response with several configs, which is updated. First names those that needed no steps: they
+// wait_for_rollout() for a response with several configs, which is updated. First names those that needed no steps: they
 // stay published however the wait ends.
 template <class Response>
-Result<> await_rollout_of(Session& session, client::Received<Response>& response) {
+Result<> wait_for_commit_rollout(Session& session, client::ParsedResponse<Response>& response) {
   for (const auto& config : response.published)
-    tell_at_once(config.key, config.at_once);
+    report_skipped_rollout(config.address, config.rollout_skip_reason);
   if (!response.rollout) return {};
-  TRYV(await_rollout(session, *response.rollout));
+  TRYV(wait_for_rollout(session, *response.rollout));
   if (response.rollout->phase == RolloutStatus::Phase::published) response.revision = response.rollout->revision;
   for (auto& config : response.published)
-    take_release(*response.rollout, config);
+    update_release_from_rollout(*response.rollout, config);
   response.json = contract::to_json<Response>(response);
   return {};
 }
@@ -54,6 +54,6 @@ Result<> await_rollout_of(Session& session, client::Received<Response>& response
 // Whether there is a rollout that has not been waited for.
 bool is_rolling_out(const std::optional<RolloutStatus>& rollout);
 // "rolling out 2 configs as rollout-42; …", with a line break.
-std::string rolling_out_text(const RolloutStatus& rollout);
+std::string format_rollout_started(const RolloutStatus& rollout);
 
 }  // namespace cc::cli

@@ -27,10 +27,10 @@
 namespace cc::agent {
 namespace {
 
-constexpr std::size_t kMaxOutput = 2000;  // maximum length of a command's output in a message
+constexpr std::size_t kMaxOutputBytes = 2000;  // maximum length of a command's output in a message
 constexpr int kMaxSignals = 64;
-constexpr std::chrono::milliseconds kBetweenLooks{10};  // interval for checking whether a command has exited
-constexpr std::size_t kLargestActionResponse = 1u << 20;
+constexpr std::chrono::milliseconds kExitPollInterval{10};  // interval for checking whether a command has exited
+constexpr std::size_t kMaxActionResponseBytes = 1u << 20;
 
 Result<> signal_process(pid_t process, int signal) {
   if (::kill(process, signal) == 0) return {};
@@ -51,8 +51,8 @@ Result<> signal_by_pid_file(const Action& action, int signal) {
 
 // One delivered signal is a success: any other user can start a process with this name.
 Result<> signal_by_name(const Action& action) {
-  Result<> result = fail(errors::AgentProcessNotFound{.name = action.process});
-  for (const pid_t process : main_processes_named(action.process)) {
+  Result<> result = fail(errors::AgentProcessNotFound{.name = action.process_name});
+  for (const pid_t process : find_main_processes(action.process_name)) {
     Result<> sent = signal_process(process, action.signal);
     if (!result) result = std::move(sent);
   }
@@ -72,17 +72,17 @@ Result<ActionUrl> parse_action_url(const std::string& url) {
   return parts;
 }
 
-std::string method_of(const Action& action) {
+std::string http_method(const Action& action) {
   return action.method.empty() ? "POST" : action.method;
 }
 
-Result<> send_action_request(const Action& action, std::chrono::milliseconds limit) {
+Result<> send_action_request(const Action& action, std::chrono::milliseconds timeout) {
   TRY(const ActionUrl url, parse_action_url(action.url));
   TRY(http::Client client,
-      http::Client::make({.url = url.server, .timeout = limit, .max_body = kLargestActionResponse}));
-  TRY(const http::ClientResponse response, client.send({.method = method_of(action), .target = url.target}));
+      http::Client::create({.url = url.server, .timeout = timeout, .max_body_bytes = kMaxActionResponseBytes}));
+  TRY(const http::ClientResponse response, client.send({.method = http_method(action), .target = url.target}));
   if (response.status / 100 == 2) return {};
-  return fail(errors::AgentRequestFailed{.status = response.status, .body = printable(response.body, kMaxOutput)});
+  return fail(errors::AgentRequestFailed{.status = response.status, .body = escape_unprintable(response.body, kMaxOutputBytes)});
 }
 
 // Captures the output of a command in a memory file. A pipe would stay open if the command starts a service.
@@ -97,10 +97,10 @@ class CapturedOutput {
 
   int fd() const { return fd_; }
   // The end of the output, which usually contains the error.
-  std::string last() const {
-    std::string text(kMaxOutput, '\0');
+  std::string tail() const {
+    std::string text(kMaxOutputBytes, '\0');
     const off_t size = ::lseek(fd_, 0, SEEK_END);
-    const ssize_t count = ::pread(fd_, text.data(), text.size(), std::max<off_t>(0, size - off_t(kMaxOutput)));
+    const ssize_t count = ::pread(fd_, text.data(), text.size(), std::max<off_t>(0, size - off_t(kMaxOutputBytes)));
     text.resize(static_cast<std::size_t>(std::max<ssize_t>(0, count)));
     return std::string(trim(text));
   }
@@ -109,9 +109,9 @@ class CapturedOutput {
   int fd_;
 };
 
-Result<pid_t> start_command(const std::vector<std::string>& command, const ProcessVariables& variables, int output) {
-  std::vector<std::string> words = command;
-  std::vector<std::string> environment = environment_with(variables);
+Result<pid_t> start_command(const std::vector<std::string>& command, const EnvironmentVariables& variables, int output) {
+  std::vector<std::string> args = command;
+  std::vector<std::string> environment = build_environ(variables);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
@@ -123,8 +123,8 @@ Result<pid_t> start_command(const std::vector<std::string>& command, const Proce
   posix_spawnattr_setpgroup(&attributes, 0);
   posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
   pid_t child = 0;
-  const int error = ::posix_spawnp(&child, words.front().c_str(), &files, &attributes,
-                                   null_terminated_array(words).data(), null_terminated_array(environment).data());
+  const int error = ::posix_spawnp(&child, args.front().c_str(), &files, &attributes,
+                                   make_argv(args).data(), make_argv(environment).data());
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);
   if (error == 0) return child;
@@ -151,10 +151,10 @@ Result<int> parse_signal(std::string_view name) {
   return fail(errors::UnknownSignal{.name = name});
 }
 
-Result<> check_action(const Action& action) {
+Result<> validate_action(const Action& action) {
   const int kinds = int{!action.command.empty()} + int{action.signal != 0} + int{!action.url.empty()};
   if (kinds > 1) return fail(errors::AgentSeveralActions{});
-  const int receivers = int{!action.pid_file.empty()} + int{!action.process.empty()};
+  const int receivers = int{!action.pid_file.empty()} + int{!action.process_name.empty()};
   if (receivers != (action.signal != 0 ? 1 : 0)) return fail(errors::AgentSignalReceiver{});
   if (!action.method.empty()) {
     const bool is_known = action.method == "GET" || action.method == "POST" || action.method == "PUT";
@@ -164,41 +164,41 @@ Result<> check_action(const Action& action) {
   return {};
 }
 
-std::string Action::text() const {
-  if (!url.empty()) return fmt::format("{} {}", method_of(*this), url.substr(0, url.find('?')));
-  if (!process.empty()) return fmt::format("{} to {}", signal_name(signal), process);
+std::string Action::describe() const {
+  if (!url.empty()) return fmt::format("{} {}", http_method(*this), url.substr(0, url.find('?')));
+  if (!process_name.empty()) return fmt::format("{} to {}", signal_name(signal), process_name);
   if (signal != 0) return fmt::format("{} to the process in {}", signal_name(signal), pid_file.string());
   const bool is_shell = command.size() == 3 && command[0] == "/bin/sh" && command[1] == "-c";
   return is_shell ? command[2] : fmt::format("{}", fmt::join(command, " "));
 }
 
-bool has_receiver(const Action& action) {
-  if (action.process.empty()) return signal_by_pid_file(action, 0).has_value();
-  return !main_processes_named(action.process).empty();
+bool has_signal_target(const Action& action) {
+  if (action.process_name.empty()) return signal_by_pid_file(action, 0).has_value();
+  return !find_main_processes(action.process_name).empty();
 }
 
-Result<> carry_out(const Action& action, std::chrono::milliseconds limit, const ProcessVariables& variables) {
-  if (!action.url.empty()) return send_action_request(action, limit);
+Result<> run_action(const Action& action, std::chrono::milliseconds timeout, const EnvironmentVariables& variables) {
+  if (!action.url.empty()) return send_action_request(action, timeout);
   if (action.signal != 0)
-    return action.process.empty() ? signal_by_pid_file(action, action.signal) : signal_by_name(action);
+    return action.process_name.empty() ? signal_by_pid_file(action, action.signal) : signal_by_name(action);
   const CapturedOutput output;
   TRY(const pid_t child, start_command(action.command, variables, output.fd()));
-  const Mono until = mono_now() + limit;
+  const SteadyTime deadline = steady_now() + timeout;
   int status = 0;
   while (::waitpid(child, &status, WNOHANG) == 0) {
-    if (mono_now() >= until) {
+    if (steady_now() >= deadline) {
       ::kill(-child, SIGKILL);
       ::waitpid(child, &status, 0);
-      return fail(errors::CommandKilled{.limit = format_duration(limit)});
+      return fail(errors::CommandKilled{.limit = format_duration(timeout)});
     }
-    std::this_thread::sleep_for(kBetweenLooks);
+    std::this_thread::sleep_for(kExitPollInterval);
   }
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
-  const std::string said = output.last();
+  const std::string output_tail = output.tail();
   Error error = WIFEXITED(status) ? Error(errors::CommandExitStatus{.status = WEXITSTATUS(status)})
                                   : Error(errors::CommandEndedBySignal{.signal = signal_name(WTERMSIG(status))});
-  if (said.empty()) return fail(std::move(error));
-  return fail(std::move(error).with_advice(errors::CommandOutput{.output = said}));
+  if (output_tail.empty()) return fail(std::move(error));
+  return fail(std::move(error).with_advice(errors::CommandOutput{.output = output_tail}));
 }
 
 }  // namespace cc::agent

@@ -11,22 +11,22 @@
 
 namespace cc::agent {
 
-// At most one of `command`, `signal` and `url` is set: see check_action().
+// At most one of `command`, `signal` and `url` is set: see validate_action().
 struct Action {
   std::vector<std::string> command;  // a program and its arguments; see shell_command()
-  int signal = 0;                    // sent to the process whose ID is in `pid_file`, or whose name is `process`
+  int signal = 0;                    // sent to the process whose ID is in `pid_file`, or whose name is `process_name`
   Path pid_file;
-  std::string process;
+  std::string process_name;
   std::string url;
   std::string method;  // empty: POST
 
-  bool is_none() const { return command.empty() && signal == 0 && url.empty(); }
-  std::string text() const;  // for messages; without the query of a URL, which can contain a token
+  bool empty() const { return command.empty() && signal == 0 && url.empty(); }
+  std::string describe() const;  // for messages; without the query of a URL, which can contain a token
   bool operator==(const Action&) const = default;
 };
 
 // Returns invalid_argument if members are missing or exclude each other.
-Result<> check_action(const Action& action);
+Result<> validate_action(const Action& action);
 
 // Runs a command line with sh.
 std::vector<std::string> shell_command(std::string line);
@@ -35,9 +35,9 @@ Result<int> parse_signal(std::string_view name);
 std::string signal_name(int signal);  // "SIGHUP"
 
 // Runs the action and waits for its end. An error contains the output of the command. timeout: it was killed after
-// `limit`. errors::AgentProcessNotFound: no process has the name.
-Result<> carry_out(const Action& action, std::chrono::milliseconds limit, const ProcessVariables& variables = {});
+// `timeout`. errors::AgentProcessNotFound: no process has the name.
+Result<> run_action(const Action& action, std::chrono::milliseconds timeout, const EnvironmentVariables& variables = {});
 // Whether a process runs that would get the signal of this action.
-bool has_receiver(const Action& action);
+bool has_signal_target(const Action& action);
 
 }  // namespace cc::agent

@@ -21,62 +21,62 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds kFirstRetry{1'000};
-constexpr milliseconds kLastRetry{60'000};
+constexpr milliseconds kInitialRetryDelay{1'000};
+constexpr milliseconds kMaxRetryDelay{60'000};
 constexpr milliseconds kNoTimeout{-1};
-constexpr milliseconds kReceiverPoll{500};
+constexpr milliseconds kSignalTargetPollInterval{500};
 
 // The pauses between the attempts at work that fails.
-class RetryPause {
+class RetryBackoff {
  public:
-  milliseconds next() { return std::exchange(pause_, std::min(pause_ * 2, kLastRetry)); }
-  void reset() { pause_ = kFirstRetry; }
+  milliseconds next() { return std::exchange(delay_, std::min(delay_ * 2, kMaxRetryDelay)); }
+  void reset() { delay_ = kInitialRetryDelay; }
 
  private:
-  milliseconds pause_ = kFirstRetry;
+  milliseconds delay_ = kInitialRetryDelay;
 };
 
 // All that the agent writes. The settings and the reporter must outlive this. `once`: nothing is retried, and nothing
 // is watched after it was applied.
-class Outputs {
+class OutputManager {
  public:
-  Outputs(const AgentSettings& settings, Path marks, Reporter& reporter, bool once)
+  OutputManager(const AgentSettings& settings, Path marker_dir, StatusReporter& reporter, bool once)
       : settings_(settings),
         reporter_(reporter),
         once_(once),
-        files_(settings, std::move(marks)),
-        objects_(settings, once ? milliseconds(0) : ManagedObjects::kSuspectFor),
-        ready_(settings.ready_file.empty() || is_ready(settings.ready_file)) {}
+        files_(settings, std::move(marker_dir)),
+        objects_(settings, once ? milliseconds(0) : ObjectReconciler::kProbationPeriod),
+        ready_(settings.ready_file.empty() || ready_file_exists(settings.ready_file)) {}
 
   // Makes all work due.
-  void take(Configs configs) {
+  void set_configs(ConfigSet configs) {
     configs_ = std::move(configs);
-    files_retry_.reset();
-    objects_retry_.reset();
-    files_due_ = objects_due_ = mono_now();
+    files_backoff_.reset();
+    objects_backoff_.reset();
+    files_due_ = objects_due_ = steady_now();
     has_new_configs_ = true;
     for (const FileSettings& file : settings_.files)
-      outcomes_.note_change(file.path.string(), file.configs, configs_);
+      tracker_.mark_applying(file.path.string(), file.selectors, configs_);
     for (const ObjectSettings& object : settings_.objects)
-      outcomes_.note_change(object.resource.text(), object.all_configs(), configs_);
-    reporter_.report(outcomes_.reports());
+      tracker_.mark_applying(object.resource.to_string(), object.all_selectors(), configs_);
+    reporter_.report(tracker_.reports());
   }
 
   // Does the work that is due.
-  Result<> work() {
-    if (files_due_ && mono_now() >= *files_due_) {
+  Result<> run_due_tasks() {
+    if (files_due_ && steady_now() >= *files_due_) {
       update_files();
       files_due_.reset();
-      if (!files_good_ && !once_) files_due_ = mono_now() + files_retry_.next();
-      if (!once_) receivers_due_ = mono_now() + kReceiverPoll;
+      if (!files_ok_ && !once_) files_due_ = steady_now() + files_backoff_.next();
+      if (!once_) signal_targets_due_ = steady_now() + kSignalTargetPollInterval;
     }
-    if (receivers_due_ && mono_now() >= *receivers_due_) {
-      receivers_due_.reset();
-      if (files_.watch_receivers()) receivers_due_ = mono_now() + kReceiverPoll;
+    if (signal_targets_due_ && steady_now() >= *signal_targets_due_) {
+      signal_targets_due_.reset();
+      if (files_.poll_signal_targets()) signal_targets_due_ = steady_now() + kSignalTargetPollInterval;
       report_files();
     }
-    if (objects_due_ && mono_now() >= *objects_due_) update_objects();
-    if (files_good_ && objects_state_.is_written && !ready_) {
+    if (objects_due_ && steady_now() >= *objects_due_) update_objects();
+    if (files_ok_ && objects_state_.all_written && !ready_) {
       TRYV(write_file(settings_.ready_file, ""));
       ready_ = true;
       log.info("ready", {{"revision", configs_.position.revision}});
@@ -84,105 +84,105 @@ class Outputs {
     return {};
   }
 
-  milliseconds until_due() const {
-    Mono due = Mono::max();
-    for (const std::optional<Mono>& each : {files_due_, receivers_due_, objects_due_})
-      due = std::min(due, each.value_or(Mono::max()));
-    if (due == Mono::max()) return kNoTimeout;
-    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(due - mono_now()));
+  milliseconds time_until_due() const {
+    SteadyTime due = SteadyTime::max();
+    for (const std::optional<SteadyTime>& deadline : {files_due_, signal_targets_due_, objects_due_})
+      due = std::min(due, deadline.value_or(SteadyTime::max()));
+    if (due == SteadyTime::max()) return kNoTimeout;
+    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(due - steady_now()));
   }
-  bool is_rolling_out() const { return objects_state_.look_again.has_value(); }
+  bool is_rolling_out() const { return objects_state_.requeue_at.has_value(); }
   bool is_applied() const {
-    return files_good_ && objects_state_.is_written &&
+    return files_ok_ && objects_state_.all_written &&
            std::ranges::all_of(settings_.objects, [&](const ObjectSettings& object) {
-             return objects_.outcome_of(object.resource).state == Progress::applied;
+             return objects_.object_status(object.resource).state == ApplyState::applied;
            });
   }
 
  private:
   void update_files() {
-    files_good_ = files_.update(configs_);
+    files_ok_ = files_.update(configs_);
     // A program that waits for the ready file cannot be notified, and reads the files at its start.
     if (!ready_) files_.cancel_pending_commands();
     report_files();  // a refusal does not wait for the commands of other files
-    files_good_ &= files_.run_pending_commands();
+    files_ok_ &= files_.run_pending_commands();
     report_files();
   }
 
   void report_files() {
     for (const FileSettings& file : settings_.files)
-      outcomes_.set(file.path.string(), file.configs, configs_, files_.outcome_of(file));
-    reporter_.report(outcomes_.reports());
+      tracker_.set_status(file.path.string(), file.selectors, configs_, files_.file_status(file));
+    reporter_.report(tracker_.reports());
   }
 
   void update_objects() {
     objects_due_.reset();
     if (settings_.objects.empty()) return;
-    objects_state_ = objects_.update(configs_, std::exchange(has_new_configs_, false));
+    objects_state_ = objects_.reconcile(configs_, std::exchange(has_new_configs_, false));
     for (const ObjectSettings& object : settings_.objects)
-      outcomes_.set(object.resource.text(), object.all_configs(), configs_, objects_.outcome_of(object.resource));
-    reporter_.report(outcomes_.reports());
-    if (objects_state_.is_written) objects_retry_.reset();
+      tracker_.set_status(object.resource.to_string(), object.all_selectors(), configs_, objects_.object_status(object.resource));
+    reporter_.report(tracker_.reports());
+    if (objects_state_.all_written) objects_backoff_.reset();
     const milliseconds resync = settings_.resync_interval;
-    const milliseconds pause = objects_state_.is_written ? resync : std::min(resync, objects_retry_.next());
-    objects_due_ = std::min(mono_now() + pause, objects_state_.look_again.value_or(Mono::max()));
+    const milliseconds delay = objects_state_.all_written ? resync : std::min(resync, objects_backoff_.next());
+    objects_due_ = std::min(steady_now() + delay, objects_state_.requeue_at.value_or(SteadyTime::max()));
   }
 
   const AgentSettings& settings_;
-  Reporter& reporter_;
+  StatusReporter& reporter_;
   const bool once_;
-  ManagedFiles files_;
-  ManagedObjects objects_;
+  FileManager files_;
+  ObjectReconciler objects_;
   bool ready_;
-  Configs configs_;
-  Outcomes outcomes_;
-  bool files_good_ = false, has_new_configs_ = false;
-  ManagedObjects::State objects_state_;
-  RetryPause files_retry_, objects_retry_;
-  std::optional<Mono> files_due_, receivers_due_, objects_due_;
+  ConfigSet configs_;
+  OutputTracker tracker_;
+  bool files_ok_ = false, has_new_configs_ = false;
+  ObjectReconciler::ReconcileResult objects_state_;
+  RetryBackoff files_backoff_, objects_backoff_;
+  std::optional<SteadyTime> files_due_, signal_targets_due_, objects_due_;
 };
 
 }  // namespace
 
-bool is_ready(const Path& ready_file) {
+bool ready_file_exists(const Path& ready_file) {
   std::error_code error;
   return std::filesystem::exists(ready_file, error);
 }
 
-Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const LastCopy& copy, bool once, int stop) {
-  if (!settings.objects.empty()) TRYV(KubernetesApi::of_pod());
-  const std::vector<std::string> names = settings.all_configs();
-  auto first = first_configs(servers, names, copy, settings.start_timeout, stop);
-  while (!first && !once && is_temporary(first.error()) && !is_readable(stop)) {
-    log.error("no server responds; files are not updated", {{"reason", first.error()}});
-    wait_readable({stop}, servers.retry_after());
-    first = first_configs(servers, names, copy, kLastRetry, stop);
+Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool once, int stop_fd) {
+  if (!settings.objects.empty()) TRYV(KubernetesClient::in_cluster());
+  const std::vector<std::string> selectors = settings.all_selectors();
+  auto initial = load_initial_configs(servers, selectors, cache, settings.start_timeout, stop_fd);
+  while (!initial && !once && is_retryable(initial.error()) && !is_readable(stop_fd)) {
+    log.error("no server responds; files are not updated", {{"reason", initial.error()}});
+    wait_readable({stop_fd}, servers.retry_after());
+    initial = load_initial_configs(servers, selectors, cache, kMaxRetryDelay, stop_fd);
   }
-  if (!first) {
-    if (is_readable(stop)) return true;
-    return fail(std::move(first).error());
+  if (!initial) {
+    if (is_readable(stop_fd)) return true;
+    return fail(std::move(initial).error());
   }
-  if (!first->from_disk) save_or_warn(copy, first->configs);
-  Reporter reporter(servers.options());
-  Outputs outputs(settings, copy.folder(), reporter, once);
-  outputs.take(first->configs);
+  if (!initial->from_disk) save_or_warn(cache, initial->configs);
+  StatusReporter reporter(servers.options());
+  OutputManager outputs(settings, cache.directory(), reporter, once);
+  outputs.set_configs(initial->configs);
   if (once) {
-    TRYV(outputs.work());
+    TRYV(outputs.run_due_tasks());
     while (outputs.is_rolling_out()) {
-      wait_readable({stop}, outputs.until_due());
-      if (is_readable(stop)) break;
-      TRYV(outputs.work());
+      wait_readable({stop_fd}, outputs.time_until_due());
+      if (is_readable(stop_fd)) break;
+      TRYV(outputs.run_due_tasks());
     }
-    if (first->from_disk) reporter.report({});  // do not wait for a server again
+    if (initial->from_disk) reporter.report({});  // do not wait for a server again
     return outputs.is_applied();
   }
   // It waits at the server also while a check or a command runs, so that this instance does not count as lost.
-  ConfigWatcher follower(servers, reporter, names, copy, *std::move(first));
+  ConfigWatcher watcher(servers, reporter, selectors, cache, *std::move(initial));
   do {
-    if (auto newest = follower.take()) outputs.take(*std::move(newest));
-    TRYV(outputs.work());
-    wait_readable({stop, follower.readable_when_changed()}, outputs.until_due());
-  } while (!is_readable(stop));
+    if (auto latest = watcher.take_update()) outputs.set_configs(*std::move(latest));
+    TRYV(outputs.run_due_tasks());
+    wait_readable({stop_fd, watcher.change_fd()}, outputs.time_until_due());
+  } while (!is_readable(stop_fd));
   return true;
 }
 

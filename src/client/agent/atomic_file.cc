@@ -19,17 +19,17 @@ namespace {
 
 constexpr unsigned kModeBits = 07777;
 
-std::unexpected<Error> failed(const ErrorValue& doing, const Path& path, int error) {
+std::unexpected<Error> file_error(const ErrorValue& operation, const Path& path, int error) {
   const Code code = error == ENOSPC || error == EDQUOT    ? Code::exhausted
                     : error == EACCES || error == EPERM   ? Code::permission_denied
                     : error == ENOENT || error == ENOTDIR ? Code::not_found
                                                           : Code::internal;
   return fail(code, errors::AgentFileFailed{
-                        .doing = doing, .path = path.string(), .cause = std::system_category().message(error)});
+                        .doing = operation, .path = path.string(), .cause = std::system_category().message(error)});
 }
 
 // Resolves a symbolic link. Returns the path itself if nothing exists there.
-Path target_of(const Path& path) {
+Path resolve_symlinks(const Path& path) {
   std::error_code error;
   Path target = std::filesystem::weakly_canonical(path, error);
   return error ? path : target;
@@ -39,33 +39,33 @@ Result<> write_all(int fd, std::string_view content, const Path& path) {
   while (!content.empty()) {
     const ssize_t count = ::write(fd, content.data(), content.size());
     if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return failed(errors::AgentFileWrite{}, path, errno);
+    if (count < 0) return file_error(errors::AgentFileWrite{}, path, errno);
     content.remove_prefix(static_cast<std::size_t>(count));
   }
   return {};
 }
 
-// Fills in what `access` does not set from the file `target`, if it exists. The mode of the result is set.
-Access wanted_access(const Path& target, Access access) {
-  struct stat there{};
-  if (::stat(target.c_str(), &there) != 0) {
-    access.mode = access.mode.value_or(access.new_mode);
-    return access;
+// Fills in what `permissions` does not set from the file `target`, if it exists. The mode of the result is set.
+FilePermissions effective_permissions(const Path& target, FilePermissions permissions) {
+  struct stat existing{};
+  if (::stat(target.c_str(), &existing) != 0) {
+    permissions.mode = permissions.mode.value_or(permissions.default_mode);
+    return permissions;
   }
-  return {.mode = access.mode.value_or(there.st_mode & kModeBits),
-          .user = access.user.value_or(there.st_uid),
-          .group = access.group.value_or(there.st_gid)};
+  return {.mode = permissions.mode.value_or(existing.st_mode & kModeBits),
+          .user = permissions.user.value_or(existing.st_uid),
+          .group = permissions.group.value_or(existing.st_gid)};
 }
 
-Result<> give_access(int fd, const Access& wanted, const Path& path) {
-  struct stat made{};
-  if (::fstat(fd, &made) != 0) return failed(errors::AgentFileRead{}, path, errno);
-  const uid_t user = wanted.user.value_or(made.st_uid);
-  const gid_t group = wanted.group.value_or(made.st_gid);
-  if ((made.st_uid != user || made.st_gid != group) && ::fchown(fd, user, group) != 0) {
-    return failed(errors::AgentFileOwner{.user = user, .group = group}, path, errno);
+Result<> apply_permissions(int fd, const FilePermissions& permissions, const Path& path) {
+  struct stat created{};
+  if (::fstat(fd, &created) != 0) return file_error(errors::AgentFileRead{}, path, errno);
+  const uid_t user = permissions.user.value_or(created.st_uid);
+  const gid_t group = permissions.group.value_or(created.st_gid);
+  if ((created.st_uid != user || created.st_gid != group) && ::fchown(fd, user, group) != 0) {
+    return file_error(errors::AgentFileOwner{.user = user, .group = group}, path, errno);
   }
-  if (::fchmod(fd, *wanted.mode) != 0) return failed(errors::AgentFileMode{}, path, errno);
+  if (::fchmod(fd, *permissions.mode) != 0) return file_error(errors::AgentFileMode{}, path, errno);
   return {};
 }
 
@@ -79,86 +79,86 @@ Result<unsigned> parse_mode(std::string_view text) {
   return mode;
 }
 
-Result<> parse_owner(std::string_view text, Access& access) {
+Result<> parse_owner(std::string_view text, FilePermissions& permissions) {
   const std::size_t colon = text.find(':');
   const std::string user(text.substr(0, colon));
   const std::string group(colon == std::string_view::npos ? "" : text.substr(colon + 1));
   if (const auto number = parse_uint(user, "user")) {
-    access.user = static_cast<uid_t>(*number);
+    permissions.user = static_cast<uid_t>(*number);
   } else if (!user.empty()) {
-    const passwd* const known = ::getpwnam(user.c_str());
-    if (known == nullptr) return fail(errors::SystemUserNotFound{.name = user});
-    access.user = known->pw_uid;
+    const passwd* const entry = ::getpwnam(user.c_str());
+    if (entry == nullptr) return fail(errors::SystemUserNotFound{.name = user});
+    permissions.user = entry->pw_uid;
   }
   if (const auto number = parse_uint(group, "group")) {
-    access.group = static_cast<gid_t>(*number);
+    permissions.group = static_cast<gid_t>(*number);
   } else if (!group.empty()) {
-    const struct group* const known = ::getgrnam(group.c_str());
-    if (known == nullptr) return fail(errors::SystemGroupNotFound{.name = group});
-    access.group = known->gr_gid;
+    const struct group* const entry = ::getgrnam(group.c_str());
+    if (entry == nullptr) return fail(errors::SystemGroupNotFound{.name = group});
+    permissions.group = entry->gr_gid;
   }
   return {};
 }
 
-Result<AtomicFile> AtomicFile::write(const Path& path, std::string_view content, const Access& access) {
-  const Path target = target_of(path);
-  Path beside = target.parent_path() / (".new-" + target.filename().string());
-  if (target.extension() != path.extension()) beside += path.extension();
-  ::unlink(beside.c_str());  // from a process that was killed
-  const int fd = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-  if (fd < 0) return failed(errors::AgentFileCreate{}, beside, errno);
-  AtomicFile made(target, beside);
-  Result<> written = write_all(fd, content, beside);
-  if (written) written = give_access(fd, wanted_access(target, access), beside);
-  if (written && ::fsync(fd) != 0) written = failed(errors::AgentFileSync{}, beside, errno);
-  if (::close(fd) != 0 && written) written = failed(errors::AgentFileWrite{}, beside, errno);
+Result<AtomicFile> AtomicFile::write(const Path& path, std::string_view content, const FilePermissions& permissions) {
+  const Path target = resolve_symlinks(path);
+  Path temp = target.parent_path() / (".new-" + target.filename().string());
+  if (target.extension() != path.extension()) temp += path.extension();
+  ::unlink(temp.c_str());  // from a process that was killed
+  const int fd = ::open(temp.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+  if (fd < 0) return file_error(errors::AgentFileCreate{}, temp, errno);
+  AtomicFile file(target, temp);
+  Result<> written = write_all(fd, content, temp);
+  if (written) written = apply_permissions(fd, effective_permissions(target, permissions), temp);
+  if (written && ::fsync(fd) != 0) written = file_error(errors::AgentFileSync{}, temp, errno);
+  if (::close(fd) != 0 && written) written = file_error(errors::AgentFileWrite{}, temp, errno);
   if (!written) return fail(std::move(written).error());
-  return made;
+  return file;
 }
 
 AtomicFile::~AtomicFile() {
-  if (!beside_.empty()) ::unlink(beside_.c_str());
+  if (!temp_path_.empty()) ::unlink(temp_path_.c_str());
 }
 
-Result<> AtomicFile::replace() {
-  if (::rename(beside_.c_str(), target_.c_str()) != 0) {
+Result<> AtomicFile::commit() {
+  if (::rename(temp_path_.c_str(), target_.c_str()) != 0) {
     const int error = errno;
-    auto why = failed(errors::AgentFileReplace{}, target_, error);
-    if (error == EBUSY) return fail(std::move(why).error().with_advice(errors::AgentFileIsMountPoint{}));
-    return why;
+    auto failure = file_error(errors::AgentFileReplace{}, target_, error);
+    if (error == EBUSY) return fail(std::move(failure).error().with_advice(errors::AgentFileIsMountPoint{}));
+    return failure;
   }
-  beside_.clear();
+  temp_path_.clear();
   return sync_directory(target_.parent_path());
 }
 
 Result<FileBackup> FileBackup::read(const Path& path) {
   FileBackup backup;
-  backup.target_ = target_of(path);
+  backup.target_ = resolve_symlinks(path);
   std::error_code error;
   if (!std::filesystem::exists(backup.target_, error)) return backup;
   TRY(backup.content_, read_file(backup.target_));
-  backup.access_ = wanted_access(backup.target_, {});
+  backup.permissions_ = effective_permissions(backup.target_, {});
   return backup;
 }
 
 Result<> FileBackup::restore() const {
   if (!content_) {
-    if (::unlink(target_.c_str()) != 0 && errno != ENOENT) return failed(errors::AgentFileDelete{}, target_, errno);
+    if (::unlink(target_.c_str()) != 0 && errno != ENOENT) return file_error(errors::AgentFileDelete{}, target_, errno);
     return {};
   }
-  if (is_up_to_date(target_, *content_, access_)) return {};
-  TRY(AtomicFile old, AtomicFile::write(target_, *content_, access_));
-  return old.replace();
+  if (is_up_to_date(target_, *content_, permissions_)) return {};
+  TRY(AtomicFile old, AtomicFile::write(target_, *content_, permissions_));
+  return old.commit();
 }
 
-bool is_up_to_date(const Path& path, std::string_view content, const Access& access) {
-  struct stat there{};
-  if (::stat(path.c_str(), &there) != 0 || !S_ISREG(there.st_mode)) return false;
-  if (access.mode && *access.mode != (there.st_mode & kModeBits)) return false;
-  if ((access.user && *access.user != there.st_uid) || (access.group && *access.group != there.st_gid)) return false;
-  if (static_cast<std::size_t>(there.st_size) != content.size()) return false;
-  const auto now = read_file(path);
-  return now && *now == content;
+bool is_up_to_date(const Path& path, std::string_view content, const FilePermissions& permissions) {
+  struct stat existing{};
+  if (::stat(path.c_str(), &existing) != 0 || !S_ISREG(existing.st_mode)) return false;
+  if (permissions.mode && *permissions.mode != (existing.st_mode & kModeBits)) return false;
+  if ((permissions.user && *permissions.user != existing.st_uid) || (permissions.group && *permissions.group != existing.st_gid)) return false;
+  if (static_cast<std::size_t>(existing.st_size) != content.size()) return false;
+  const auto current = read_file(path);
+  return current && *current == content;
 }
 
 }  // namespace cc::agent

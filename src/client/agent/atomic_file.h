@@ -13,40 +13,40 @@
 
 namespace cc::agent {
 
-// Mode and owner of a file. Values that are not set stay unchanged. A new file gets `new_mode`, and the owner that the
+// Mode and owner of a file. Values that are not set stay unchanged. A new file gets `default_mode`, and the owner that the
 // system gives it: in a set-group-ID folder, the group of the folder.
-struct Access {
+struct FilePermissions {
   std::optional<unsigned> mode;
   std::optional<uid_t> user;
   std::optional<gid_t> group;
-  unsigned new_mode = 0644;
+  unsigned default_mode = 0644;
 };
 
 // Parses an octal mode: "0640".
 Result<unsigned> parse_mode(std::string_view text);
 // Parses "www-data", "root:www-data" or ":www-data", also with numeric IDs.
-Result<> parse_owner(std::string_view text, Access& access);
+Result<> parse_owner(std::string_view text, FilePermissions& permissions);
 
 // The next content of `path`, written and synced in the same folder as ".new-NAME". It has the extension of `path`,
 // because checks choose the format by it. Follows symbolic links. Movable.
 class AtomicFile {
  public:
-  static Result<AtomicFile> write(const Path& path, std::string_view content, const Access& access);
-  ~AtomicFile();  // deletes the new file unless replace() was called
+  static Result<AtomicFile> write(const Path& path, std::string_view content, const FilePermissions& permissions);
+  ~AtomicFile();  // deletes the new file unless commit() was called
   AtomicFile(AtomicFile&& other) noexcept
-      : target_(std::move(other.target_)), beside_(std::exchange(other.beside_, Path())) {}
+      : target_(std::move(other.target_)), temp_path_(std::exchange(other.temp_path_, Path())) {}
   AtomicFile& operator=(AtomicFile&& other) noexcept {
     target_.swap(other.target_);
-    beside_.swap(other.beside_);
+    temp_path_.swap(other.temp_path_);
     return *this;
   }
 
-  const Path& path() const { return beside_; }
-  Result<> replace();  // call it only once
+  const Path& temp_path() const { return temp_path_; }
+  Result<> commit();  // call it only once
 
  private:
-  AtomicFile(Path target, Path beside) : target_(std::move(target)), beside_(std::move(beside)) {}
-  Path target_, beside_;
+  AtomicFile(Path target, Path temp) : target_(std::move(target)), temp_path_(std::move(temp)) {}
+  Path target_, temp_path_;
 };
 
 // The content, mode and owner of a file, or the fact that it does not exist; in memory.
@@ -58,10 +58,10 @@ class FileBackup {
  private:
   Path target_;
   std::optional<std::string> content_;
-  Access access_;
+  FilePermissions permissions_;
 };
 
 // Whether `path` already has this content, mode and owner.
-bool is_up_to_date(const Path& path, std::string_view content, const Access& access);
+bool is_up_to_date(const Path& path, std::string_view content, const FilePermissions& permissions);
 
 }  // namespace cc::agent

@@ -13,17 +13,17 @@ using ::testing::HasSubstr;
 
 class AtomicFileTest : public ::testing::Test {
  protected:
-  static unsigned mode_of(const Path& path) {
+  static unsigned file_mode(const Path& path) {
     struct stat status{};
     ::stat(path.c_str(), &status);
     return status.st_mode & 07777;
   }
   std::size_t files() const {
-    return static_cast<std::size_t>(std::distance(std::filesystem::directory_iterator(folder_.path()), {}));
+    return static_cast<std::size_t>(std::distance(std::filesystem::directory_iterator(directory_.path()), {}));
   }
 
-  TempDirectory folder_;
-  const Path path_ = folder_.path() / "shop.conf";
+  TempDirectory directory_;
+  const Path path_ = directory_.path() / "shop.conf";
 };
 
 TEST_F(AtomicFileTest, KeepsTheOldContentUntilReplaced) {
@@ -31,10 +31,10 @@ TEST_F(AtomicFileTest, KeepsTheOldContentUntilReplaced) {
   auto next = AtomicFile::write(path_, "new", {});
   ASSERT_TRUE(next) << next.error().message;
   EXPECT_EQ(read_file(path_), "old");
-  EXPECT_EQ(read_file(next->path()), "new");
-  ASSERT_TRUE(next->replace());
+  EXPECT_EQ(read_file(next->temp_path()), "new");
+  ASSERT_TRUE(next->commit());
   EXPECT_EQ(read_file(path_), "new");
-  EXPECT_EQ(mode_of(path_), 0640u);
+  EXPECT_EQ(file_mode(path_), 0640u);
   EXPECT_EQ(files(), 1u);
 }
 
@@ -46,42 +46,42 @@ TEST_F(AtomicFileTest, RemovesTheNewFileIfNotReplaced) {
 }
 
 TEST_F(AtomicFileTest, SetsTheMode) {
-  ASSERT_TRUE(AtomicFile::write(path_, "new", {.new_mode = 0600})->replace());
-  EXPECT_EQ(mode_of(path_), 0600u);
-  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0644})->replace());
-  EXPECT_EQ(mode_of(path_), 0644u);
+  ASSERT_TRUE(AtomicFile::write(path_, "new", {.default_mode = 0600})->commit());
+  EXPECT_EQ(file_mode(path_), 0600u);
+  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0644})->commit());
+  EXPECT_EQ(file_mode(path_), 0644u);
 }
 
 TEST_F(AtomicFileTest, FollowsSymbolicLinks) {
   ASSERT_TRUE(write_file(path_, "old"));
-  const Path link = folder_.path() / "link";
+  const Path link = directory_.path() / "link";
   ASSERT_EQ(::symlink("shop.conf", link.c_str()), 0);
-  ASSERT_TRUE(AtomicFile::write(link, "new", {})->replace());
+  ASSERT_TRUE(AtomicFile::write(link, "new", {})->commit());
   EXPECT_TRUE(std::filesystem::is_symlink(link));
   EXPECT_EQ(read_file(path_), "new");
 }
 
 TEST_F(AtomicFileTest, KeepsTheExtensionForChecks) {
-  EXPECT_EQ(AtomicFile::write(path_, "new", {})->path().filename(), ".new-shop.conf");
+  EXPECT_EQ(AtomicFile::write(path_, "new", {})->temp_path().filename(), ".new-shop.conf");
   ASSERT_TRUE(write_file(path_, "old"));
-  const Path link = folder_.path() / "link.yaml";
+  const Path link = directory_.path() / "link.yaml";
   ASSERT_EQ(::symlink("shop.conf", link.c_str()), 0);
-  EXPECT_EQ(AtomicFile::write(link, "new", {})->path().extension(), ".yaml");
+  EXPECT_EQ(AtomicFile::write(link, "new", {})->temp_path().extension(), ".yaml");
 }
 
 TEST_F(AtomicFileTest, RestoresABackup) {
-  const auto of_nothing = FileBackup::read(path_);
+  const auto missing_backup = FileBackup::read(path_);
   ASSERT_TRUE(write_file(path_, "old", 0640));
-  const auto of_old = FileBackup::read(path_);
-  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0600})->replace());
-  ASSERT_TRUE(of_old->restore());
+  const auto old_backup = FileBackup::read(path_);
+  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0600})->commit());
+  ASSERT_TRUE(old_backup->restore());
   EXPECT_TRUE(is_up_to_date(path_, "old", {.mode = 0640}));
-  ASSERT_TRUE(of_nothing->restore());
+  ASSERT_TRUE(missing_backup->restore());
   EXPECT_EQ(files(), 0u);
 }
 
 TEST_F(AtomicFileTest, ReportsErrorsOfTheSystem) {
-  const auto next = AtomicFile::write(folder_.path() / "none" / "a", "x", {});
+  const auto next = AtomicFile::write(directory_.path() / "none" / "a", "x", {});
   ASSERT_FALSE(next);
   EXPECT_THAT(next.error().message, HasSubstr("No such file or directory"));
 }
@@ -92,11 +92,11 @@ TEST_F(AtomicFileTest, DetectsFilesThatAreUpToDate) {
   EXPECT_TRUE(is_up_to_date(path_, "text", {.mode = 0640}));
   EXPECT_FALSE(is_up_to_date(path_, "text", {.mode = 0600}));
   EXPECT_FALSE(is_up_to_date(path_, "next", {}));
-  EXPECT_FALSE(is_up_to_date(folder_.path() / "none", "", {}));
+  EXPECT_FALSE(is_up_to_date(directory_.path() / "none", "", {}));
 }
 
 TEST(Owner, CanBeAUserAGroupOrBoth) {
-  Access access;
+  FilePermissions access;
   ASSERT_TRUE(parse_owner("root", access));
   EXPECT_EQ(access.user, 0u);
   EXPECT_FALSE(access.group);

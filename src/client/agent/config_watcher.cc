@@ -20,8 +20,8 @@ namespace cc::agent {
 namespace {
 
 // All configs are read again after this time: permissions may have changed.
-constexpr std::chrono::minutes kReadAgain{10};
-constexpr std::chrono::milliseconds kFirstPause{100}, kLongestPause{2'000};
+constexpr std::chrono::minutes kFullResyncInterval{10};
+constexpr std::chrono::milliseconds kInitialConnectDelay{100}, kMaxConnectDelay{2'000};
 
 std::string first_line(const Error& error) {
   return error.message.substr(0, error.message.find('\n'));
@@ -29,12 +29,12 @@ std::string first_line(const Error& error) {
 
 }  // namespace
 
-void wait_readable(std::vector<int> fds, std::chrono::milliseconds limit) {
+void wait_readable(std::vector<int> fds, std::chrono::milliseconds timeout) {
   std::vector<pollfd> polled;
   polled.reserve(fds.size());
   for (const int fd : fds)
     polled.push_back({.fd = fd, .events = POLLIN, .revents = 0});
-  ::poll(polled.data(), polled.size(), static_cast<int>(limit.count()));
+  ::poll(polled.data(), polled.size(), static_cast<int>(timeout.count()));
 }
 
 bool is_readable(int fd) {
@@ -42,104 +42,104 @@ bool is_readable(int fd) {
   return ::poll(&polled, 1, 0) > 0;
 }
 
-Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::string>& names, const LastCopy& copy,
-                                   std::chrono::milliseconds start_timeout, int stop) {
-  const Mono until = mono_now() + start_timeout;
+Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vector<std::string>& selectors, const DiskCache& cache,
+                                   std::chrono::milliseconds start_timeout, int stop_fd) {
+  const SteadyTime deadline = steady_now() + start_timeout;
   std::minstd_rand random{std::random_device()()};
-  const Configs known = copy.load().value_or(Configs{});
-  for (auto pause = kFirstPause;; pause = std::min(pause * 2, kLongestPause)) {
-    auto configs = read_configs(servers, names, known);
-    if (configs) return FirstConfigs{.configs = *std::move(configs)};
-    if (!is_temporary(configs.error())) return fail(std::move(configs).error());
-    if (mono_now() + servers.retry_after() < until) {
-      // A random time between half and all of `pause`, so that many instances do not reconnect at the same time.
-      wait_readable({stop}, servers.retry_after() + pause / 2 + pause / 2 * random() / decltype(random)::max());
-      if (stop < 0 || !is_readable(stop)) continue;
+  const ConfigSet known = cache.load().value_or(ConfigSet{});
+  for (auto delay = kInitialConnectDelay;; delay = std::min(delay * 2, kMaxConnectDelay)) {
+    auto configs = read_configs(servers, selectors, known);
+    if (configs) return InitialConfigs{.configs = *std::move(configs)};
+    if (!is_retryable(configs.error())) return fail(std::move(configs).error());
+    if (steady_now() + servers.retry_after() < deadline) {
+      // A random time between half and all of `delay`, so that many instances do not reconnect at the same time.
+      wait_readable({stop_fd}, servers.retry_after() + delay / 2 + delay / 2 * random() / decltype(random)::max());
+      if (stop_fd < 0 || !is_readable(stop_fd)) continue;
       return fail(errors::AgentStoppedEarly{});
     }
-    auto kept = copy.load();
-    if (!kept) {
+    auto cached = cache.load();
+    if (!cached) {
       // The answer of a proxy can be a whole page.
       const Error& error = configs.error();
       const ErrorValue cause = error.message.contains('\n') ? ErrorValue(first_line(error)) : ErrorValue(error);
-      return fail(error.code, errors::AgentWithoutConfigs{.cause = cause, .copy = kept.error()});
+      return fail(error.code, errors::AgentWithoutConfigs{.cause = cause, .copy = cached.error()});
     }
     log.warn(configs.error().is<errors::ServerOlderThanClient>()
                  ? "no server is current; using the last copy of the configs"
                  : "no server responds; using the last copy of the configs",
-             {{"revision", kept->position.revision},
-              {"copies", copy.folder().string()},
+             {{"revision", cached->position.revision},
+              {"copies", cache.directory().string()},
               {"reason", first_line(configs.error())}});
-    return FirstConfigs{.configs = *std::move(kept), .from_disk = true};
+    return InitialConfigs{.configs = *std::move(cached), .from_disk = true};
   }
 }
 
-ConfigWatcher::ConfigWatcher(ServerPool& servers, Reporter& reporter, std::vector<std::string> names, LastCopy copy,
-                             FirstConfigs first)
+ConfigWatcher::ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std::vector<std::string> selectors, DiskCache cache,
+                             InitialConfigs initial)
     : servers_(servers),
       reporter_(reporter),
-      names_(std::move(names)),
-      copy_(std::move(copy)),
-      changed_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
-      thread_([this, configs = std::move(first.configs), from_disk = first.from_disk](const std::stop_token& stop) {
-        servers_.on_disconnect([this] { reporter_.repeat(); });
+      selectors_(std::move(selectors)),
+      cache_(std::move(cache)),
+      change_fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      thread_([this, configs = std::move(initial.configs), from_disk = initial.from_disk](const std::stop_token& stop) {
+        servers_.set_disconnect_callback([this] { reporter_.resend_all(); });
         run(stop, configs, from_disk);
-        servers_.on_disconnect({});
+        servers_.set_disconnect_callback({});
       }) {}
 
 ConfigWatcher::~ConfigWatcher() {
   thread_.request_stop();
   servers_.interrupt();
   thread_.join();
-  ::close(changed_);
+  ::close(change_fd_);
 }
 
-std::optional<Configs> ConfigWatcher::take() {
+std::optional<ConfigSet> ConfigWatcher::take_update() {
   std::uint64_t count = 0;
   const std::scoped_lock lock(mutex_);
-  if (::read(changed_, &count, sizeof count) < 0) count = 0;  // it was not readable
-  return std::exchange(newest_, std::nullopt);
+  if (::read(change_fd_, &count, sizeof count) < 0) count = 0;  // it was not readable
+  return std::exchange(latest_, std::nullopt);
 }
 
-void ConfigWatcher::tell(const Configs& configs) {
-  save_or_warn(copy_, configs);
+void ConfigWatcher::publish_update(const ConfigSet& configs) {
+  save_or_warn(cache_, configs);
   const std::scoped_lock lock(mutex_);
-  newest_ = configs;
-  const std::uint64_t one = 1;
-  if (::write(changed_, &one, sizeof one) < 0) return;  // it is already readable
+  latest_ = configs;
+  const std::uint64_t increment = 1;
+  if (::write(change_fd_, &increment, sizeof increment) < 0) return;  // it is already readable
 }
 
-void ConfigWatcher::run(const std::stop_token& stop, Configs configs, bool from_disk) {
+void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool from_disk) {
   Backoff backoff;
-  Mono read = mono_now();
-  std::string refusal;  // the last permanent error that was logged
+  SteadyTime resynced_at = steady_now();
+  std::string last_rejection;  // the last permanent error that was logged
   for (bool failing = from_disk; !stop.stop_requested();) {
     if (failing) {
       interruptible_sleep(servers_.retry_after(), stop);
       backoff.wait(stop);
     }
-    const bool reads_all = from_disk || mono_now() >= read + kReadAgain;
-    auto next = reads_all ? read_configs(servers_, names_, configs) : await_change(servers_, names_, configs);
+    const bool full_resync = from_disk || steady_now() >= resynced_at + kFullResyncInterval;
+    auto next = full_resync ? read_configs(servers_, selectors_, configs) : wait_for_change(servers_, selectors_, configs);
     if (stop.stop_requested()) return;
     if (!next) {
       const std::string reason = first_line(next.error());
-      const bool is_new_refusal = !is_temporary(next.error()) && std::exchange(refusal, reason) != reason;
-      if (!std::exchange(failing, true) || is_new_refusal)
+      const bool is_new_rejection = !is_retryable(next.error()) && std::exchange(last_rejection, reason) != reason;
+      if (!std::exchange(failing, true) || is_new_rejection)
         log.warn("cannot check for changes of the configs; keeping the current ones", {{"reason", reason}});
       continue;
     }
     if (std::exchange(failing, false)) log.info("connected to a server again", {{"revision", next->position.revision}});
-    if (reads_all) read = mono_now();
+    if (full_resync) resynced_at = steady_now();
     from_disk = false;
-    refusal.clear();
+    last_rejection.clear();
     backoff.reset();
-    const bool changed = next->by_key != configs.by_key || next->position.timeline != configs.position.timeline ||
+    const bool changed = next->by_address != configs.by_address || next->position.timeline != configs.position.timeline ||
                          next->is_timeline_confirmed != configs.is_timeline_confirmed;
     configs = *std::move(next);
     if (changed) {
-      tell(configs);
+      publish_update(configs);
     } else {
-      reporter_.repeat();  // behind a load balancer, the end of a long poll is the only sign that a node has stopped
+      reporter_.resend_all();  // behind a load balancer, the end of a long poll is the only sign that a node has stopped
     }
   }
 }

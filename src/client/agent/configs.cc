@@ -13,75 +13,75 @@ namespace {
 
 constexpr int kMaxRounds = 100;  // maximum rounds if configs change while they are read
 
-client::Send sender_to(ServerPool& servers) {
-  return [&servers](http::ClientRequest request) { return servers.ask(std::move(request)); };
+client::RequestSender make_sender(ServerPool& servers) {
+  return [&servers](http::ClientRequest request) { return servers.send(std::move(request)); };
 }
 
-std::vector<contract::WatchItem> watch_items(std::span<const std::string> names) {
+std::vector<contract::WatchItem> watch_items(std::span<const std::string> selectors) {
   std::vector<contract::WatchItem> items;
-  for (const std::string& name : names) {
+  for (const std::string& selector : selectors) {
     contract::WatchItem& item = items.emplace_back();
-    (is_prefix(name) ? item.prefix : item.key) = name;
+    (is_prefix_selector(selector) ? item.prefix : item.address) = selector;
   }
   return items;
 }
 
-std::uint64_t number_in(const http::ClientResponse& answer, std::string_view header) {
-  return parse_uint(answer.header(header), header).value_or(0);
+std::uint64_t numeric_header(const http::ClientResponse& response, std::string_view header) {
+  return parse_uint(response.header(header), header).value_or(0);
 }
 
-client::KnownContent known_content(const Configs& known, const std::string& key) {
-  const auto at = known.by_key.find(key);
-  if (at == known.by_key.end() || at->second.secret) return {};
-  return {.version = at->second.version, .content = at->second.content};
+client::DeltaBase delta_base(const ConfigSet& known, const std::string& address) {
+  const auto it = known.by_address.find(address);
+  if (it == known.by_address.end() || it->second.secret) return {};
+  return {.release_number = it->second.release_number, .content = it->second.content};
 }
 
 // Reads a config at `revision` or later.
-Result<Config> read_config(ServerPool& servers, const std::string& key, Revision revision, const Configs& known) {
-  const auto read = client::consistent(client::request_of(contract::kReadConfig, {ConfigKey::of(parts_of(key))}),
+Result<Config> read_config(ServerPool& servers, const std::string& address, Revision revision, const ConfigSet& known) {
+  const auto request = client::with_consistency(client::make_request(contract::kReadConfig, {ConfigAddress::from_parts(split_address(address))}),
                                        {.consistency = {}, .min_revision = std::to_string(revision)});
-  TRY(http::ClientResponse answer, client::read_with_difference(sender_to(servers), read, known_content(known, key)));
-  if (!answer.header("X-Config-Masked").empty()) {
-    return fail(errors::AgentSecretDenied{.key = key});
+  TRY(http::ClientResponse response, client::read_with_delta(make_sender(servers), request, delta_base(known, address)));
+  if (!response.header("X-Config-Masked").empty()) {
+    return fail(errors::AgentSecretDenied{.key = address});
   }
   // The program would take it for the password.
-  if (!find_sealed_value(answer.body).empty()) return fail(errors::AgentValueDenied{.key = key});
-  return Config{.key = key,
-                .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
-                .revision = number_in(answer, "X-Config-Revision"),
-                .version = number_in(answer, "X-Config-Version"),
-                .secret = answer.header("X-Config-Secret") == "true",
-                .content = std::move(answer.body)};
+  if (!find_encrypted_value(response.body).empty()) return fail(errors::AgentValueDenied{.key = address});
+  return Config{.address = address,
+                .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
+                .revision = numeric_header(response, "X-Config-Revision"),
+                .release_number = numeric_header(response, "X-Config-Version"),
+                .secret = response.header("X-Config-Secret") == "true",
+                .content = std::move(response.body)};
 }
 
 // Reads the changed configs, and those that are published meanwhile. So configs that were published together are
 // updated together. The server sends differences from `known`, where it can.
-Result<Configs> with_changes(ServerPool& servers, std::span<const std::string> names, client::ChangeBatch batch,
-                             const Configs& known) {
-  Configs configs = known;
+Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string> selectors, client::ChangeBatch batch,
+                             const ConfigSet& known) {
+  ConfigSet configs = known;
   for (int round = 0;; ++round) {
-    if (batch.is_everything) configs.by_key.clear();
+    if (batch.is_snapshot) configs.by_address.clear();
     if (batch.position.timeline != configs.position.timeline) configs.is_timeline_confirmed = false;
     configs.is_timeline_confirmed |= !batch.is_stale;
     configs.position = batch.position;
     // A content can be newer than its change. A node that lacks it would report an older one in the next round.
-    Revision newest = batch.position.revision;
-    for (const contract::Change& change : batch.changes) {
+    Revision latest = batch.position.revision;
+    for (const contract::WatchEvent& change : batch.changes) {
       auto config = change.deleted ? Result<Config>(fail(Code::not_found, ""))
-                                   : read_config(servers, change.key, change.revision, known);
+                                   : read_config(servers, change.address, change.revision, known);
       if (config) {
-        newest = std::max(newest, config->revision);
-        configs.by_key.insert_or_assign(change.key, *std::move(config));
+        latest = std::max(latest, config->revision);
+        configs.by_address.insert_or_assign(change.address, *std::move(config));
       } else if (config.error().code == Code::not_found) {
-        configs.by_key.erase(change.key);
+        configs.by_address.erase(change.address);
       } else {
         return fail(std::move(config).error());
       }
     }
     if (batch.changes.empty() || round == kMaxRounds) break;
-    TRY(batch, client::await_changes(sender_to(servers), watch_items(names), configs.position, {}, newest));
+    TRY(batch, client::wait_for_changes(make_sender(servers), watch_items(selectors), configs.position, {}, latest));
   }
-  if (client::is_other_timeline(known.position, configs.position)) {
+  if (client::has_timeline_changed(known.position, configs.position)) {
     log.warn("the cluster was restored or replaced; all configs were read again",
              {{"revision", configs.position.revision}, {"before", known.position.revision}});
   }
@@ -90,41 +90,41 @@ Result<Configs> with_changes(ServerPool& servers, std::span<const std::string> n
 
 }  // namespace
 
-bool is_prefix(std::string_view name) {
-  return name.ends_with('/');
+bool is_prefix_selector(std::string_view selector) {
+  return selector.ends_with('/');
 }
 
-Result<> check_name_of_configs(std::string_view name) {
-  if (!is_prefix(name)) {
-    if (auto key = ConfigKey::parse(name); !key) return fail(std::move(key).error());
+Result<> validate_selector(std::string_view selector) {
+  if (!is_prefix_selector(selector)) {
+    if (auto address = ConfigAddress::parse(selector); !address) return fail(std::move(address).error());
     return {};
   }
-  for (const std::string_view part : split(name.substr(0, name.size() - 1), '/'))
-    TRYV(check_name(part, "a prefix of config addresses"));
+  for (const std::string_view part : split(selector.substr(0, selector.size() - 1), '/'))
+    TRYV(validate_name(part, "a prefix of config addresses"));
   return {};
 }
 
-std::vector<const Config*> select(const Configs& configs, std::span<const std::string> names) {
+std::vector<const Config*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors) {
   std::vector<const Config*> found;
-  for (const std::string& name : names) {
-    for (auto at = configs.by_key.lower_bound(name); at != configs.by_key.end(); ++at) {
-      if (is_prefix(name) ? !at->first.starts_with(name) : at->first != name) break;
-      std::erase(found, &at->second);
-      found.push_back(&at->second);
+  for (const std::string& selector : selectors) {
+    for (auto it = configs.by_address.lower_bound(selector); it != configs.by_address.end(); ++it) {
+      if (is_prefix_selector(selector) ? !it->first.starts_with(selector) : it->first != selector) break;
+      std::erase(found, &it->second);
+      found.push_back(&it->second);
     }
   }
   return found;
 }
 
-Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, const Configs& known) {
-  TRY(client::ChangeBatch all, client::read_everything(sender_to(servers), watch_items(names), known.position));
-  return with_changes(servers, names, std::move(all), known);
+Result<ConfigSet> read_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
+  TRY(client::ChangeBatch snapshot, client::read_snapshot(make_sender(servers), watch_items(selectors), known.position));
+  return apply_changes(servers, selectors, std::move(snapshot), known);
 }
 
-Result<Configs> await_change(ServerPool& servers, std::span<const std::string> names, const Configs& known) {
+Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
   TRY(client::ChangeBatch batch,
-      client::await_changes(sender_to(servers), watch_items(names), known.position, client::kLongPoll));
-  return with_changes(servers, names, std::move(batch), known);
+      client::wait_for_changes(make_sender(servers), watch_items(selectors), known.position, client::kLongPollTimeout));
+  return apply_changes(servers, selectors, std::move(batch), known);
 }
 
 }  // namespace cc::agent

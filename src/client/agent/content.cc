@@ -11,44 +11,44 @@
 
 namespace cc::agent {
 
-Result<> check_configs_exist(const std::vector<std::string>& names, const Configs& configs) {
-  for (const std::string& name : names) {
-    if (!is_prefix(name) && !configs.by_key.contains(name)) return fail(errors::AgentConfigNotFound{.name = name});
+Result<> check_configs_exist(const std::vector<std::string>& selectors, const ConfigSet& configs) {
+  for (const std::string& selector : selectors) {
+    if (!is_prefix_selector(selector) && !configs.by_address.contains(selector)) return fail(errors::AgentConfigNotFound{.name = selector});
   }
-  if (select(configs, names).empty()) return fail(errors::AgentPrefixesEmpty{.prefixes = names});
+  if (select_configs(configs, selectors).empty()) return fail(errors::AgentPrefixesEmpty{.prefixes = selectors});
   return {};
 }
 
-Result<std::string> content_of(const ContentSettings& settings, const Configs& configs, const ContentRules& rules) {
-  TRYV(check_configs_exist(settings.configs, configs));
-  if (settings.make == Make::copy) return select(configs, settings.configs).front()->content;
-  std::vector<std::string> names = settings.configs;
-  if (settings.make == Make::from_template) {  // it can insert the whole content of a config without keys
-    std::erase_if(names, [&](const std::string& name) {
-      return !is_prefix(name) && !has_flat_keys(configs.by_key.at(name).format);
+Result<std::string> render_content(const ContentSettings& settings, const ConfigSet& configs, const RenderOptions& options) {
+  TRYV(check_configs_exist(settings.selectors, configs));
+  if (settings.render_mode == RenderMode::raw) return select_configs(configs, settings.selectors).front()->content;
+  std::vector<std::string> selectors = settings.selectors;
+  if (settings.render_mode == RenderMode::from_template) {  // it can insert the whole content of a config without keys
+    std::erase_if(selectors, [&](const std::string& selector) {
+      return !is_prefix_selector(selector) && !can_flatten(configs.by_address.at(selector).format);
     });
   }
-  TRY(const MergedConfigs merged, merge_configs(configs, names, rules.profiles));
+  TRY(const MergedConfigs merged, merge_configs(configs, selectors, options.profiles));
   for (const std::string& warning : merged.warnings)
-    rules.warn(warning);
-  TRY(const FlatKeys keys, settings.keys.keep_placeholders ? merged.keys : resolved_keys(merged, rules.resolve));
-  if (settings.make == Make::from_template) {
+    options.on_warning(warning);
+  TRY(const FlatKeys keys, settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
+  if (settings.render_mode == RenderMode::from_template) {
     TRY(const std::string text, read_file(settings.template_file));
     std::map<std::string, std::string_view> contents;
-    for (const Config* config : select(configs, settings.configs))
-      contents.emplace(config->key, config->content);
+    for (const Config* config : select_configs(configs, settings.selectors))
+      contents.emplace(config->address, config->content);
     auto rendered = render_template(text, keys, contents);
     if (!rendered) return fail(std::move(rendered).error().with_context(settings.template_file.string()));
     return rendered;
   }
-  if (settings.make == Make::json) return merged_document(merged.documents, Format::json, merged.keys, keys);
-  if (settings.make == Make::yaml) return merged_document(merged.documents, Format::yaml, merged.keys, keys);
-  if (settings.make == Make::properties) return properties_text(keys);
-  const Variables variables =
-      variables_for_file(keys, {.style = settings.keys.variable_style, .unchanged = merged.variables});
+  if (settings.render_mode == RenderMode::json) return render_merged_document(merged.documents, Format::json, merged.keys, keys);
+  if (settings.render_mode == RenderMode::yaml) return render_merged_document(merged.documents, Format::yaml, merged.keys, keys);
+  if (settings.render_mode == RenderMode::properties) return format_properties(keys);
+  const EnvVariables variables =
+      to_env_file_variables(keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.env_keys});
   for (const std::string& warning : variables.warnings)
-    rules.warn(warning);
-  return variables_file(variables);
+    options.on_warning(warning);
+  return render_env_file(variables);
 }
 
 }  // namespace cc::agent

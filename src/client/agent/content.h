@@ -12,15 +12,15 @@
 
 namespace cc::agent {
 
-struct ContentRules {
+struct RenderOptions {
   std::vector<std::string> profiles;
-  ResolveKeys resolve;                           // replaces placeholders
-  std::function<void(const std::string&)> warn;  // about configs and keys that are left out
+  PlaceholderResolver resolve_placeholders;                           // replaces placeholders
+  std::function<void(const std::string&)> on_warning;  // about configs and keys that are left out
 };
 
-// Returns not_found if a config of `names` does not exist, or if they select none.
-Result<> check_configs_exist(const std::vector<std::string>& names, const Configs& configs);
+// Returns not_found if a config of `selectors` does not exist, or if they select none.
+Result<> check_configs_exist(const std::vector<std::string>& selectors, const ConfigSet& configs);
 
-Result<std::string> content_of(const ContentSettings& settings, const Configs& configs, const ContentRules& rules);
+Result<std::string> render_content(const ContentSettings& settings, const ConfigSet& configs, const RenderOptions& options);
 
 }  // namespace cc::agent

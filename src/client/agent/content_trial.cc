@@ -12,99 +12,99 @@
 namespace cc::agent {
 namespace {
 
-constexpr int kEndedBySignal = 128;
+constexpr int kSignalExitBase = 128;
 // A person or a service manager sends these.
-constexpr std::array kSignalsFromOutside{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2};
+constexpr std::array kExternalSignals{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2};
 
 }  // namespace
 
-ContentTrial::ContentTrial(std::vector<std::string> names, LastCopy copy, std::optional<Content> last_good)
-    : names_(std::move(names)),
-      copy_(std::move(copy)),
+FallbackTracker::FallbackTracker(std::vector<std::string> selectors, DiskCache cache, std::optional<Candidate> last_good)
+    : selectors_(std::move(selectors)),
+      cache_(std::move(cache)),
       running_(std::move(last_good)),
-      proven_(running_),
-      stage_(running_ ? Stage::proven : Stage::on_trial) {}
+      stable_(running_),
+      stage_(running_ ? Stage::stable : Stage::starting) {}
 
-void ContentTrial::offer(Configs configs, Result<Environment> variables) {
-  newest_ = std::move(configs);
+void FallbackTracker::submit(ConfigSet configs, Result<EnvMap> variables) {
+  latest_ = std::move(configs);
   if (!variables) {
-    invalid_ = std::move(variables).error();
+    render_error_ = std::move(variables).error();
     return;
   }
-  invalid_.reset();
-  next_.reset();
+  render_error_.reset();
+  pending_.reset();
   if (refusal_ && refusal_->variables == *variables) return;
   refusal_.reset();
   if (!running_ || running_->variables != *variables) {
-    next_ = Content{.configs = newest_, .variables = *std::move(variables)};
+    pending_ = Candidate{.configs = latest_, .variables = *std::move(variables)};
     return;
   }
-  running_->configs = newest_;
-  if (stage_ == Stage::proven) save_as_proven();
+  running_->configs = latest_;
+  if (stage_ == Stage::stable) save_as_stable();
 }
 
-const ContentTrial::Environment& ContentTrial::begin(Mono now) {
-  if (stage_ != Stage::on_trial || (next_ && !fallback_)) fallback_ = running_;
-  if (next_) running_ = std::exchange(next_, std::nullopt);
-  stage_ = Stage::on_trial;
-  begun_ = now;
-  ++beginnings_;
+const FallbackTracker::EnvMap& FallbackTracker::on_start(SteadyTime now) {
+  if (stage_ != Stage::starting || (pending_ && !fallback_)) fallback_ = running_;
+  if (pending_) running_ = std::exchange(pending_, std::nullopt);
+  stage_ = Stage::starting;
+  started_at_ = now;
+  ++start_count_;
   return running_->variables;
 }
 
-std::optional<Mono> ContentTrial::passes_at() const {
-  if (stage_ == Stage::proven) return std::nullopt;
-  return begun_ + (stage_ == Stage::good ? kSuspectFor : kGoodAfter);
+std::optional<SteadyTime> FallbackTracker::next_stage_at() const {
+  if (stage_ == Stage::stable) return std::nullopt;
+  return started_at_ + (stage_ == Stage::healthy ? kProbationPeriod : kMinHealthyTime);
 }
 
-void ContentTrial::pass() {
-  stage_ = stage_ == Stage::on_trial && proven_ ? Stage::good : Stage::proven;
-  if (stage_ == Stage::proven) save_as_proven();
+void FallbackTracker::advance_stage() {
+  stage_ = stage_ == Stage::starting && stable_ ? Stage::healthy : Stage::stable;
+  if (stage_ == Stage::stable) save_as_stable();
 }
 
-void ContentTrial::save_as_proven() {
-  proven_ = running_;
-  save_or_warn(copy_, running_->configs);
+void FallbackTracker::save_as_stable() {
+  stable_ = running_;
+  save_or_warn(cache_, running_->configs);
 }
 
-const std::optional<ContentTrial::Content>& ContentTrial::way_back() const {
-  return proven_ && fallback_ && fallback_->variables == running_->variables ? proven_ : fallback_;
+const std::optional<FallbackTracker::Candidate>& FallbackTracker::rollback_target() const {
+  return stable_ && fallback_ && fallback_->variables == running_->variables ? stable_ : fallback_;
 }
 
-bool ContentTrial::is_suspect(int status, Mono now) const {
-  if (std::ranges::count(kSignalsFromOutside, status - kEndedBySignal) != 0) return false;
-  const std::optional<Content>& earlier = way_back();
-  if (earlier && earlier->variables == running_->variables) return false;
-  if (stage_ != Stage::on_trial)
-    return earlier && now < begun_ + kSuspectFor && status != 0 && status != kEndedBySignal + SIGKILL;
+bool FallbackTracker::is_config_failure(int exit_status, SteadyTime now) const {
+  if (std::ranges::count(kExternalSignals, exit_status - kSignalExitBase) != 0) return false;
+  const std::optional<Candidate>& previous = rollback_target();
+  if (previous && previous->variables == running_->variables) return false;
+  if (stage_ != Stage::starting)
+    return previous && now < started_at_ + kProbationPeriod && exit_status != 0 && exit_status != kSignalExitBase + SIGKILL;
   // A short job that has succeeded must not run a second time.
-  return status != 0 || beginnings_ > 1;
+  return exit_status != 0 || start_count_ > 1;
 }
 
-bool ContentTrial::end(int status, Mono now) {
-  if (!is_suspect(status, now)) return false;
-  const double seconds = std::chrono::duration<double>(now - begun_).count();
+bool FallbackTracker::on_exit(int exit_status, SteadyTime now) {
+  if (!is_config_failure(exit_status, now)) return false;
+  const double seconds = std::chrono::duration<double>(now - started_at_).count();
   std::string reason =
-      fmt::format("the program ended with status {}, {:.1f} s after it got this content", status, seconds);
+      fmt::format("the program ended with status {}, {:.1f} s after it got this content", exit_status, seconds);
   log.error("the configs are refused", {{"reason", reason}, {"revision", running_->configs.position.revision}});
-  if (!next_ && !refusal_) refusal_ = Refusal{.variables = running_->variables, .reason = std::move(reason)};
-  running_ = way_back();
+  if (!pending_ && !refusal_) refusal_ = Refusal{.variables = running_->variables, .reason = std::move(reason)};
+  running_ = rollback_target();
   fallback_ = running_;
   // The first good content was saved early.
-  if (std::exchange(stage_, Stage::on_trial) == Stage::proven) save_as_proven();
-  return running_ || next_;
+  if (std::exchange(stage_, Stage::starting) == Stage::stable) save_as_stable();
+  return running_ || pending_;
 }
 
-std::vector<ConfigReport> ContentTrial::reports() {
+std::vector<ConfigReport> FallbackTracker::reports() {
   const std::string output = "program";
-  Outcome outcome{.state = next_ || stage_ == Stage::on_trial ? Progress::applying : Progress::applied};
-  if (refusal_) outcome = {.state = Progress::refused, .reason = refusal_->reason};
-  if (invalid_)
-    outcome = {.state = Progress::refused, .reason = "cannot make the variables", .details = invalid_->message};
+  OutputStatus outcome{.state = pending_ || stage_ == Stage::starting ? ApplyState::applying : ApplyState::applied};
+  if (refusal_) outcome = {.state = ApplyState::refused, .reason = refusal_->reason};
+  if (render_error_)
+    outcome = {.state = ApplyState::refused, .reason = "cannot make the variables", .details = render_error_->message};
   // The difference from the content that stays in use is blamed.
-  if (outcome.state == Progress::refused && running_) outcomes_.set(output, names_, running_->configs, {});
-  outcomes_.set(output, names_, newest_, outcome);
-  return outcomes_.reports();
+  if (outcome.state == ApplyState::refused && running_) output_tracker_.set_status(output, selectors_, running_->configs, {});
+  output_tracker_.set_status(output, selectors_, latest_, outcome);
+  return output_tracker_.reports();
 }
 
 }  // namespace cc::agent

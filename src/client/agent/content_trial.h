@@ -16,57 +16,57 @@
 namespace cc::agent {
 
 // Not thread-safe.
-class ContentTrial {
+class FallbackTracker {
  public:
-  using Environment = std::map<std::string, std::string>;
-  struct Content {
-    Configs configs;
-    Environment variables;
+  using EnvMap = std::map<std::string, std::string>;
+  struct Candidate {
+    ConfigSet configs;
+    EnvMap variables;
   };
-  static constexpr std::chrono::seconds kGoodAfter{5};
+  static constexpr std::chrono::seconds kMinHealthyTime{5};
   // Some programs need longer to start, and then fail. Until this time, a failure still counts against the content.
-  static constexpr std::chrono::seconds kSuspectFor{30};
+  static constexpr std::chrono::seconds kProbationPeriod{30};
 
-  // The first good content is saved in `copy`, and a later one after kSuspectFor. `last_good`: what it has now.
-  ContentTrial(std::vector<std::string> names, LastCopy copy, std::optional<Content> last_good);
+  // The first good content is saved in `cache`, and a later one after kProbationPeriod. `last_good`: what it has now.
+  FallbackTracker(std::vector<std::string> selectors, DiskCache cache, std::optional<Candidate> last_good);
 
   // The newest configs, and their variables or the reason why they have none. The variables of a refused content are
   // not tried again, until there were others in between.
-  void offer(Configs configs, Result<Environment> variables);
-  bool has_change() const { return next_.has_value(); }
+  void submit(ConfigSet configs, Result<EnvMap> variables);
+  bool has_pending_change() const { return pending_.has_value(); }
 
   // The program starts, or is told of the change. requires: there is a last good content, or a valid one was offered
-  const Environment& begin(Mono now);
-  // When pass() must be called if the program still runs; nothing if the content is no longer suspect.
-  std::optional<Mono> passes_at() const;
-  void pass();
-  // The program has ended by itself. Returns whether begin() has another content for it.
-  bool end(int status, Mono now);
+  const EnvMap& on_start(SteadyTime now);
+  // When advance_stage() must be called if the program still runs; nothing if the content is no longer suspect.
+  std::optional<SteadyTime> next_stage_at() const;
+  void advance_stage();
+  // The program has ended by itself. Returns whether on_start() has another content for it.
+  bool on_exit(int exit_status, SteadyTime now);
 
   std::vector<ConfigReport> reports();
 
  private:
   struct Refusal {
-    Environment variables;
+    EnvMap variables;
     std::string reason;
   };
-  enum class Stage { on_trial, good, proven };
-  const std::optional<Content>& way_back() const;
-  bool is_suspect(int status, Mono now) const;
-  void save_as_proven();
+  enum class Stage { starting, healthy, stable };
+  const std::optional<Candidate>& rollback_target() const;
+  bool is_config_failure(int exit_status, SteadyTime now) const;
+  void save_as_stable();
 
-  const std::vector<std::string> names_;
-  const LastCopy copy_;
-  Configs newest_;
-  std::optional<Error> invalid_;  // why `newest_` has no variables
+  const std::vector<std::string> selectors_;
+  const DiskCache cache_;
+  ConfigSet latest_;
+  std::optional<Error> render_error_;  // why `latest_` has no variables
   std::optional<Refusal> refusal_;
-  std::optional<Content> running_, next_;
-  std::optional<Content> fallback_;  // the last good one before `running_`; without one, the first that has run
-  std::optional<Content> proven_;    // that of the copy: `fallback_` can still fail
+  std::optional<Candidate> running_, pending_;
+  std::optional<Candidate> fallback_;  // the last good one before `running_`; without one, the first that has run
+  std::optional<Candidate> stable_;    // that of the copy: `fallback_` can still fail
   Stage stage_;                      // of `running_`
-  int beginnings_ = 0;
-  Mono begun_{};
-  Outcomes outcomes_;
+  int start_count_ = 0;
+  SteadyTime started_at_{};
+  OutputTracker output_tracker_;
 };
 
 }  // namespace cc::agent

@@ -7,110 +7,110 @@
 namespace cc::agent {
 namespace {
 
-class ContentTrialTest : public testing::Test {
+class FallbackTrackerTest : public testing::Test {
  protected:
-  ContentTrial::Content content(const std::string& value) {
-    ContentTrial::Content made{.configs = {}, .variables = {{"A", value}}};
-    made.configs.by_key[names[0]] = {.key = names[0], .revision = ++revision, .content = value};
-    return made;
+  FallbackTracker::Candidate content(const std::string& value) {
+    FallbackTracker::Candidate candidate{.configs = {}, .variables = {{"A", value}}};
+    candidate.configs.by_address[names[0]] = {.address = names[0], .revision = ++revision, .content = value};
+    return candidate;
   }
   void offer(const std::string& value) {
-    const ContentTrial::Content offered = content(value);
-    trial->offer(offered.configs, offered.variables);
+    const FallbackTracker::Candidate offered = content(value);
+    trial->submit(offered.configs, offered.variables);
   }
-  std::string begin() { return trial->begin(now).at("A"); }
+  std::string begin() { return trial->on_start(now).at("A"); }
   void run_well_with(const std::string& value) {
     offer(value);
     EXPECT_EQ(begin(), value);
-    trial->pass();
+    trial->advance_stage();
   }
-  Progress state() { return trial->reports().at(0).state; }
-  std::string saved() const { return copy.load().value().by_key.at(names[0]).content; }
+  ApplyState state() { return trial->reports().at(0).state; }
+  std::string saved() const { return copy.load().value().by_address.at(names[0]).content; }
 
   const std::vector<std::string> names{"dev/shop/default/a"}, servers{"a"};
-  const Mono now{};
+  const SteadyTime now{};
   Revision revision = 0;
-  TempDirectory folder;
-  const LastCopy copy{folder.path(), servers, "", names};
-  std::optional<ContentTrial> trial{std::in_place, names, copy, std::nullopt};
+  TempDirectory directory;
+  const DiskCache copy{directory.path(), servers, "", names};
+  std::optional<FallbackTracker> trial{std::in_place, names, copy, std::nullopt};
 };
 
-TEST_F(ContentTrialTest, AContentIsAppliedAndSavedOnlyAfterItsTrial) {
+TEST_F(FallbackTrackerTest, AContentIsAppliedAndSavedOnlyAfterItsTrial) {
   run_well_with("old");
   offer("new");
   EXPECT_EQ(begin(), "new");
-  EXPECT_EQ(state(), Progress::applying);
-  EXPECT_EQ(trial->passes_at(), now + ContentTrial::kGoodAfter);
-  trial->pass();
-  EXPECT_EQ(state(), Progress::applied);
+  EXPECT_EQ(state(), ApplyState::applying);
+  EXPECT_EQ(trial->next_stage_at(), now + FallbackTracker::kMinHealthyTime);
+  trial->advance_stage();
+  EXPECT_EQ(state(), ApplyState::applied);
   EXPECT_EQ(saved(), "old");
-  EXPECT_EQ(trial->passes_at(), now + ContentTrial::kSuspectFor);
-  trial->pass();
+  EXPECT_EQ(trial->next_stage_at(), now + FallbackTracker::kProbationPeriod);
+  trial->advance_stage();
   EXPECT_EQ(saved(), "new");
-  EXPECT_FALSE(trial->passes_at());
+  EXPECT_FALSE(trial->next_stage_at());
 }
 
-TEST_F(ContentTrialTest, AContentThatWasReplacedWhileSuspectIsNotTheOnlyWayBack) {
+TEST_F(FallbackTrackerTest, AContentThatWasReplacedWhileSuspectIsNotTheOnlyWayBack) {
   run_well_with("good");
   run_well_with("slowly bad");
   run_well_with("slowly bad too");
   for (const std::string earlier : {"slowly bad", "good"}) {
-    ASSERT_TRUE(trial->end(1, now + ContentTrial::kGoodAfter));
+    ASSERT_TRUE(trial->on_exit(1, now + FallbackTracker::kMinHealthyTime));
     EXPECT_EQ(begin(), earlier);
-    trial->pass();
-    EXPECT_EQ(state(), Progress::refused);
+    trial->advance_stage();
+    EXPECT_EQ(state(), ApplyState::refused);
     EXPECT_EQ(saved(), "good");
   }
-  EXPECT_FALSE(trial->end(1, now + ContentTrial::kGoodAfter));
+  EXPECT_FALSE(trial->on_exit(1, now + FallbackTracker::kMinHealthyTime));
 }
 
-TEST_F(ContentTrialTest, GoesBackOnceAndDoesNotTryTheRefusedContentAgain) {
+TEST_F(FallbackTrackerTest, GoesBackOnceAndDoesNotTryTheRefusedContentAgain) {
   run_well_with("good");
   offer("bad");
   begin();
-  ASSERT_TRUE(trial->end(1, now));
+  ASSERT_TRUE(trial->on_exit(1, now));
   EXPECT_EQ(begin(), "good");
   offer("bad");
-  EXPECT_FALSE(trial->has_change());
-  EXPECT_EQ(state(), Progress::refused);
-  EXPECT_FALSE(trial->end(1, now));
+  EXPECT_FALSE(trial->has_pending_change());
+  EXPECT_EQ(state(), ApplyState::refused);
+  EXPECT_FALSE(trial->on_exit(1, now));
 }
 
-TEST_F(ContentTrialTest, ALaterFailureTakesTheContentBackForAWhile) {
+TEST_F(FallbackTrackerTest, ALaterFailureTakesTheContentBackForAWhile) {
   run_well_with("good");
   run_well_with("slowly bad");
-  EXPECT_FALSE(trial->end(1, now + ContentTrial::kSuspectFor));
-  EXPECT_FALSE(trial->end(0, now + ContentTrial::kGoodAfter));
-  ASSERT_TRUE(trial->end(1, now + ContentTrial::kGoodAfter));
-  EXPECT_EQ(state(), Progress::refused);
+  EXPECT_FALSE(trial->on_exit(1, now + FallbackTracker::kProbationPeriod));
+  EXPECT_FALSE(trial->on_exit(0, now + FallbackTracker::kMinHealthyTime));
+  ASSERT_TRUE(trial->on_exit(1, now + FallbackTracker::kMinHealthyTime));
+  EXPECT_EQ(state(), ApplyState::refused);
   EXPECT_EQ(saved(), "good");
   EXPECT_EQ(begin(), "good");
 }
 
-TEST_F(ContentTrialTest, AProgramThatIsStoppedOrAJobThatSucceedsRefusesNothing) {
+TEST_F(FallbackTrackerTest, AProgramThatIsStoppedOrAJobThatSucceedsRefusesNothing) {
   trial.emplace(names, copy, content("old"));
   offer("new");
   begin();
-  EXPECT_FALSE(trial->end(128 + SIGTERM, now));
-  EXPECT_FALSE(trial->end(0, now));
-  EXPECT_EQ(state(), Progress::applying);
+  EXPECT_FALSE(trial->on_exit(128 + SIGTERM, now));
+  EXPECT_FALSE(trial->on_exit(0, now));
+  EXPECT_EQ(state(), ApplyState::applying);
 }
 
-TEST_F(ContentTrialTest, WithoutAGoodContentTheRefusalIsStillReported) {
+TEST_F(FallbackTrackerTest, WithoutAGoodContentTheRefusalIsStillReported) {
   offer("bad");
   begin();
-  EXPECT_FALSE(trial->end(1, now));
-  EXPECT_EQ(state(), Progress::refused);
+  EXPECT_FALSE(trial->on_exit(1, now));
+  EXPECT_EQ(state(), ApplyState::refused);
 }
 
-TEST_F(ContentTrialTest, AContentThatWaitsIsTriedInsteadOfTheOldOne) {
+TEST_F(FallbackTrackerTest, AContentThatWaitsIsTriedInsteadOfTheOldOne) {
   run_well_with("good");
   offer("bad");
   begin();
   offer("mended");
-  ASSERT_TRUE(trial->end(1, now));
+  ASSERT_TRUE(trial->on_exit(1, now));
   EXPECT_EQ(begin(), "mended");
-  ASSERT_TRUE(trial->end(1, now));
+  ASSERT_TRUE(trial->on_exit(1, now));
   EXPECT_EQ(begin(), "good");
 }
 

@@ -16,42 +16,42 @@ namespace cc::agent {
 enum class VariableStyle {
   spring,    // MY_LIST_0_MAXSIZE; all other characters become '_'
   dotnet,    // my__list__0__max-size; also ':' separates
-  unchanged  // my.list[0].max-size
+  verbatim  // my.list[0].max-size
 };
 Result<VariableStyle> parse_variable_style(std::string_view text);
-std::string variable_name(std::string_view key, VariableStyle style = VariableStyle::spring);
+std::string to_variable_name(std::string_view key, VariableStyle style = VariableStyle::spring);
 
-struct VariableNames {
+struct VariableNaming {
   std::string prefix{};
   VariableStyle style = VariableStyle::spring;
-  KeyNames unchanged{};  // keys that are names already, whatever the style is
+  KeyNames verbatim_keys{};  // keys that are names already, whatever the style is
 
-  std::string of(std::string_view key) const;
+  std::string to_name(std::string_view key) const;
 };
 
 // Which variables of this process a placeholder can name. Those that begin with CONFIG_CENTER_, such as the access key,
 // are never used.
-struct PlaceholderVariables {
-  bool spring_names = false;  // ${db.max-size} also finds DB_MAXSIZE and DB_MAX_SIZE
+struct PlaceholderOptions {
+  bool use_relaxed_binding = false;  // ${db.max-size} also finds DB_MAXSIZE and DB_MAX_SIZE
   // If set, the variable with the name of a key wins over that key. Otherwise keys win.
-  std::optional<VariableNames> win_with_names{};
+  std::optional<VariableNaming> override_naming{};
 };
 // Like resolve_placeholders(). A variable wins over the default value of a placeholder.
-Result<FlatKeys> resolve_with_variables(const FlatKeys& keys, const PlaceholderVariables& rules);
+Result<FlatKeys> resolve_placeholders_with_env(const FlatKeys& keys, const PlaceholderOptions& options);
 
-struct Variables {
+struct EnvVariables {
   std::map<std::string, std::string> values;
   std::vector<std::string> warnings;  // sentences about keys with the same variable name, and about invalid values
 };
 
 // If two keys have the same variable name, the later one wins. Names that begin with
 // LD_ are skipped, because they can load other code into a program.
-Variables variables_of(const FlatKeys& keys, const VariableNames& names = {});
+EnvVariables to_env_variables(const FlatKeys& keys, const VariableNaming& naming = {});
 
 // Also skips names that a shell takes for a command, such as those that begin with a digit or contain a dot.
-Variables variables_for_file(const FlatKeys& keys, const VariableNames& names = {});
+EnvVariables to_env_file_variables(const FlatKeys& keys, const VariableNaming& naming = {});
 // NAME="value" lines for systemd's EnvironmentFile= and for the shell command `.`. A value such as {"max": 10} is in
 // single quotes, so that Node.js and dotenv read it, too.
-std::string variables_file(const Variables& variables);
+std::string render_env_file(const EnvVariables& variables);
 
 }  // namespace cc::agent

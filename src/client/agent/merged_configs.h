@@ -17,14 +17,14 @@ namespace cc::agent {
 // Valid while the configs exist.
 struct MergedConfigs {
   FlatKeys keys;                        // placeholders are not replaced
-  std::vector<DocumentText> documents;  // the first wins
+  std::vector<MergeInput> documents;  // the first wins
   std::vector<std::string> warnings;    // sentences about configs that are left out
-  KeyNames variables{};                 // the keys whose values come from the format env
+  KeyNames env_keys{};                 // the keys whose values come from the format env
 };
 
-using ResolveKeys = std::function<Result<FlatKeys>(const FlatKeys&)>;
+using PlaceholderResolver = std::function<Result<FlatKeys>(const FlatKeys&)>;
 // The keys after `resolve` has replaced their placeholders. Values of the format env have none.
-Result<FlatKeys> resolved_keys(const MergedConfigs& merged, const ResolveKeys& resolve);
+Result<FlatKeys> resolve_merged_keys(const MergedConfigs& merged, const PlaceholderResolver& resolve);
 
 // A later name wins. Prefixes that follow each other are like the applications of one request to the server: their
 // `application` configs are selected by select_sources(). The other configs of a prefix have a lower precedence than
@@ -32,7 +32,7 @@ Result<FlatKeys> resolved_keys(const MergedConfigs& merged, const ResolveKeys& r
 // there are `profiles` and another config with that NAME.
 //
 // A format without keys is an error if the config is named by its key. Such configs are skipped if they match a prefix.
-Result<MergedConfigs> merge_configs(const Configs& configs, std::span<const std::string> names,
+Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const std::string> selectors,
                                     std::span<const std::string> profiles);
 
 }  // namespace cc::agent

@@ -14,7 +14,7 @@ class MergedConfigsTest : public ::testing::Test {
 
   void put(const std::string& name, const std::string& yaml) {
     const std::string key = "dev/" + name;
-    configs_.by_key[key] = {.key = key, .format = Format::yaml, .content = yaml};
+    configs_.by_address[key] = {.address = key, .format = Format::yaml, .content = yaml};
   }
   Values values(std::vector<std::string> names, const std::vector<std::string>& profiles = {}) {
     for (std::string& name : names)
@@ -22,12 +22,12 @@ class MergedConfigsTest : public ::testing::Test {
     const MergedConfigs merged = merge_configs(configs_, names, profiles).value();
     warnings_ = merged.warnings;
     Values found;
-    for (const FlatKey& one : merged.keys)
-      if (!one.key.starts_with("spring.")) found[one.key] = one.value;
+    for (const FlatKey& entry : merged.keys)
+      if (!entry.key.starts_with("spring.")) found[entry.key] = entry.value;
     return found;
   }
 
-  Configs configs_;
+  ConfigSet configs_;
   std::vector<std::string> warnings_;
 };
 

@@ -10,6 +10,6 @@ namespace cc::agent {
 
 // The running processes whose name or program file is `name`, except this one. Those whose parent has the name too are
 // left out: they are workers, which their parent controls.
-std::vector<pid_t> main_processes_named(std::string_view name);
+std::vector<pid_t> find_main_processes(std::string_view name);
 
 }  // namespace cc::agent

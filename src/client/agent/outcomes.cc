@@ -11,84 +11,84 @@ namespace cc::agent {
 namespace {
 
 // Without the revision: after a rollback, a config is the same as before.
-std::size_t hash_of_config(const Config& config) {
+std::size_t hash_config(const Config& config) {
   return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.secret, config.content));
 }
 
-std::string reason_for_readers(const Config& config, const Outcome& outcome, const std::vector<const Config*>& quoted) {
-  if (outcome.details.empty()) return outcome.reason;
-  const bool may_read_all = std::ranges::all_of(quoted, [&](const Config* other) {
+std::string redact_reason(const Config& config, const OutputStatus& status, const std::vector<const Config*>& referenced) {
+  if (status.details.empty()) return status.reason;
+  const bool can_read_all = std::ranges::all_of(referenced, [&](const Config* other) {
     // Permissions are given for an environment and an application.
-    const KeyParts own = parts_of(config.key), its = parts_of(other->key);
-    return (config.secret || !other->secret) && its.environment == own.environment &&
-           its.application == own.application;
+    const AddressParts own_parts = split_address(config.address), other_parts = split_address(other->address);
+    return (config.secret || !other->secret) && other_parts.environment == own_parts.environment &&
+           other_parts.application == own_parts.application;
   });
-  if (!may_read_all) return fmt::format("{}; the log of the instance has the details", outcome.reason);
-  return fmt::format("{}: {}", outcome.reason, outcome.details);
+  if (!can_read_all) return fmt::format("{}; the log of the instance has the details", status.reason);
+  return fmt::format("{}: {}", status.reason, status.details);
 }
 
 }  // namespace
 
-void Outcomes::set(const std::string& output, const std::vector<std::string>& names, const Configs& configs,
-                   const Outcome& outcome) {
-  Output& known = outputs_[output];
-  const std::vector<const Config*> used = select(configs, names);
+void OutputTracker::set_status(const std::string& output, const std::vector<std::string>& selectors, const ConfigSet& configs,
+                   const OutputStatus& status) {
+  OutputState& tracked = outputs_[output];
+  const std::vector<const Config*> used = select_configs(configs, selectors);
   std::map<std::string, std::size_t> hashes;
   for (const Config* config : used)
-    hashes.emplace(config->key, hash_of_config(*config));
-  if (!outcome.keeps_old_content) known.applied.clear();
+    hashes.emplace(config->address, hash_config(*config));
+  if (!status.keeps_old_content) tracked.applied_hashes.clear();
   std::set<std::string> changed;
-  for (const auto& [key, hash] : hashes) {
-    const auto before = known.applied.find(key);
-    if (before == known.applied.end() || before->second != hash) changed.insert(key);
+  for (const auto& [address, hash] : hashes) {
+    const auto before = tracked.applied_hashes.find(address);
+    if (before == tracked.applied_hashes.end() || before->second != hash) changed.insert(address);
   }
-  if (changed.empty() && outcome.is_late) {
-    changed = known.applied_last;
-    for (const std::string& key : changed)
-      known.applied.erase(key);
+  if (changed.empty() && status.applies_to_last_change) {
+    changed = tracked.last_applied_addresses;
+    for (const std::string& address : changed)
+      tracked.applied_hashes.erase(address);
   }
-  if (outcome.state == Progress::applied) {
-    known.applied = hashes;
-    known.blamed.clear();
-    if (!changed.empty()) known.applied_last = std::move(changed);
+  if (status.state == ApplyState::applied) {
+    tracked.applied_hashes = hashes;
+    tracked.affected_addresses.clear();
+    if (!changed.empty()) tracked.last_applied_addresses = std::move(changed);
   } else if (!changed.empty()) {  // without a difference, the return to the old content has not succeeded yet
-    known.blamed = std::move(changed);
+    tracked.affected_addresses = std::move(changed);
   }
-  std::vector<const Config*> quoted = select(configs, outcome.quoted);
-  quoted.insert(quoted.end(), used.begin(), used.end());
-  known.reports.clear();
+  std::vector<const Config*> referenced = select_configs(configs, status.referenced_configs);
+  referenced.insert(referenced.end(), used.begin(), used.end());
+  tracked.reports.clear();
   for (const Config* config : used) {
-    ConfigReport& report = known.reports.emplace_back(ConfigReport{.key = config->key, .revision = config->revision});
-    if (!known.blamed.contains(config->key)) continue;
-    report.state = outcome.state;
-    report.reason = reason_for_readers(*config, outcome, quoted);
+    ConfigReport& report = tracked.reports.emplace_back(ConfigReport{.address = config->address, .revision = config->revision});
+    if (!tracked.affected_addresses.contains(config->address)) continue;
+    report.state = status.state;
+    report.reason = redact_reason(*config, status, referenced);
   }
 }
 
-void Outcomes::note_change(const std::string& output, const std::vector<std::string>& names, const Configs& configs) {
-  const auto is_on = [](const ConfigReport& report, const Config* config) {
-    return report.key == config->key && report.revision == config->revision;
+void OutputTracker::mark_applying(const std::string& output, const std::vector<std::string>& selectors, const ConfigSet& configs) {
+  const auto matches = [](const ConfigReport& report, const Config* config) {
+    return report.address == config->address && report.revision == config->revision;
   };
-  if (std::ranges::equal(outputs_[output].reports, select(configs, names), is_on)) return;
-  set(output, names, configs, {.state = Progress::applying});
+  if (std::ranges::equal(outputs_[output].reports, select_configs(configs, selectors), matches)) return;
+  set_status(output, selectors, configs, {.state = ApplyState::applying});
 }
 
-std::vector<ConfigReport> Outcomes::reports() const {
+std::vector<ConfigReport> OutputTracker::reports() const {
   std::map<std::string_view, const ConfigReport*> worst;
   for (const auto& [name, output] : outputs_) {
     for (const ConfigReport& report : output.reports) {
-      const ConfigReport*& known = worst[report.key];
+      const ConfigReport*& known = worst[report.address];
       // Of equal states, the longer reason says more: another output often only waits for that one.
       if (known == nullptr ||
           std::pair(report.state, report.reason.size()) > std::pair(known->state, known->reason.size()))
         known = &report;
     }
   }
-  std::vector<ConfigReport> all;
-  all.reserve(worst.size());
-  for (const auto& [key, report] : worst)
-    all.push_back(*report);
-  return all;
+  std::vector<ConfigReport> result;
+  result.reserve(worst.size());
+  for (const auto& [address, report] : worst)
+    result.push_back(*report);
+  return result;
 }
 
 }  // namespace cc::agent

@@ -10,28 +10,28 @@
 
 namespace cc::agent {
 
-// `about` names a file, a command or an object. Not thread-safe.
-class ProblemLog {
+// `subject` names a file, a command or an object. Not thread-safe.
+class FailureLog {
  public:
-  // Logs an error, unless `message` is the last one of `about`.
-  void failed(std::string_view sentence, const std::string& about, const std::string& message) {
-    std::string& known = messages_[about];
-    if (known == message) return;
-    known = message;
-    log.error(sentence, {{"what", about}, {"reason", message}});
+  // Logs an error, unless `reason` is the last one of `subject`.
+  void record_failure(std::string_view summary, const std::string& subject, const std::string& reason) {
+    std::string& last_reason = last_reasons_[subject];
+    if (last_reason == reason) return;
+    last_reason = reason;
+    log.error(summary, {{"what", subject}, {"reason", reason}});
   }
-  // For what stays as it is. Logs each sentence once for `about`.
-  void warn(std::string_view sentence, const std::string& about, const std::string& message) {
-    if (warned_.insert(about + std::string(sentence)).second)
-      log.warn(sentence, {{"what", about}, {"reason", message}});
+  // For what stays as it is. Logs each sentence once for `subject`.
+  void warn_once(std::string_view summary, const std::string& subject, const std::string& reason) {
+    if (warned_.insert(subject + std::string(summary)).second)
+      log.warn(summary, {{"what", subject}, {"reason", reason}});
   }
   // Logs only after a failure.
-  void succeeded(const std::string& about) {
-    if (messages_.erase(about) != 0) log.info("succeeded now", {{"what", about}});
+  void record_success(const std::string& subject) {
+    if (last_reasons_.erase(subject) != 0) log.info("succeeded now", {{"what", subject}});
   }
 
  private:
-  std::map<std::string, std::string> messages_;
+  std::map<std::string, std::string> last_reasons_;
   std::set<std::string> warned_;
 };
 

@@ -27,23 +27,23 @@ class ProcessGroup {
   std::expected<void, int> start(std::vector<std::string> command, std::vector<std::string> environment,
                                  const sigset_t& mask);
 
-  void signal_program(int signal) const;  // does nothing after its end
+  void signal_leader(int signal) const;  // does nothing after its end
   void signal_all(int signal) const;
   // Call it after SIGCHLD. If the terminal has suspended the program, this process is suspended with it.
   void reap();
 
   pid_t id() const { return leader_; }
-  std::optional<int> exit_status() const { return status_; }  // of the program; 128 + N if signal N ended it
+  std::optional<int> exit_status() const { return exit_status_; }  // of the program; 128 + N if signal N ended it
   bool is_empty() const;
   bool has_terminal() const;  // keys such as Ctrl-C then reach only the program; also true after its end
 
  private:
-  void follow_suspension(int signal) const;
-  bool move_terminal(pid_t from, pid_t to) const;
+  void handle_stop_signal(int signal) const;
+  bool transfer_terminal(pid_t from, pid_t to) const;
 
-  const int terminal_;  // -1 without a controlling terminal
+  const int terminal_fd_;  // -1 without a controlling terminal
   pid_t leader_ = 0;
-  std::optional<int> status_;
+  std::optional<int> exit_status_;
 };
 
 }  // namespace cc::agent

@@ -14,31 +14,31 @@
 
 namespace cc::agent {
 
-enum class OnChange { nothing, restart, signal };
+enum class ChangeMode { none, restart, signal };
 
 struct ProgramSettings {
   std::vector<std::string> command;
-  std::vector<std::string> configs;  // config keys or prefixes; a later one wins
+  std::vector<std::string> selectors;  // config keys or prefixes; a later one wins
   std::vector<std::string> profiles;
-  std::string prefix;  // prefix of the variable names
-  KeySettings keys{};
-  bool replace_set = false;                         // also replace variables that are already set
+  std::string variable_prefix;  // prefix of the variable names
+  KeyOptions key_options{};
+  bool override_existing = false;                         // also replace variables that are already set
   std::chrono::milliseconds start_timeout{10'000};  // if no server answers
-  OnChange on_change = OnChange::nothing;
-  int change_signal = SIGHUP;                      // for OnChange::signal
-  int stop_signal = SIGTERM;                       // for OnChange::restart
+  ChangeMode on_change = ChangeMode::none;
+  int change_signal = SIGHUP;                      // for ChangeMode::signal
+  int stop_signal = SIGTERM;                       // for ChangeMode::restart
   std::chrono::milliseconds stop_timeout{30'000};  // before SIGKILL
   std::chrono::milliseconds splay{0};  // random delay up to this time, so that not all instances restart together
 };
 
 // The variables that the program gets in addition to those of this process. not_found if a config does not exist.
-Result<std::map<std::string, std::string>> variables_for(const ProgramSettings& settings, const Configs& configs);
+Result<std::map<std::string, std::string>> build_program_env(const ProgramSettings& settings, const ConfigSet& configs);
 
-// Without OnChange, the program replaces this process, and the call returns only on an error. Otherwise it returns the
+// Without ChangeMode, the program replaces this process, and the call returns only on an error. Otherwise it returns the
 // program's exit status, or 128 + N if signal N ended it. Signals to this process are forwarded to the program. A
 // restart and the return wait until the program's whole process group has ended. 127: the program does not exist. 126:
-// it cannot be started. With OnChange::restart, a program that ends soon after a change is started again with the last
+// it cannot be started. With ChangeMode::restart, a program that ends soon after a change is started again with the last
 // good content: content_trial.h.
-Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const LastCopy& copy);
+Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const DiskCache& cache);
 
 }  // namespace cc::agent

@@ -17,35 +17,35 @@ namespace cc::agent {
 // Has its own thread and connection, so a report never delays the work, and its failure is only logged. Nodes keep
 // reports in memory, so each is repeated about once a minute; `applying` every two seconds, as a sign of life.
 // Thread-safe.
-class Reporter {
+class StatusReporter {
  public:
-  explicit Reporter(ServerOptions servers);
-  ~Reporter();  // waits up to two seconds for results that no server has got yet
-  Reporter(const Reporter&) = delete;
-  Reporter& operator=(const Reporter&) = delete;
+  explicit StatusReporter(ServerPoolOptions options);
+  ~StatusReporter();  // waits up to two seconds for results that no server has got yet
+  StatusReporter(const StatusReporter&) = delete;
+  StatusReporter& operator=(const StatusReporter&) = delete;
 
   // Replaces all earlier reports, and sends those that are new.
-  void report(const std::vector<ConfigReport>& all);
+  void report(const std::vector<ConfigReport>& reports);
   // Sends all of them again soon: a node may have lost them.
-  void repeat();
+  void resend_all();
 
  private:
   struct Entry {
     ConfigReport report;
-    Mono due{};
+    SteadyTime due_at{};
     bool is_sent = false;
   };
 
   void run();
-  std::vector<ConfigReport> take_due();
+  std::vector<ConfigReport> take_due_reports();
   bool has_unsent_result() const;
   Result<> send(const std::vector<ConfigReport>& reports);
 
   ServerPool servers_;
   std::mutex mutex_;  // protects the next four
   std::map<std::string, Entry> entries_;
-  Mono retry_at_{};
-  bool is_closing_ = false, has_ended_ = false;
+  SteadyTime retry_at_{};
+  bool is_closing_ = false, is_stopped_ = false;
   std::condition_variable changed_;
   std::thread thread_;
 };

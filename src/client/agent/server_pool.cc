@@ -16,26 +16,26 @@ void log_staleness(bool all_stale) {
 }
 
 // Without a response, the certificate of this server can be invalid, and that of the next one valid.
-bool is_failure_of_server(const client::Failover::Answer& answer) {
-  return !answer || (answer->status >= 400 && is_temporary(http::error_of(*answer)));
+bool is_server_failure(const client::Failover::ResponseResult& response) {
+  return !response || (response->status >= 400 && is_retryable(http::parse_response_error(*response)));
 }
 
 }  // namespace
 
-bool is_temporary(const Error& error) {
+bool is_retryable(const Error& error) {
   return error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted ||
          error.code == Code::internal || error.code == Code::corruption;
 }
 
-ServerPool::ServerPool(ServerOptions options) : ServerPool(std::move(options), log_staleness) {}
+ServerPool::ServerPool(ServerPoolOptions options) : ServerPool(std::move(options), log_staleness) {}
 
-ServerPool::ServerPool(ServerOptions options, client::Failover::TellStale tell_stale)
-    : options_(std::move(options)), failover_(std::random_device()(), std::move(tell_stale)) {}
+ServerPool::ServerPool(ServerPoolOptions options, client::Failover::StaleCallback on_stale)
+    : options_(std::move(options)), failover_(std::random_device()(), std::move(on_stale)) {}
 
 Result<http::Client*> ServerPool::connection() {
   if (client_) return &*client_;
-  TRY(http::Client made, http::Client::make({.url = options_.urls[failover_.in_use(options_.urls.size())],
-                                             .current_bearer = options_.token,
+  TRY(http::Client created, http::Client::create({.url = options_.urls[failover_.current_server(options_.urls.size())],
+                                             .token_provider = options_.token_source,
                                              .ca_file = options_.ca_file,
                                              .cert_file = options_.cert_file,
                                              .key_file = options_.key_file,
@@ -43,7 +43,7 @@ Result<http::Client*> ServerPool::connection() {
                                              .headers = options_.instance_headers}));
   const std::scoped_lock lock(mutex_);
   if (interrupted_) return fail(errors::AgentStopped{});
-  return &client_.emplace(std::move(made));
+  return &client_.emplace(std::move(created));
 }
 
 void ServerPool::disconnect() {
@@ -58,18 +58,18 @@ void ServerPool::interrupt() {
   if (client_) client_->interrupt();
 }
 
-Result<http::ClientResponse> ServerPool::ask(http::ClientRequest request) {
+Result<http::ClientResponse> ServerPool::send(http::ClientRequest request) {
   request.headers.emplace_back("User-Agent", options_.user_agent);
   using client::Failover;
-  const auto send = [&](bool) -> Failover::Answer {
-    TRY(http::Client* const to, connection());
-    return to->send(request);
+  const auto send_once = [&](bool) -> Failover::ResponseResult {
+    TRY(http::Client* const http_client, connection());
+    return http_client->send(request);
   };
-  TRY(http::ClientResponse answer,
-      failover_.ask(request.wait.count() == 0 ? Failover::Kind::read : Failover::Kind::long_poll, options_.urls.size(),
-                    {.send = send, .close = [this] { disconnect(); }, .has_failed = is_failure_of_server}));
-  if (answer.status >= 400) return fail(client::doubt_stale_refusal(answer, http::error_of(answer)));
-  return answer;
+  TRY(http::ClientResponse response,
+      failover_.send(request.long_poll_timeout.count() == 0 ? Failover::RequestKind::read : Failover::RequestKind::long_poll, options_.urls.size(),
+                    {.send = send_once, .close = [this] { disconnect(); }, .should_fail_over = is_server_failure}));
+  if (response.status >= 400) return fail(client::downgrade_stale_auth_error(response, http::parse_response_error(response)));
+  return response;
 }
 
 }  // namespace cc::agent

@@ -16,9 +16,9 @@
 
 namespace cc::agent {
 
-struct ServerOptions {
+struct ServerPoolOptions {
   std::vector<std::string> urls;
-  std::function<Result<std::string>()> token;  // called for each request, because it may be replaced
+  std::function<Result<std::string>()> token_source;  // called for each request, because it may be replaced
   std::string ca_file, cert_file, key_file;    // as in http::ClientOptions
   std::string user_agent;                      // who asks: "config-center-agent/1.2.3"
   std::chrono::milliseconds timeout{5'000};    // of a request, in addition to the time of a long poll
@@ -27,16 +27,16 @@ struct ServerOptions {
 
 class ServerPool {
  public:
-  explicit ServerPool(ServerOptions options);  // logs when all servers are stale
-  ServerPool(ServerOptions options, client::Failover::TellStale tell_stale);
+  explicit ServerPool(ServerPoolOptions options);  // logs when all servers are stale
+  ServerPool(ServerPoolOptions options, client::Failover::StaleCallback on_stale);
 
-  const ServerOptions& options() const { return options_; }
-  // `call` runs in ask(), whenever it gives up a connection.
-  void on_disconnect(std::function<void()> call) { on_disconnect_ = std::move(call); }
+  const ServerPoolOptions& options() const { return options_; }
+  // `callback` runs in send(), whenever it gives up a connection.
+  void set_disconnect_callback(std::function<void()> callback) { on_disconnect_ = std::move(callback); }
 
   // Returns a response with a status below 400. It is stale only if all servers that answer are, or
-  // after a long poll. For errors, see is_temporary().
-  Result<http::ClientResponse> ask(http::ClientRequest request);
+  // after a long poll. For errors, see is_retryable().
+  Result<http::ClientResponse> send(http::ClientRequest request);
   // Makes the current request and all later ones fail. Can be called from any thread.
   void interrupt();
 
@@ -47,7 +47,7 @@ class ServerPool {
   Result<http::Client*> connection();
   void disconnect();
 
-  ServerOptions options_;
+  ServerPoolOptions options_;
   client::Failover failover_;
   std::function<void()> on_disconnect_;
   std::mutex mutex_;  // protects the members that interrupt() uses
@@ -56,6 +56,6 @@ class ServerPool {
 };
 
 // Whether the request may succeed later: no server was reached, or it was busy.
-bool is_temporary(const Error& error);
+bool is_retryable(const Error& error);
 
 }  // namespace cc::agent

@@ -14,7 +14,7 @@ using ::testing::AllOf;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-std::string mistakes_in(const std::string& text) {
+std::string parse_errors(const std::string& text) {
   const auto settings = parse_agent_settings(text, "agent.yaml");
   return settings ? "" : settings.error().message;
 }
@@ -40,38 +40,38 @@ files:
   ASSERT_TRUE(settings) << settings.error().message;
   EXPECT_EQ(settings->servers.size(), 2u);
   EXPECT_EQ(settings->start_timeout, std::chrono::seconds(3));
-  EXPECT_THAT(settings->all_configs(),
+  EXPECT_THAT(settings->all_selectors(),
               ElementsAre("prod/base/default/", "prod/shop/default/application.yaml", "prod/shop/default/nginx.conf"));
   const FileSettings& nginx = settings->files[0];
-  EXPECT_EQ(nginx.access.mode, 0640u);
-  EXPECT_EQ(nginx.access.user, 0u);
-  EXPECT_THAT(nginx.check.command, ElementsAre("/bin/sh", "-c", "nginx -t -c \"$CONFIG_CENTER_FILE\""));
+  EXPECT_EQ(nginx.permissions.mode, 0640u);
+  EXPECT_EQ(nginx.permissions.user, 0u);
+  EXPECT_THAT(nginx.check_action.command, ElementsAre("/bin/sh", "-c", "nginx -t -c \"$CONFIG_CENTER_FILE\""));
   EXPECT_THAT(nginx.on_change.command, ElementsAre("nginx", "-s", "reload"));
-  EXPECT_EQ(settings->files[1].make, Make::variables);
+  EXPECT_EQ(settings->files[1].render_mode, RenderMode::env);
   EXPECT_EQ(settings->files[1].on_change.signal, SIGHUP);
 }
 
 TEST(AgentSettings, ReportsTheLineOfEachError) {
   EXPECT_THAT(
-      mistakes_in("severs: [x]\nfiles:\n- path: /a\n  config: dev/shop/default/a\n  mode: 0999\n"),
+      parse_errors("severs: [x]\nfiles:\n- path: /a\n  config: dev/shop/default/a\n  mode: 0999\n"),
       AllOf(
           HasReason("field_misspelled_key", {{"context", "agent.yaml line 1"}, {"key", "severs"}, {"near", "servers"}}),
           HasReason("agent_setting_not_mode", {{"context", "agent.yaml line 5: files.1.mode"}, {"text", "0999"}})));
-  EXPECT_THAT(mistakes_in("files: [\n"), HasSubstr("agent.yaml, line"));
-  EXPECT_THAT(mistakes_in(""), HasSubstr("agent.yaml line 1"));
+  EXPECT_THAT(parse_errors("files: [\n"), HasSubstr("agent.yaml, line"));
+  EXPECT_THAT(parse_errors(""), HasSubstr("agent.yaml line 1"));
 }
 
 TEST(AgentSettings, RejectsTwoFilesWithTheSamePath) {
-  EXPECT_THAT(mistakes_in("files:\n- {path: /a, config: dev/shop/default/a}\n- {path: /b, config: dev/shop/default/a}\n"
+  EXPECT_THAT(parse_errors("files:\n- {path: /a, config: dev/shop/default/a}\n- {path: /b, config: dev/shop/default/a}\n"
                           "- {path: /a, config: dev/shop/default/b}\n"),
               HasSubstr("agent.yaml line 4: /a is listed twice"));
-  EXPECT_EQ(mistakes_in("files:\n- {path: /a, config: dev/shop/default/a, command: x}\n"
+  EXPECT_EQ(parse_errors("files:\n- {path: /a, config: dev/shop/default/a, command: x}\n"
                         "- {path: /a, config: dev/shop/default/a, command: y}\n"),
             "");
 }
 
 TEST(AgentSettings, RejectsFilesThatCannotBeWritten) {
-  const auto mistake = [](const std::string& file) { return mistakes_in("files:\n- {" + file + "}\n"); };
+  const auto mistake = [](const std::string& file) { return parse_errors("files:\n- {" + file + "}\n"); };
   EXPECT_EQ(mistake("path: /a, config: dev/shop/default/a"), "");
   EXPECT_THAT(mistake("config: dev/shop/default/a"), HasReason("agent_path_missing"));
   EXPECT_THAT(mistake("path: a, config: dev/shop/default/a"), HasSubstr("absolute"));
@@ -84,7 +84,7 @@ TEST(AgentSettings, RejectsFilesThatCannotBeWritten) {
 
 TEST(AgentSettings, AFileHasOneCompleteAction) {
   const auto mistake = [](const std::string& action) {
-    return mistakes_in("files:\n- {path: /a, config: dev/shop/default/a, " + action + "}\n");
+    return parse_errors("files:\n- {path: /a, config: dev/shop/default/a, " + action + "}\n");
   };
   EXPECT_EQ(mistake("signal: HUP, process: nginx"), "");
   EXPECT_EQ(mistake("url: 'http://[::1]:9090/-/reload?a=b', method: PUT"), "");
@@ -97,7 +97,7 @@ TEST(AgentSettings, AFileHasOneCompleteAction) {
 }
 
 TEST(AgentSettings, RejectsObjectsThatCannotBeWritten) {
-  const auto mistake = [](const std::string& objects) { return mistakes_in("objects: [" + objects + "]\n"); };
+  const auto mistake = [](const std::string& objects) { return parse_errors("objects: [" + objects + "]\n"); };
   EXPECT_EQ(mistake("{secret: a.b-c, variables: dev/, restart: [Deployment/a, statefulset/b, daemonset/c, rollout/d]}"),
             "");
   EXPECT_EQ(mistake("{secret: a, variables: dev/}, {config_map: a, variables: dev/}"), "");

@@ -31,35 +31,35 @@ struct ApolloApplication {
 };
 
 // What the clients of an application need.
-struct ClientAccess {
+struct ClientAuthInfo {
   bool needs_credential = true;
   std::map<std::string, std::string> secrets{};  // of Apollo's valid access keys, by their ID
 };
 
-class ApolloServer {
+class ApolloClient {
  public:
-  // Options::url is the admin service, or the config service, which names it.
-  static Result<ApolloServer> connect(const Options& options);
+  // SourceOptions::url is the admin service, or the config service, which names it.
+  static Result<ApolloClient> connect(const SourceOptions& options);
 
-  Result<std::vector<ApolloApplication>> applications();
-  Result<ClientAccess> access_of(const std::string& application);
-  // Completes results of config_of().
-  Result<> read(std::span<Config> configs, const NeedsHistory& needs_history) const;
+  Result<std::vector<ApolloApplication>> list_applications();
+  Result<ClientAuthInfo> fetch_client_auth(const std::string& application);
+  // Completes results of to_source_config().
+  Result<> fetch_configs(std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
 
  private:
-  explicit ApolloServer(Server server) : server_(std::move(server)) {}
-  Server server_;
+  explicit ApolloClient(SourceClient server) : server_(std::move(server)) {}
+  SourceClient server_;
 };
 
 // `definition` has the format, the comment and isPublic. Without a format, the name decides.
-ApolloNamespace apollo_namespace_of(std::string cluster, std::string name, const boost::json::value& definition);
+ApolloNamespace parse_apollo_namespace(std::string cluster, std::string name, const boost::json::value& definition);
 // Only the names and the description.
-Config config_of(const std::string& application, const ApolloNamespace& space, const std::string& shared_application);
-std::vector<Config> configs_of(const std::vector<ApolloApplication>& applications,
+SourceConfig to_source_config(const std::string& application, const ApolloNamespace& ns, const std::string& shared_application);
+std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>& applications,
                                const std::string& shared_application);
 // Sets content, release and draft. `release` is null if there is none.
-void set_apollo_release(Config& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
+void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
 // Null for 404, and for the empty body that Apollo sends for what does not exist.
-Result<boost::json::value> find_in_apollo(Server& server, const std::string& path);
+Result<boost::json::value> fetch_apollo_json(SourceClient& server, const std::string& path);
 
 }  // namespace cc::importers

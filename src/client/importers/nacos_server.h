@@ -16,22 +16,22 @@
 namespace cc::importers {
 
 // Adds /nacos to a URL without a path, and logs in if the options have a user.
-Result<Server> connect_to_nacos(const Options& options);
+Result<SourceClient> connect_to_nacos(const SourceOptions& options);
 
 struct NacosNamespace {
   std::string id, name, description{};
   bool has_configs = true;
 };
 
-struct NacosName {
+struct NacosConfigId {
   std::string namespace_id, group, data_id;
   std::string app_name{};
 
-  std::string source() const { return group + "/" + data_id; }
+  std::string source_name() const { return group + "/" + data_id; }
 };
-// The parts of Config::source.
-std::string_view group_of(const Config& config);
-std::string_view data_id_of(const Config& config);
+// The parts of SourceConfig::source_name.
+std::string_view nacos_group(const SourceConfig& config);
+std::string_view nacos_data_id(const SourceConfig& config);
 
 struct NacosPermission {
   std::string role;
@@ -41,31 +41,31 @@ struct NacosPermission {
 
 struct NacosAccounts {
   std::map<std::string, std::string> password_hashes;    // by user
-  std::map<std::string, std::set<std::string>> members;  // by role
+  std::map<std::string, std::set<std::string>> members_by_role;  // by role
   std::vector<NacosPermission> permissions;
 };
 
-class NacosServer {
+class NacosClient {
  public:
-  static Result<NacosServer> connect(const Options& options);
+  static Result<NacosClient> connect(const SourceOptions& options);
 
   // Those that were created. Nacos stores configs under any ID.
   const std::vector<NacosNamespace>& namespaces() const { return namespaces_; }
   // The ID as this version takes it.
-  std::string tenant_of(const std::string& id) const;
+  std::string to_tenant(const std::string& id) const;
 
   // "*": of all namespaces, also of those that were never created.
-  Result<std::vector<NacosName>> list(const std::string& namespace_id);
+  Result<std::vector<NacosConfigId>> list_configs(const std::string& namespace_id);
   // Completes configs that have their source. One that was deleted meanwhile is not released.
-  Result<> read(const std::string& namespace_id, std::span<Config> configs, const NeedsHistory& needs_history) const;
+  Result<> fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
   // Whether a client without a login gets this config.
-  Result<bool> serves_without_login(const NacosName& name);
-  Result<NacosAccounts> accounts();
+  Result<bool> allows_anonymous_read(const NacosConfigId& name);
+  Result<NacosAccounts> fetch_accounts();
 
  private:
-  NacosServer(Server server, Server anonymous) : server_(std::move(server)), anonymous_(std::move(anonymous)) {}
+  NacosClient(SourceClient server, SourceClient anonymous) : server_(std::move(server)), anonymous_client_(std::move(anonymous)) {}
 
-  Server server_, anonymous_;
+  SourceClient server_, anonymous_client_;
   bool is_nacos_3_ = false;
   std::vector<NacosNamespace> namespaces_;
 };

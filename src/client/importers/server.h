@@ -21,62 +21,62 @@ namespace cc::importers {
 
 using curl::Headers;
 
-class Server {
+class SourceClient {
  public:
   // `url` may contain a path, which is the prefix for all requests.
-  static Result<Server> make(const std::string& url, const std::string& ca_file);
+  static Result<SourceClient> make(const std::string& url, const std::string& ca_file);
 
   // Sends this header with all later requests.
   void add_header(std::string name, std::string value);
 
   const Headers& headers() const { return headers_; }
   // With the same headers and its own connection, for another thread.
-  Server clone() const;
+  SourceClient clone() const;
 
   // The path of the URL: "/nacos" or "".
-  const std::string& base() const { return base_; }
+  const std::string& base_path() const { return base_path_; }
 
   // `path` begins with '/'. Returns responses with any status.
   Result<http::ClientResponse> send(std::string_view method, const std::string& path, std::string_view body = {},
-                                    const Headers& more = {});
-  // Returns the response with status 200, or nullopt for 404. `advice` is appended to the errors for 401 and 403.
-  Result<std::optional<std::string>> find(const std::string& path, const std::optional<Phrase>& advice = {});
-  // Like find(), and parses the JSON.
-  Result<std::optional<boost::json::value>> find_json(const std::string& path,
-                                                      const std::optional<Phrase>& advice = {});
+                                    const Headers& extra_headers = {});
+  // Returns the response with status 200, or nullopt for 404. `auth_hint` is appended to the errors for 401 and 403.
+  Result<std::optional<std::string>> try_get(const std::string& path, const std::optional<LocalizedMessage>& auth_hint = {});
+  // Like try_get(), and parses the JSON.
+  Result<std::optional<boost::json::value>> try_get_json(const std::string& path,
+                                                      const std::optional<LocalizedMessage>& auth_hint = {});
   // Returns not_found for 404.
-  Result<boost::json::value> get_json(const std::string& path, const std::optional<Phrase>& advice = {});
+  Result<boost::json::value> get_json(const std::string& path, const std::optional<LocalizedMessage>& auth_hint = {});
 
-  Error refused(const std::string& path, const http::ClientResponse& answer, const std::optional<Phrase>& advice) const;
+  Error response_error(const std::string& path, const http::ClientResponse& response, const std::optional<LocalizedMessage>& auth_hint) const;
 
  private:
-  Server(std::string ca_file, std::string url, std::string base)
-      : options_{.ca_file = std::move(ca_file)}, url_(std::move(url)), base_(std::move(base)) {}
+  SourceClient(std::string ca_file, std::string url, std::string base)
+      : options_{.ca_file = std::move(ca_file)}, origin_(std::move(url)), base_path_(std::move(base)) {}
 
   curl::Options options_;
   curl::Client client_;
-  std::string url_, base_;  // "http://host:8500", "/path" or ""
+  std::string origin_, base_path_;  // "http://host:8500", "/path" or ""
   Headers headers_;
 };
 
 // Requests at the same time. The old server is still in production.
-inline constexpr std::size_t kConnections = 8;
-// Calls `work` for each index below `count`, on kConnections threads. Stops at the first error.
-Result<> for_each_index(std::size_t count, const std::function<Result<>(std::size_t index, std::size_t thread)>& work);
+inline constexpr std::size_t kMaxConcurrentRequests = 8;
+// Calls `task` for each index below `count`, on kMaxConcurrentRequests threads. Stops at the first error.
+Result<> parallel_for(std::size_t count, const std::function<Result<>(std::size_t index, std::size_t thread)>& task);
 // One for each of these threads.
-std::vector<Server> connections_to(const Server& server);
+std::vector<SourceClient> clone_per_thread(const SourceClient& server);
 // Calls `read` for 0 … count - 1, on a few threads, each with its own connection. Ends at the first error.
-Result<> read_in_parallel(const Server& server, std::size_t count,
-                          const std::function<Result<>(Server&, std::size_t)>& read);
+Result<> read_in_parallel(const SourceClient& server, std::size_t count,
+                          const std::function<Result<>(SourceClient&, std::size_t)>& read);
 
 // Members of a JSON object. Empty if they are missing or have another type.
-std::string text_of(const boost::json::value& object, std::string_view member);
-const boost::json::array& array_of(const boost::json::value& object, std::string_view member);
-const boost::json::array& array_of(const boost::json::value& value);
+std::string string_field(const boost::json::value& object, std::string_view member);
+const boost::json::array& array_or_empty(const boost::json::value& object, std::string_view member);
+const boost::json::array& array_or_empty(const boost::json::value& value);
 // Milliseconds since 1970, or a time with its offset as Java writes it: +0800, +08:00 or Z.
-Wall time_of(const boost::json::value& object, std::string_view member);
+Timestamp time_field(const boost::json::value& object, std::string_view member);
 // Whether the member is true under one of the two names: Java's JSON libraries write isPublic as `isPublic` or
 // `public`.
-bool flag_of(const boost::json::value& object, std::string_view member, std::string_view other);
+bool bool_field(const boost::json::value& object, std::string_view member, std::string_view alias);
 
 }  // namespace cc::importers

@@ -11,32 +11,32 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::SizeIs;
 
-ImportedConfigs found_in(const std::vector<std::string>& applications) {
+ImportedConfigs make_imported(const std::vector<std::string>& applications) {
   ImportedConfigs found;
-  for (const std::string& each : applications)
+  for (const std::string& application : applications)
     found.configs.push_back(
-        {.source = each, .application = each, .cluster = kDefaultCluster, .name = "a.yml", .content = ""});
+        {.source_name = application, .application = application, .cluster = kDefaultCluster, .name = "a.yml", .content = ""});
   return found;
 }
 
 TEST(Target, SelectsTheApplicationWithTheSameName) {
-  ImportedConfigs found = found_in({"shop", "pay", "application"});
+  ImportedConfigs found = make_imported({"shop", "pay", "application"});
   ASSERT_TRUE(map_to_target(found, {"dev", "shop", ""}));
   ASSERT_THAT(found.configs, SizeIs(1));
-  EXPECT_EQ(found.configs[0].source, "shop");
+  EXPECT_EQ(found.configs[0].source_name, "shop");
   ASSERT_EQ(found.notes.size(), 1u);
-  EXPECT_THAT(sentence_of(found.notes[0], ErrorLanguage::english),
+  EXPECT_THAT(format_message(found.notes[0], ErrorLanguage::english),
               HasReason("import_note_shared_skipped", {{"count", 1}}));
 }
 
 TEST(Target, RenamesTheOnlyApplication) {
-  ImportedConfigs found = found_in({"store"});
+  ImportedConfigs found = make_imported({"store"});
   ASSERT_TRUE(map_to_target(found, {"dev", "shop", "north"}));
   EXPECT_EQ(found.configs[0].path(), "shop/north/a.yml");
 }
 
 TEST(Target, NamesTheApplicationsIfNoneMatches) {
-  ImportedConfigs found = found_in({"store", "pay"});
+  ImportedConfigs found = make_imported({"store", "pay"});
   const auto refused = map_to_target(found, {"dev", "shop", ""});
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("pay, store"));

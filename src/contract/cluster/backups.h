@@ -10,34 +10,34 @@
 
 namespace cc::contract {
 
-struct KnownBackup {
+struct BackupInfo {
   std::string name;
-  std::uint64_t bytes = 0;
-  std::optional<Wall> time{};  // unknown if it cannot be read, like the revision
+  std::uint64_t size_bytes = 0;
+  std::optional<Timestamp> created_at{};  // unknown if it cannot be read, like the revision
   std::optional<Revision> revision{};
   std::string timeline{};
   std::string outcome{};
-  std::optional<Wall> verified{}, restored{};
+  std::optional<Timestamp> verified_at{}, restore_tested_at{};
   std::string error;
 };
-Record describe(Of<KnownBackup>);
+RecordDescriptor describe(TypeTag<BackupInfo>);
 
-struct BackupReport {
+struct ListBackupsResponse {
   std::string schedule;
-  std::optional<Wall> next;  // when the next backup is due
-  std::string where;
-  std::vector<KnownBackup> backups;  // newest first
-  std::optional<Wall> last_attempt;
+  std::optional<Timestamp> next_backup_at;  // when the next backup is due
+  std::string location;
+  std::vector<BackupInfo> backups;  // newest first
+  std::optional<Timestamp> last_attempt_at;
   std::uint64_t successes = 0, failures = 0;
 };
-Record describe(Of<BackupReport>);
+RecordDescriptor describe(TypeTag<ListBackupsResponse>);
 
-inline constexpr Operation<Nothing, BackupReport> kListBackups{
+inline constexpr Operation<Empty, ListBackupsResponse> kListBackups{
     {.path = "/v1/backups",
      .id = "listBackups",
      .tag = "Node",
      .summary = "List the backups, and the time of the next one",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200,
                      "The backups in the storage that is configured on this node, latest first; those of other "
                      "clusters and of copies follow"}}}}};

@@ -2,51 +2,51 @@
 
 namespace cc::contract {
 
-Record describe(Of<KeyUse> of) {
-  using T = KeyUse;
-  return record(
-      of, {.name = "EncryptionKeyUse"}, member<&T::id>("id"),
+RecordDescriptor describe(TypeTag<EncryptionKeyUsage> tag) {
+  using T = EncryptionKeyUsage;
+  return make_record(
+      tag, {.name = "EncryptionKeyUse"}, member<&T::id>("id"),
       member<&T::state>("state",
                         "current: it encrypts; old: it is deleted when nothing needs it; missing: it was lost "
                         "in a restore, so what it has encrypted cannot be read")
           .schema(R"({"enum": ["current", "old", "missing"]})"),
-      member<&T::contents>("contents",
+      member<&T::content_count>("contents",
                            "Secret releases and gray contents, drafts, and contents and comments of change "
                            "requests"),
-      member<&T::values>("values", "SEALED(…) values in releases and gray contents that are not secret"),
-      member<&T::credentials>("credentials", "Hashes of passwords, access keys, receivers and guards"),
-      member<&T::archived>("archived", "Contents and values in the archive"));
+      member<&T::value_count>("values", "SEALED(…) values in releases and gray contents that are not secret"),
+      member<&T::credential_count>("credentials", "Hashes of passwords, access keys, receivers and guards"),
+      member<&T::archived_count>("archived", "Contents and values in the archive"));
 }
 
-Record describe(Of<ObserverKeys> of) {
+RecordDescriptor describe(TypeTag<ObserverKeys> tag) {
   using T = ObserverKeys;
-  return record(of, {.name = "ObserverKeys"}, member<&T::node>("node"),
+  return make_record(tag, {.name = "ObserverKeys"}, member<&T::node>("node"),
                 member<&T::environments>("environments", "The environments whose data keys it receives; * means all"),
-                member<&T::has_key_of_voters>("has_key_of_voters",
+                member<&T::has_voter_key>("has_key_of_voters",
                                               "It has the security.encryption_key of the voters, and so can decrypt "
                                               "everything"));
 }
 
-Record describe(Of<EncryptionStatus> of) {
+RecordDescriptor describe(TypeTag<EncryptionStatus> tag) {
   using T = EncryptionStatus;
-  return record(
-      of,
+  return make_record(
+      tag,
       {.name = "Encryption",
        .example = R"({"keys": 1, "current": true, "retired": true, "uses": [{"id": "5f1c09aa", "state": "current",
           "contents": 12, "values": 3, "credentials": 7, "archived": 40}],
           "observers": [{"node": 4, "environments": ["prod"], "has_key_of_voters": false}]})"},
-      member<&T::keys>(
+      member<&T::key_count>(
           "keys",
           "The number of encryption keys for secret configs; the latest is used to encrypt. 0 for a moment after a "
           "restore with another security.encryption_key, until the leader has created new ones."),
-      member<&T::current>("current",
+      member<&T::uses_current_key>("current",
                           "Whether this node's security.encryption_key alone decrypts the encryption keys. Then "
                           "security.previous_encryption_key is only needed for older backups."),
-      member<&T::retired>("retired",
+      member<&T::old_keys_retired>("retired",
                           "Whether all old keys are deleted from the keyring, and from the log and the snapshots of "
                           "this node"),
-      member<&T::uses>("uses", "For each key, newest first"),
-      member<&T::archive_error>("archive_error", "Why the archive was not counted completely; absent: it was").if_set(),
+      member<&T::key_usage>("uses", "For each key, newest first"),
+      member<&T::archive_error>("archive_error", "Why the archive was not counted completely; absent: it was").omit_empty(),
       member<&T::observers>("observers"));
 }
 

@@ -12,39 +12,39 @@
 
 namespace cc::contract {
 
-struct KeyUse {
+struct EncryptionKeyUsage {
   std::string id, state;
-  std::uint64_t contents = 0, values = 0, credentials = 0, archived = 0;
+  std::uint64_t content_count = 0, value_count = 0, credential_count = 0, archived_count = 0;
 };
-Record describe(Of<KeyUse>);
+RecordDescriptor describe(TypeTag<EncryptionKeyUsage>);
 
 struct ObserverKeys {
   NodeId node;
   std::vector<std::string> environments;
-  bool has_key_of_voters = false;
+  bool has_voter_key = false;
 };
-Record describe(Of<ObserverKeys>);
+RecordDescriptor describe(TypeTag<ObserverKeys>);
 
 struct EncryptionStatus {
-  std::uint64_t keys = 0;
-  bool current = false, retired = false;
-  std::vector<KeyUse> uses{};
+  std::uint64_t key_count = 0;
+  bool uses_current_key = false, old_keys_retired = false;
+  std::vector<EncryptionKeyUsage> key_usage{};
   std::string archive_error{};
   std::vector<ObserverKeys> observers{};
 };
-Record describe(Of<EncryptionStatus>);
+RecordDescriptor describe(TypeTag<EncryptionStatus>);
 
-inline constexpr Operation<Nothing, EncryptionStatus> kReadEncryption{
+inline constexpr Operation<Empty, EncryptionStatus> kReadEncryption{
     {.path = "/v1/encryption",
      .id = "readEncryption",
      .tag = "Node",
      .summary = "Show the encryption of secret configs",
      .description = "Counts what each key encrypts, in the state and in the archive. Available only on voters. "
                     "Requires `operate`.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The encryption of secret configs"}}}}};
 
-inline constexpr Operation<Nothing, EncryptionStatus> kRotateEncryption{
+inline constexpr Operation<Empty, EncryptionStatus> kRotateEncryption{
     {.method = Method::post,
      .path = "/v1/encryption/rotate",
      .id = "rotateEncryption",
@@ -54,8 +54,8 @@ inline constexpr Operation<Nothing, EncryptionStatus> kRotateEncryption{
                     "decrypt the keyring. Before this, set it on all voters, and the previous one as "
                     "security.previous_encryption_key. The leader then encrypts everything again, and deletes the old "
                     "keys. Copies of SEALED(…) values outside config-center become invalid. Requires `operate`.",
-     .accepts = kIdempotencyKey,
+     .features = kIdempotencyKey,
      .successes = {{{200, "The encryption of secret configs"}}},
-     .further_errors = {408, 413}}};
+     .extra_errors = {408, 413}}};
 
 }  // namespace cc::contract

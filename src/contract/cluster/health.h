@@ -13,39 +13,39 @@ namespace cc::contract {
 struct ReadinessRequest {
   std::optional<std::string> purpose{};  // "reads", the default, or "writes"
 };
-Record describe(Of<ReadinessRequest>);
+RecordDescriptor describe(TypeTag<ReadinessRequest>);
 
 struct HealthCheck {
   std::string name, status, message;
 };
-Record describe(Of<HealthCheck>);
+RecordDescriptor describe(TypeTag<HealthCheck>);
 
 struct HealthReport {
   std::string status;
   Revision revision = 0;
   std::vector<HealthCheck> checks;
 };
-Record describe(Of<HealthReport>);
+RecordDescriptor describe(TypeTag<HealthReport>);
 
-inline constexpr Operation<Nothing, Raw> kIsAlive{
+inline constexpr Operation<Empty, RawResponse> kIsAlive{
     {.path = "/livez",
      .id = "isAlive",
      .tag = "Node",
      .summary = "Check whether the process is running",
-     .login = Login::ignored,
+     .auth = AuthPolicy::none,
      .successes = {{{200,
                      "The process is running",
                      {},
                      {},
                      R"({"text/plain": {"schema": {"type": "string"}, "example": "ok\n"}})"}}},
-     .never = {504}}};
+     .excluded_statuses = {504}}};
 
-inline constexpr Operation<ReadinessRequest, Raw> kIsReady{
+inline constexpr Operation<ReadinessRequest, RawResponse> kIsReady{
     {.path = "/readyz",
      .id = "isReady",
      .tag = "Node",
      .summary = "Check whether the node can serve reads, or accept changes",
-     .login = Login::ignored,
+     .auth = AuthPolicy::none,
      .successes = {{{200, "Ready", {}, {}, R"({"text/plain": {"schema": {"type": "string"}, "example": "ok\n"}})"},
                     {503,
                      "Not ready: send requests to another node",
@@ -56,14 +56,14 @@ inline constexpr Operation<ReadinessRequest, Raw> kIsReady{
           "example": {"error": {"code": "unavailable",
           "message": "the disk is full; whether the change was made is not known: repeat the request under the same request id"},
           "request_id": "01jgk3m2v4w5x6y7z8a9b0c1d2"}}})"}}},
-     .never = {504}}};
+     .excluded_statuses = {504}}};
 
-inline constexpr Operation<Nothing, HealthReport> kReadHealth{
+inline constexpr Operation<Empty, HealthReport> kReadHealth{
     {.path = "/healthz",
      .id = "readHealth",
      .tag = "Node",
      .summary = "Show all health checks of the node",
-     .login = Login::ignored,
+     .auth = AuthPolicy::none,
      .successes =
          {{{200, "Reads are possible"},
            {503,
@@ -73,6 +73,6 @@ inline constexpr Operation<Nothing, HealthReport> kReadHealth{
             R"({"application/json": {"schema": {"oneOf": [{"$ref": "#/components/schemas/Health"}, {"$ref": "#/components/schemas/Error"}]},
           "example": {"status": "failing", "revision": 42, "checks": [{"name": "reads",
           "status": "failing", "message": "the node is stopping"}]}}})"}}},
-     .never = {504}}};
+     .excluded_statuses = {504}}};
 
 }  // namespace cc::contract

@@ -14,120 +14,120 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<InstanceState>);
-const Type& type_of(Of<Report>);
-Record describe(Of<StateCounts>);
+const Codec& get_codec(TypeTag<InstanceState>);
+const Codec& get_codec(TypeTag<ReportedState>);
+RecordDescriptor describe(TypeTag<InstanceStateCounts>);
 // The description of a member "filling".
-inline constexpr std::string_view kFilling =
+inline constexpr std::string_view kWarmingUpDescription =
     "A node has started within the last minute: instances that have not asked again since may be missing";
 
 // The last content that an instance has refused.
 struct InstanceRefusal {
-  Version version = 0;  // 0: not known
-  std::string gray{};
+  ReleaseNumber release_number = 0;  // 0: not known
+  std::string gray_name{};
   std::string reason{};  // untrusted; empty for a caller who may not see that content
-  Wall time{};
+  Timestamp time{};
 };
-Record describe(Of<InstanceRefusal>);
+RecordDescriptor describe(TypeTag<InstanceRefusal>);
 
 struct Instance {
-  std::string key, address, client, name, protocol;
+  std::string address, ip, user_agent, name, protocol;
   std::string application{};
   // The content that it runs. In the state refused, that is an earlier one than it has got last: see `refusal`.
-  Version version = 0;
+  ReleaseNumber release_number = 0;
   Revision revision = 0;
-  std::string gray;
-  bool behind = false;
+  std::string gray_name;
+  bool is_outdated = false;
   InstanceState state = InstanceState::unknown;
   std::optional<InstanceRefusal> refusal{};  // it stays when the instance has got another content
-  Wall got{}, seen{};
+  Timestamp received_at{}, last_seen_at{};
   NodeId node{};
   std::string site{};
-  std::string access_key{}, access_key_name{};  // ID and name; empty if it has no access key
+  std::string access_key_id{}, access_key_name{};  // ID and name; empty if it has no access key
 };
-Record describe(Of<Instance>);
+RecordDescriptor describe(TypeTag<Instance>);
 
 struct InstancePage {
   std::vector<Instance> items{};
   std::string next{};
   std::vector<NodeId> missing_nodes{};
-  bool filling = false;
+  bool warming_up = false;
 };
-Record describe(Of<InstancePage>);
+RecordDescriptor describe(TypeTag<InstancePage>);
 
 struct InstanceCountsRequest {
-  std::string key;
+  std::string address;
 };
-Record describe(Of<InstanceCountsRequest>);
+RecordDescriptor describe(TypeTag<InstanceCountsRequest>);
 
 // The instances that have got the same content last, also those that have refused it.
-struct InstanceCount {
-  Version version = 0;
-  std::string gray;
+struct ReleaseInstanceCount {
+  ReleaseNumber release_number = 0;
+  std::string gray_name;
   std::uint64_t instances = 0;  // states.total()
-  StateCounts states{};
+  InstanceStateCounts states{};
 };
-Record describe(Of<InstanceCount>);
+RecordDescriptor describe(TypeTag<ReleaseInstanceCount>);
 
-struct InstancesOfApplication {
+struct ApplicationInstanceCount {
   std::string application;
   std::uint64_t instances = 0;  // states.total()
-  StateCounts states{};
+  InstanceStateCounts states{};
 };
-Record describe(Of<InstancesOfApplication>);
+RecordDescriptor describe(TypeTag<ApplicationInstanceCount>);
 
-struct InstanceCounts {
-  std::vector<InstanceCount> items{};
-  std::vector<InstancesOfApplication> applications{};
+struct InstanceCountsResponse {
+  std::vector<ReleaseInstanceCount> items{};
+  std::vector<ApplicationInstanceCount> applications{};
   std::vector<NodeId> missing_nodes{};
-  bool filling = false;
+  bool warming_up = false;
 };
-Record describe(Of<InstanceCounts>);
+RecordDescriptor describe(TypeTag<InstanceCountsResponse>);
 
 struct ReportedConfig {
-  std::string key;
+  std::string address;
   Revision revision = 0;  // X-Config-Revision of its content; 0: the content that the instance has got last
 };
-Record describe(Of<ReportedConfig>);
+RecordDescriptor describe(TypeTag<ReportedConfig>);
 
 struct InstanceReport {
   static constexpr std::size_t kMaxConfigs = 1000;
-  static constexpr std::size_t kLongestReason = 300;  // bytes; the node cuts a longer one
+  static constexpr std::size_t kMaxReasonBytes = 300;  // bytes; the node cuts a longer one
 
-  Report state = Report::applied;  // applying, applied or refused
+  ReportedState state = ReportedState::applied;  // applying, applied or refused
   std::string reason{};
   std::vector<ReportedConfig> configs{};
 };
-Record describe(Of<InstanceReport>);
+RecordDescriptor describe(TypeTag<InstanceReport>);
 
 // At most one of key and prefix.
 struct InstanceFilter {
-  std::optional<std::string> key{}, prefix{};
+  std::optional<std::string> address{}, prefix{};
   PageRequest page{};
 };
-Record describe(Of<InstanceFilter>);
+RecordDescriptor describe(TypeTag<InstanceFilter>);
 
 inline constexpr Operation<InstanceFilter, InstancePage> kListInstances{
     {.path = "/v1/instances",
      .id = "listInstances",
      .tag = "Configs",
      .summary = "List the instances of configs, with their releases and states",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200,
                      "The programs that wait at any node, or have read within 15 minutes, for configs that the "
                      "caller may read"}}}}};
 
-inline constexpr Operation<InstanceCountsRequest, InstanceCounts> kCountInstances{
+inline constexpr Operation<InstanceCountsRequest, InstanceCountsResponse> kCountInstances{
     {.path = "/v1/instances/counts",
      .id = "countInstances",
      .tag = "Configs",
      .summary = "Count the instances of a config, by release, application and state",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200, "The numbers for all nodes; none if the caller may not read the config"}}}}};
 
-inline constexpr Operation<InstanceReport, Nothing> kReportInstance{
+inline constexpr Operation<InstanceReport, Empty> kReportInstance{
     {.method = Method::post,
      .path = "/v1/instances/reports",
      .id = "reportInstance",
@@ -135,8 +135,8 @@ inline constexpr Operation<InstanceReport, Nothing> kReportInstance{
      .summary = "Report that an instance has applied or refused configs",
      .description = "Send it with the credential with which the instance reads, and with its name or address in the "
                     "header X-Config-Instance. The node keeps the report in memory: repeat it about once a minute.",
-     .login = Login::unless_anonymous_read,
-     .if_behind = IfBehind::answer,
+     .auth = AuthPolicy::allow_anonymous_read,
+     .if_stale = StaleNodePolicy::serve_stale,
      .successes = {{{204, "The report was recorded"}}}}};
 
 }  // namespace cc::contract

@@ -12,20 +12,20 @@
 namespace cc::contract {
 
 struct MetricSeries {
-  enum class Combined { sum, highest, lowest };
+  enum class Aggregation { sum, max, min };
   std::string_view name;
-  Combined combined;  // how the values of several nodes become one
+  Aggregation aggregation;  // how the values of several nodes become one
 };
 inline constexpr std::array<MetricSeries, 9> kMetricSeries{{
-    {"requests_per_second", MetricSeries::Combined::sum},
-    {"errors_per_second", MetricSeries::Combined::sum},
-    {"request_p99_ms", MetricSeries::Combined::highest},
-    {"publishes_per_second", MetricSeries::Combined::highest},  // each node counts all publishes
-    {"commit_p99_ms", MetricSeries::Combined::highest},
-    {"watchers", MetricSeries::Combined::sum},
-    {"memory_bytes", MetricSeries::Combined::highest},
-    {"disk_used_bytes", MetricSeries::Combined::highest},
-    {"disk_free_bytes", MetricSeries::Combined::lowest},
+    {"requests_per_second", MetricSeries::Aggregation::sum},
+    {"errors_per_second", MetricSeries::Aggregation::sum},
+    {"request_p99_ms", MetricSeries::Aggregation::max},
+    {"publishes_per_second", MetricSeries::Aggregation::max},  // each node counts all publishes
+    {"commit_p99_ms", MetricSeries::Aggregation::max},
+    {"watchers", MetricSeries::Aggregation::sum},
+    {"memory_bytes", MetricSeries::Aggregation::max},
+    {"disk_used_bytes", MetricSeries::Aggregation::max},
+    {"disk_free_bytes", MetricSeries::Aggregation::min},
 }};
 
 struct MetricsRequest {
@@ -33,16 +33,16 @@ struct MetricsRequest {
   std::uint64_t minutes = kMaxMinutes;
   std::optional<NodeId> node{};  // nullopt: all
 };
-Record describe(Of<MetricsRequest>);
+RecordDescriptor describe(TypeTag<MetricsRequest>);
 
 struct MetricSamples {
   NodeId node_id;
   std::int64_t step_seconds = 0;
-  Wall start{};
-  Entries<std::vector<json::value>> series{};  // of kMetricSeries; numbers, or null if nothing was measured
+  Timestamp start_time{};
+  OrderedEntries<std::vector<json::value>> series{};  // of kMetricSeries; numbers, or null if nothing was measured
   std::vector<NodeId> nodes{}, missing_nodes{};
 };
-Record describe(Of<MetricSamples>);
+RecordDescriptor describe(TypeTag<MetricSamples>);
 
 inline constexpr Operation<MetricsRequest, MetricSamples> kRecentMetrics{
     {.path = "/v1/metrics/recent",
@@ -51,9 +51,9 @@ inline constexpr Operation<MetricsRequest, MetricSamples> kRecentMetrics{
      .summary = "Read metrics of the nodes for charts of the last hour",
      .description = "For several nodes, requests, errors and watchers are sums. disk_free_bytes is the lowest value of "
                     "a node, and the other series have the highest.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200,
                      "For each series one sample every step_seconds, oldest first; null if nothing was measured"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

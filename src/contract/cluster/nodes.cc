@@ -8,60 +8,60 @@ namespace cc::contract {
 namespace {
 
 // A client reads 0 as no node.
-Result<> read_node_id(const json::value& from, void* into, std::string_view name, Reading reading) {
-  if (reading == Reading::lenient && from == 0) return {};
-  const std::string text = from.is_string() ? std::string(from.get_string()) : json::serialize(from);
-  TRY(*static_cast<NodeId*>(into), NodeId::parse(text, name));
+Result<> decode_node_id(const json::value& input, void* out, std::string_view name, DecodeMode mode) {
+  if (mode == DecodeMode::lenient && input == 0) return {};
+  const std::string text = input.is_string() ? std::string(input.get_string()) : json::serialize(input);
+  TRY(*static_cast<NodeId*>(out), NodeId::parse(text, name));
   return {};
 }
 
-json::object node_id_schema(json::object& named) {
-  return add_named_schema(named, "NodeId",
+json::object node_id_schema(json::object& named_schemas) {
+  return add_named_schema(named_schemas, "NodeId",
                           json::parse(R"({"description": "A node: its raft.node_id, a name or a number",
           "oneOf": [{"type": "integer", "minimum": 1, "maximum": 4294967296}, {"type": "string",
           "pattern": "^[A-Za-z][A-Za-z0-9._-]*$", "maxLength": 63}]})")
                               .as_object());
 }
 
-const Type& leader_id_type() {
-  static const Type kType = [] {
-    Type type = type_of(Of<NodeId>());
-    type.schema = [](json::object& named) {
+const Codec& leader_id_codec() {
+  static const Codec kCodec = [] {
+    Codec codec = get_codec(TypeTag<NodeId>());
+    codec.schema = [](json::object& named_schemas) {
       return json::object{
-          {"anyOf", json::array{json::object{{"type", "integer"}, {"const", 0}}, node_id_schema(named)}}};
+          {"anyOf", json::array{json::object{{"type", "integer"}, {"const", 0}}, node_id_schema(named_schemas)}}};
     };
-    return type;
+    return codec;
   }();
-  return kType;
+  return kCodec;
 }
 
-const Type& node_in_path_type() {
-  return converted<NodeId, std::string, [](const NodeId& node) { return node.text(); },
+const Codec& node_path_codec() {
+  return converting_codec<NodeId, std::string, [](const NodeId& node) { return node.text(); },
                    [](const std::string& text) { return NodeId::parse(text, "the node"); }>([](json::object&) {
     return json::parse(R"({"type": "string", "pattern": "^([1-9][0-9]*|[A-Za-z][A-Za-z0-9._-]*)$", "maxLength": 63})")
         .as_object();
   });
 }
 
-Result<> check_membership(const MembershipChange& change) {
+Result<> validate_membership(const ChangeMembershipRequest& change) {
   if (change.membership == "voter" || change.membership == "observer") return {};
   return fail(errors::MembershipWordUnknown{.value = change.membership});
 }
 
 }  // namespace
 
-const Type& type_of(Of<NodeId>) {
-  static constexpr Type kType{
-      .kind = Type::Kind::text_or_number,
-      .write = [](const void* value) { return cc::to_json(*static_cast<const NodeId*>(value)); },
-      .read = read_node_id,
+const Codec& get_codec(TypeTag<NodeId>) {
+  static constexpr Codec kCodec{
+      .kind = Codec::Kind::string_or_number,
+      .encode = [](const void* value) { return cc::to_json(*static_cast<const NodeId*>(value)); },
+      .decode = decode_node_id,
       .schema = node_id_schema};
-  return kType;
+  return kCodec;
 }
 
-Record describe(Of<UnfinishedWork> of) {
-  using T = UnfinishedWork;
-  return record(of, {},
+RecordDescriptor describe(TypeTag<PendingWork> tag) {
+  using T = PendingWork;
+  return make_record(tag, {},
                 member<&T::kind>("kind",
                                  "write: to the log on its disk; apply: of committed changes to its state; commit: an "
                                  "entry waits for a majority")
@@ -69,40 +69,40 @@ Record describe(Of<UnfinishedWork> of) {
                 member<&T::age>("age_ms"));
 }
 
-Record describe(Of<Member> of) {
-  using T = Member;
-  return record(
-      of, {.name = "Member"}, member<&T::node>("node"),
+RecordDescriptor describe(TypeTag<MemberInfo> tag) {
+  using T = MemberInfo;
+  return make_record(
+      tag, {.name = "Member"}, member<&T::node>("node"),
       member<&T::address>("address", "The address for the other nodes"),
       member<&T::membership>("membership",
                              "voter; observer: replicates and serves reads, but does not vote; joining: "
                              "becomes a voter when it has caught up")
           .schema(R"({"enum": ["voter", "observer", "joining"]})"),
-      member<&T::site>("site", "Its raft.site; absent: the default site").if_set(), member<&T::leads>("leads"),
+      member<&T::site>("site", "Its raft.site; absent: the default site").omit_empty(), member<&T::is_leader>("leads"),
       member<&T::reachable>("reachable",
                             "Whether it responded within the election timeout. This and the following members "
                             "come from the leader. Absent: unknown, because there is no answer from a leader."),
-      member<&T::match>("match", "The index up to which the node has the log"),
-      member<&T::behind>("behind", "The number of log entries that the node lacks"),
-      member<&T::clock_ahead>("clock_ahead_ms",
+      member<&T::match_index>("match", "The index up to which the node has the log"),
+      member<&T::lag_entries>("behind", "The number of log entries that the node lacks"),
+      member<&T::clock_skew>("clock_ahead_ms",
                               "How far its clock is ahead of those of the other nodes; negative: behind. Absent if "
                               "less than a second. Every node knows this for all nodes."),
-      member<&T::slow>("slow", "It writes or applies much more slowly than a majority of the voters").if_set(),
+      member<&T::slow>("slow", "It writes or applies much more slowly than a majority of the voters").omit_empty(),
       member<&T::stalled>("stalled",
                           "Its oldest unfinished work is older than both two election timeouts and two seconds")
-          .if_set(),
-      member<&T::left_behind>(
+          .omit_empty(),
+      member<&T::persistently_stale>(
           "left_behind",
           "It has been stale for a long time while another node of its site is current, so it is not ready")
-          .if_set(),
+          .omit_empty(),
       member<&T::oldest_work>("oldest_work",
                               "The oldest unfinished work of a node that is slow or stalled. Absent: it has none at "
                               "the moment, or did not answer"));
 }
 
-Record describe(Of<Group> of) {
-  using T = Group;
-  return record(of,
+RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
+  using T = ClusterStatus;
+  return make_record(tag,
                 {.name = "Group",
                  .description = "The members after a change, as known by this node",
                  .example = R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
@@ -115,32 +115,32 @@ Record describe(Of<Group> of) {
           "match": 0, "behind": 57}]})"},
                 member<&T::node_id>("node_id"),
                 member<&T::role>("role").schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
-                member<&T::leader_id>("leader_id", "0: there is no leader").as(leader_id_type()),
+                member<&T::leader_id>("leader_id", "0: there is no leader").with_codec(leader_id_codec()),
                 member<&T::term>("term"),
                 member<&T::stale>("stale",
                                   "The node has no contact with a leader, is behind it, or is slow: "
                                   "other nodes may have acknowledged newer changes"),
                 member<&T::members>("members"),
-                member<&T::error>("trouble", "Why changes are refused; absent: they are accepted").if_set());
+                member<&T::error>("trouble", "Why changes are refused; absent: they are accepted").omit_empty());
 }
 
-Record describe(Of<NodeCounts> of) {
-  using T = NodeCounts;
-  return record(of, {}, member<&T::environments>("environments"), member<&T::applications>("applications"),
+RecordDescriptor describe(TypeTag<ObjectCounts> tag) {
+  using T = ObjectCounts;
+  return make_record(tag, {}, member<&T::environments>("environments"), member<&T::applications>("applications"),
                 member<&T::configs>("configs"), member<&T::releases>("releases"), member<&T::drafts>("drafts"),
-                member<&T::users>("users"), member<&T::keys>("keys"), member<&T::audit_records>("audit_records"));
+                member<&T::users>("users"), member<&T::access_keys>("keys"), member<&T::audit_records>("audit_records"));
 }
 
-Record describe(Of<NodeChecksum> of) {
-  using T = NodeChecksum;
-  return record(of, {}, member<&T::revision>("revision"),
-                member<&T::applied>("applied", "The index of the latest applied entry"), member<&T::sha256>("sha256"));
+RecordDescriptor describe(TypeTag<StateChecksum> tag) {
+  using T = StateChecksum;
+  return make_record(tag, {}, member<&T::revision>("revision"),
+                member<&T::applied_index>("applied", "The index of the latest applied entry"), member<&T::sha256>("sha256"));
 }
 
-Record describe(Of<NodeStatus> of) {
+RecordDescriptor describe(TypeTag<NodeStatus> tag) {
   using T = NodeStatus;
-  return record(
-      of,
+  return make_record(
+      tag,
       {.name = "Node",
        .description = "The state of this node, and what it knows about its cluster",
        .example = R"({"cluster_id": "01jgk3m2v4w5x6y7z8a9b0c1d2", "node_id": 1, "role": "leader",
@@ -154,12 +154,12 @@ Record describe(Of<NodeStatus> of) {
           "address": "10.0.0.3:7848", "membership": "voter", "leads": false, "reachable": false,
           "match": 41, "behind": 16}], "checksum": {"revision": 42, "applied": 57,
           "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3"}})"},
-      flat<&T::group>(), member<&T::cluster_id>("cluster_id"),
-      member<&T::first>("first", "The index of the first entry in the log"), member<&T::last>("last"),
+      flattened_member<&T::cluster>(), member<&T::cluster_id>("cluster_id"),
+      member<&T::first_index>("first", "The index of the first entry in the log"), member<&T::last_index>("last"),
       member<&T::last_term>("last_term",
                             "The term of the last entry. If the majority of the nodes is lost, the node with the "
                             "highest last_term, and among those with the highest last, has all acknowledged changes."),
-      member<&T::commit>("commit"), member<&T::applied>("applied", "The index up to which the log has been applied"),
+      member<&T::commit_index>("commit"), member<&T::applied_index>("applied", "The index up to which the log has been applied"),
       member<&T::revision>("revision", "The latest revision that this node serves"),
       member<&T::version>("version", "The version of config-center"),
       member<&T::counts>("counts", "Absent while this node is stalled, or far behind the others"),
@@ -168,42 +168,42 @@ Record describe(Of<NodeStatus> of) {
                            "the same one. Only with ?checksum=true"),
       member<&T::missing_nodes>("missing_nodes",
                                 "The members whose state is unknown, because there is no answer from a leader")
-          .if_set());
+          .omit_empty());
 }
 
-Record describe(Of<NodeStatusRequest> of) {
+RecordDescriptor describe(TypeTag<NodeStatusRequest> tag) {
   using T = NodeStatusRequest;
-  return record(of, {},
-                in_query<&T::checksum>(
+  return make_record(tag, {},
+                query_param<&T::include_checksum>(
                     "checksum", "true: also return a checksum of the whole state. Requires `operate`.", R"("true")")
                     .schema(R"({"type": "string", "enum": ["true", "false"]})"));
 }
 
-Record describe(Of<NewMember> of) {
-  using T = NewMember;
-  return record(of, {.name = "NewMember", .example = R"({"node": 4, "address": "10.0.0.4:7848", "observer": false})"},
+RecordDescriptor describe(TypeTag<AddMemberRequest> tag) {
+  using T = AddMemberRequest;
+  return make_record(tag, {.name = "NewMember", .example = R"({"node": 4, "address": "10.0.0.4:7848", "observer": false})"},
                 member<&T::node>("node"), member<&T::address>("address", "host:port, its raft.address"),
                 member<&T::observer>("observer", "The node will never vote").defaulted());
 }
 
-Record describe(Of<MemberName> of) {
-  using T = MemberName;
-  return record(
-      of, {}, in_path<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").as(node_in_path_type()));
+RecordDescriptor describe(TypeTag<RemoveMemberRequest> tag) {
+  using T = RemoveMemberRequest;
+  return make_record(
+      tag, {}, path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").with_codec(node_path_codec()));
 }
 
-Record describe(Of<MembershipChange> of) {
-  using T = MembershipChange;
-  return checked_by<T, check_membership>(
-      record(of, {.name = "MembershipChange", .example = R"({"membership": "observer"})"},
-             in_path<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").as(node_in_path_type()),
+RecordDescriptor describe(TypeTag<ChangeMembershipRequest> tag) {
+  using T = ChangeMembershipRequest;
+  return with_validator<T, validate_membership>(
+      make_record(tag, {.name = "MembershipChange", .example = R"({"membership": "observer"})"},
+             path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").with_codec(node_path_codec()),
              member<&T::membership>("membership").schema(R"({"enum": ["voter", "observer"]})")));
 }
 
-Record describe(Of<LeadershipTransfer> of) {
-  using T = LeadershipTransfer;
-  return record(of, {.name = "Transfer", .example = R"({"to": 2})"},
-                member<&T::to>("to", "The new leader; default: the most up-to-date node"));
+RecordDescriptor describe(TypeTag<TransferLeadershipRequest> tag) {
+  using T = TransferLeadershipRequest;
+  return make_record(tag, {.name = "Transfer", .example = R"({"to": 2})"},
+                member<&T::target>("to", "The new leader; default: the most up-to-date node"));
 }
 
 }  // namespace cc::contract

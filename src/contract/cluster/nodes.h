@@ -11,123 +11,123 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<NodeId>);
+const Codec& get_codec(TypeTag<NodeId>);
 
 // The description of a member `missing_nodes`.
-inline constexpr const char* kMissingNodes =
+inline constexpr const char* kMissingNodesDescription =
     "The nodes that did not answer, so that the result is incomplete; absent: it is complete";
 
 // Something that a node has begun and not finished.
-struct UnfinishedWork {
+struct PendingWork {
   std::string kind;  // "write", "apply" or "commit"
   std::chrono::milliseconds age{};
 };
-Record describe(Of<UnfinishedWork>);
+RecordDescriptor describe(TypeTag<PendingWork>);
 
-struct Member {
+struct MemberInfo {
   NodeId node;
   std::string address, membership;
   std::string site{};  // empty: the default site
-  bool leads = false;
+  bool is_leader = false;
   // From the leader; without its answer only for this node.
   std::optional<bool> reachable{};
-  std::optional<std::uint64_t> match{}, behind{};
-  std::optional<std::chrono::milliseconds> clock_ahead{};
-  bool slow = false, stalled = false, left_behind = false;
-  std::optional<UnfinishedWork> oldest_work{};  // only if it is slow or stalled
+  std::optional<std::uint64_t> match_index{}, lag_entries{};
+  std::optional<std::chrono::milliseconds> clock_skew{};
+  bool slow = false, stalled = false, persistently_stale = false;
+  std::optional<PendingWork> oldest_work{};  // only if it is slow or stalled
 };
-Record describe(Of<Member>);
+RecordDescriptor describe(TypeTag<MemberInfo>);
 
 // The Raft group, as one node knows it.
-struct Group {
+struct ClusterStatus {
   NodeId node_id;
   std::string role;
   NodeId leader_id;  // empty: there is none
   std::uint64_t term = 0;
   bool stale = false;
-  std::vector<Member> members{};
+  std::vector<MemberInfo> members{};
   std::string error;
 };
-Record describe(Of<Group>);
+RecordDescriptor describe(TypeTag<ClusterStatus>);
 
-struct NodeCounts {
-  std::uint64_t environments = 0, applications = 0, configs = 0, releases = 0, drafts = 0, users = 0, keys = 0,
+struct ObjectCounts {
+  std::uint64_t environments = 0, applications = 0, configs = 0, releases = 0, drafts = 0, users = 0, access_keys = 0,
                 audit_records = 0;
 };
-Record describe(Of<NodeCounts>);
+RecordDescriptor describe(TypeTag<ObjectCounts>);
 
-struct NodeChecksum {
+struct StateChecksum {
   Revision revision = 0;
-  std::uint64_t applied = 0;
+  std::uint64_t applied_index = 0;
   std::string sha256;
 };
-Record describe(Of<NodeChecksum>);
+RecordDescriptor describe(TypeTag<StateChecksum>);
 
 struct NodeStatus {
-  Group group;
+  ClusterStatus cluster;
   std::string cluster_id;
-  std::uint64_t first = 0, last = 0, last_term = 0, commit = 0, applied = 0;
+  std::uint64_t first_index = 0, last_index = 0, last_term = 0, commit_index = 0, applied_index = 0;
   Revision revision = 0;
   std::string version;
-  std::optional<NodeCounts> counts{};
-  std::optional<NodeChecksum> checksum{};
+  std::optional<ObjectCounts> counts{};
+  std::optional<StateChecksum> checksum{};
   std::vector<NodeId> missing_nodes{};
 };
-Record describe(Of<NodeStatus>);
+RecordDescriptor describe(TypeTag<NodeStatus>);
 
 struct NodeStatusRequest {
-  bool checksum = false;
+  bool include_checksum = false;
 };
-Record describe(Of<NodeStatusRequest>);
+RecordDescriptor describe(TypeTag<NodeStatusRequest>);
 
-struct NewMember {
+struct AddMemberRequest {
   NodeId node;
   std::string address;
   bool observer = false;
 };
-Record describe(Of<NewMember>);
+RecordDescriptor describe(TypeTag<AddMemberRequest>);
 
-struct MemberName {
+struct RemoveMemberRequest {
   NodeId node;
 };
-Record describe(Of<MemberName>);
+RecordDescriptor describe(TypeTag<RemoveMemberRequest>);
 
-struct MembershipChange {
+struct ChangeMembershipRequest {
   NodeId node;
   std::string membership;  // "voter" or "observer"
 };
-Record describe(Of<MembershipChange>);
+RecordDescriptor describe(TypeTag<ChangeMembershipRequest>);
 
-struct LeadershipTransfer {
-  std::optional<NodeId> to{};  // nullopt: the most up-to-date node
+struct TransferLeadershipRequest {
+  std::optional<NodeId> target{};  // nullopt: the most up-to-date node
 };
-Record describe(Of<LeadershipTransfer>);
+RecordDescriptor describe(TypeTag<TransferLeadershipRequest>);
 
 inline constexpr Operation<NodeStatusRequest, NodeStatus> kReadCluster{
     {.path = "/v1/cluster",
      .id = "readCluster",
      .tag = "Node",
      .summary = "Show the state of this node and its cluster",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The node"}}}}};
 
-inline constexpr Operation<NewMember, Group> kAddNode{
+inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddNode{
     {.method = Method::post,
      .path = "/v1/cluster/members",
      .id = "addNode",
      .tag = "Node",
      .summary = "Add a node to the cluster",
      .successes = {{{200, "The node is in the cluster, or was already"}}},
-     .further_errors = {409}}};
+     .extra_errors = {409}}};
 
 // This and the transfer repair a cluster whose nodes cannot catch up. The leader checks both.
-inline constexpr Operation<MembershipChange, Group> kChangeNode{
+inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeNode{
     {.method = Method::put,
      .path = "/v1/cluster/members/{node}",
      .id = "changeNode",
      .tag = "Node",
      .summary = "Make a node a voter or an observer",
-     .if_behind = IfBehind::answer,
+     .if_stale = StaleNodePolicy::serve_stale,
      .successes = {{{200,
                      "The membership was changed; a new voter is joining until it has caught up",
                      {},
@@ -137,9 +137,9 @@ inline constexpr Operation<MembershipChange, Group> kChangeNode{
           "membership": "voter", "leads": false, "reachable": true, "match": 57,
           "behind": 0}, {"node": 3, "address": "10.0.0.3:7848", "membership": "observer",
           "leads": false, "reachable": false, "match": 41, "behind": 16}]})"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<MemberName, Group> kRemoveNode{
+inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveNode{
     {.method = Method::delete_,
      .path = "/v1/cluster/members/{node}",
      .id = "removeNode",
@@ -152,15 +152,15 @@ inline constexpr Operation<MemberName, Group> kRemoveNode{
           "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
           "membership": "voter", "leads": false, "reachable": true, "match": 57, "behind": 0}]})"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<LeadershipTransfer, Group> kTransferLeadership{
+inline constexpr Operation<TransferLeadershipRequest, ClusterStatus> kTransferLeadership{
     {.method = Method::post,
      .path = "/v1/cluster/transfer",
      .id = "transferLeadership",
      .tag = "Node",
      .summary = "Transfer leadership to another node",
-     .if_behind = IfBehind::answer,
+     .if_stale = StaleNodePolicy::serve_stale,
      .successes = {{{200,
                      "The new leader is active",
                      {},
@@ -169,6 +169,6 @@ inline constexpr Operation<LeadershipTransfer, Group> kTransferLeadership{
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
           "membership": "voter", "leads": true}, {"node": 3, "address": "10.0.0.3:7848",
           "membership": "voter", "leads": false}]})"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

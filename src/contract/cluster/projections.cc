@@ -5,10 +5,10 @@
 namespace cc::contract {
 namespace {
 
-const Type& lag_in_seconds_type() {
+const Codec& lag_seconds_codec() {
   using std::chrono::milliseconds;
   using Seconds = std::chrono::duration<double>;
-  return converted<milliseconds, double, [](milliseconds lag) { return Seconds(lag).count(); },
+  return converting_codec<milliseconds, double, [](milliseconds lag) { return Seconds(lag).count(); },
                    [](double count) {
                      return Result<milliseconds>(std::chrono::round<milliseconds>(Seconds(count)));
                    }>();
@@ -16,23 +16,23 @@ const Type& lag_in_seconds_type() {
 
 }  // namespace
 
-Record describe(Of<ProjectionStatus::Endpoint> of) {
+RecordDescriptor describe(TypeTag<ProjectionStatus::Endpoint> tag) {
   using T = ProjectionStatus::Endpoint;
-  return record(of, {}, member<&T::address>("address"),
+  return make_record(tag, {}, member<&T::address>("address"),
                 member<&T::role>("role", "Empty if the server does not respond")
                     .schema(R"({"enum": ["primary", "replica", ""]})"),
-                member<&T::revision>("revision"), member<&T::error>("trouble").if_set());
+                member<&T::revision>("revision"), member<&T::error>("trouble").omit_empty());
 }
 
-Record describe(Of<ProjectionStatus::Connections> of) {
+RecordDescriptor describe(TypeTag<ProjectionStatus::Connections> tag) {
   using T = ProjectionStatus::Connections;
-  return record(of, {}, member<&T::open>("open"), member<&T::in_use>("in_use"));
+  return make_record(tag, {}, member<&T::open>("open"), member<&T::in_use>("in_use"));
 }
 
-Record describe(Of<ProjectionStatus> of) {
+RecordDescriptor describe(TypeTag<ProjectionStatus> tag) {
   using T = ProjectionStatus;
-  return record(
-      of,
+  return make_record(
+      tag,
       {.name = "Projection",
        .description = "The state of a copy outside the nodes",
        .example = R"({"revision": 42, "lag_revisions": 0, "lag_seconds": 0.0, "writing": true,
@@ -44,45 +44,45 @@ Record describe(Of<ProjectionStatus> of) {
       member<&T::revision>("revision", "The copy contains everything up to this revision"),
       member<&T::lag_revisions>("lag_revisions", "The number of this node's revisions that the copy lacks"),
       member<&T::lag>("lag_seconds", "The age of the oldest change that the copy lacks")
-          .as(lag_in_seconds_type())
+          .with_codec(lag_seconds_codec())
           .schema(R"({"minimum": 0})"),
-      member<&T::writing>("writing", "Whether this node writes the copy, as the leader does"),
+      member<&T::is_writer>("writing", "Whether this node writes the copy, as the leader does"),
       member<&T::endpoints>("endpoints", "The servers, as seen by this node"),
       member<&T::batches>(
           "batches", "The number of batches written since this node started; the following counters also start then"),
       member<&T::errors>("errors"), member<&T::connects>("connects"),
-      member<&T::went_back>("went_back", "How often the copy was found to have lost data"),
+      member<&T::rewinds>("went_back", "How often the copy was found to have lost data"),
       member<&T::connections>("connections"),
-      member<&T::error>("trouble", "Why the copy is not progressing; absent if it is").if_set());
+      member<&T::error>("trouble", "Why the copy is not progressing; absent if it is").omit_empty());
 }
 
-Record describe(Of<ArchivePosition> of) {
+RecordDescriptor describe(TypeTag<ArchivePosition> tag) {
   using T = ArchivePosition;
-  return record(of, {.name = "FeedPosition"}, member<&T::release>("release"), member<&T::audit>("audit"));
+  return make_record(tag, {.name = "FeedPosition"}, member<&T::release_id>("release"), member<&T::audit_id>("audit"));
 }
 
-Record describe(Of<VerificationRequest> of) {
+RecordDescriptor describe(TypeTag<VerifyArchiveRequest> tag) {
   using T = ArchivePosition;
-  static const Record kInQuery = record(
-      Of<T>(), {}, in_query<&T::release>("release", "Continue after this release", "0").schema(R"({"default": 0})"),
-      in_query<&T::audit>("audit", "Continue after this audit record", "0").schema(R"({"default": 0})"));
-  return record(of, {}, flat<&VerificationRequest::after>(kInQuery));
+  static const RecordDescriptor kQueryParams = make_record(
+      TypeTag<T>(), {}, query_param<&T::release_id>("release", "Continue after this release", "0").schema(R"({"default": 0})"),
+      query_param<&T::audit_id>("audit", "Continue after this audit record", "0").schema(R"({"default": 0})"));
+  return make_record(tag, {}, flattened_member<&VerifyArchiveRequest::after>(kQueryParams));
 }
 
-Record describe(Of<ComparedRows> of) {
-  using T = ComparedRows;
-  return record(of, {}, member<&T::releases>("releases"), member<&T::audit_records>("audit_records"));
+RecordDescriptor describe(TypeTag<ArchiveRowCounts> tag) {
+  using T = ArchiveRowCounts;
+  return make_record(tag, {}, member<&T::releases>("releases"), member<&T::audit_records>("audit_records"));
 }
 
-Record describe(Of<VerifiedPart> of) {
-  using T = VerifiedPart;
-  return record(of,
+RecordDescriptor describe(TypeTag<VerifyArchiveResponse> tag) {
+  using T = VerifyArchiveResponse;
+  return make_record(tag,
                 {.name = "Verified",
                  .example = R"({"until": {"release": 120, "audit": 917}, "archive": {"release": 120, "audit": 917},
           "compared": {"releases": 120, "audit_records": 917}, "differences": [], "all": true})"},
-                member<&T::until>("until"), member<&T::archive>("archive"), member<&T::compared>("compared"),
-                member<&T::differences>("differences"),
-                member<&T::all>("all", "true: everything was compared; otherwise continue with `until`"));
+                member<&T::verified_until>("until"), member<&T::archive_position>("archive"), member<&T::compared>("compared"),
+                member<&T::mismatches>("differences"),
+                member<&T::complete>("all", "true: everything was compared; otherwise continue with `until`"));
 }
 
 }  // namespace cc::contract

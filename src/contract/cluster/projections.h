@@ -11,52 +11,52 @@
 
 namespace cc::contract {
 
-Record describe(Of<ProjectionStatus::Endpoint>);
-Record describe(Of<ProjectionStatus::Connections>);
-Record describe(Of<ProjectionStatus>);
+RecordDescriptor describe(TypeTag<ProjectionStatus::Endpoint>);
+RecordDescriptor describe(TypeTag<ProjectionStatus::Connections>);
+RecordDescriptor describe(TypeTag<ProjectionStatus>);
 
 struct ArchivePosition {
-  std::uint64_t release = 0, audit = 0;
+  std::uint64_t release_id = 0, audit_id = 0;
 };
-Record describe(Of<ArchivePosition>);
+RecordDescriptor describe(TypeTag<ArchivePosition>);
 
-struct VerificationRequest {
+struct VerifyArchiveRequest {
   ArchivePosition after;
 };
-Record describe(Of<VerificationRequest>);
+RecordDescriptor describe(TypeTag<VerifyArchiveRequest>);
 
-struct ComparedRows {
+struct ArchiveRowCounts {
   std::uint64_t releases = 0, audit_records = 0;
 };
-Record describe(Of<ComparedRows>);
+RecordDescriptor describe(TypeTag<ArchiveRowCounts>);
 
-struct VerifiedPart {
-  ArchivePosition until, archive;
-  ComparedRows compared;
-  std::vector<std::string> differences;
-  bool all = false;
+struct VerifyArchiveResponse {
+  ArchivePosition verified_until, archive_position;
+  ArchiveRowCounts compared;
+  std::vector<std::string> mismatches;
+  bool complete = false;
 };
-Record describe(Of<VerifiedPart>);
+RecordDescriptor describe(TypeTag<VerifyArchiveResponse>);
 
-inline constexpr Operation<Nothing, ProjectionStatus> kReadArchive{
+inline constexpr Operation<Empty, ProjectionStatus> kReadArchive{
     {.path = "/v1/archive",
      .id = "readArchive",
      .tag = "Node",
      .summary = "Show the state of the archive",
      .successes = {{{200, "The state as seen by this node"}}},
-     .further_errors = {404},
-     .never = {403, 504}}};
+     .extra_errors = {404},
+     .excluded_statuses = {403, 504}}};
 
-inline constexpr Operation<VerificationRequest, VerifiedPart> kVerifyArchive{
+inline constexpr Operation<VerifyArchiveRequest, VerifyArchiveResponse> kVerifyArchive{
     {.path = "/v1/archive/verify",
      .id = "verifyArchive",
      .tag = "Node",
      .summary = "Compare a part of the node's data with the archive",
      .description = "Requires `operate`. Each request compares one part; continue with the end of the previous one.",
      .successes = {{{200, "The compared data, and a description of each difference"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<Nothing, Nothing> kRebuildArchive{
+inline constexpr Operation<Empty, Empty> kRebuildArchive{
     {.method = Method::post,
      .path = "/v1/archive/rebuild",
      .id = "rebuildArchive",
@@ -64,14 +64,14 @@ inline constexpr Operation<Nothing, Nothing> kRebuildArchive{
      .summary = "Write all data of the nodes to the archive again",
      .description = "Requires `operate`. The leader does this; data that only the archive has is kept.",
      .successes = {{{202, "The leader will write the data"}}},
-     .further_errors = {404, 408, 413}}};
+     .extra_errors = {404, 408, 413}}};
 
-inline constexpr Operation<Nothing, ProjectionStatus> kReadEdge{
+inline constexpr Operation<Empty, ProjectionStatus> kReadEdge{
     {.path = "/v1/edge",
      .id = "readEdge",
      .tag = "Node",
      .summary = "Show the state of the copy in Redis",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200,
                      "The state of the copy",
                      {},
@@ -79,7 +79,7 @@ inline constexpr Operation<Nothing, ProjectionStatus> kReadEdge{
           "endpoints": [{"address": "10.0.0.21:6379", "role": "primary", "revision": 42}],
           "batches": 17, "errors": 0, "connects": 1, "went_back": 0, "connections": {"open": 1,
           "in_use": 1}})"}}},
-     .further_errors = {404},
-     .never = {403}}};
+     .extra_errors = {404},
+     .excluded_statuses = {403}}};
 
 }  // namespace cc::contract

@@ -10,34 +10,34 @@
 
 namespace cc::contract {
 
-struct ContentToCheck {
-  ConfigKey key;
+struct CheckConfigRequest {
+  ConfigAddress address;
   std::string content;
   std::optional<Format> format;
 };
-Record describe(Of<ContentToCheck>);
+RecordDescriptor describe(TypeTag<CheckConfigRequest>);
 
-struct PlainSecret {
+struct PlaintextSecret {
   std::string key;
   std::uint64_t line = 0;
 };
-Record describe(Of<PlainSecret>);
-std::vector<PlainSecret> plain_secrets_of(const std::vector<TextMatch>& found);
+RecordDescriptor describe(TypeTag<PlaintextSecret>);
+std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& matches);
 
-struct Checked {
+struct CheckConfigResponse {
   Format format = Format::text;  // in which it would be published
   std::vector<Problem> problems;
-  std::vector<PlainSecret> plain_secrets{};
+  std::vector<PlaintextSecret> plaintext_secrets{};
 };
-Record describe(Of<Checked>);
+RecordDescriptor describe(TypeTag<CheckConfigResponse>);
 
-inline constexpr Operation<ContentToCheck, Checked> kCheckConfig{
+inline constexpr Operation<CheckConfigRequest, CheckConfigResponse> kCheckConfig{
     {.method = Method::post,
      .path = "/v1/check",
      .id = "checkConfig",
      .tag = "Configs",
      .summary = "Validate content without saving it",
-     .if_behind = IfBehind::answer,
+     .if_stale = StaleNodePolicy::serve_stale,
      .successes = {
          {{200,
            "The format, and the problems of the content. Errors prevent publishing, warnings do not: common parsers "

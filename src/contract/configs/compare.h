@@ -11,27 +11,27 @@
 
 namespace cc::contract {
 
-using Moment = std::variant<std::monostate, Revision, Wall>;  // now; after that revision; at that time
+using PointInTime = std::variant<std::monostate, Revision, Timestamp>;  // now; after that revision; at that time
 // Digits are a revision, other texts a time.
 // A time without a fraction includes its whole second, as tables show it.
-Result<Moment> parse_moment(std::string_view text);
-const Type& type_of(Of<Moment>);
+Result<PointInTime> parse_point_in_time(std::string_view text);
+const Codec& get_codec(TypeTag<PointInTime>);
 
-struct ComparedPlace {
-  std::string place;  // "prod", "prod/shop", "prod/shop/default" or a config key
-  Moment at{};
+struct CompareSide {
+  std::string scope;  // "prod", "prod/shop", "prod/shop/default" or a config key
+  PointInTime as_of{};
 };
 
-struct ComparedPlaces {
-  ComparedPlace left, right;
+struct CompareRequest {
+  CompareSide left, right;
   bool ignore_environment_keys = false;
   bool skip_secrets = false;
   std::optional<std::uint64_t> limit{};  // absent: one response has all
   std::string cursor{};
 };
-Record describe(Of<ComparedPlaces>);
+RecordDescriptor describe(TypeTag<CompareRequest>);
 
-enum class Difference {
+enum class DiffKind {
   left_only,
   right_only,
   keys,    // in `keys`
@@ -39,35 +39,35 @@ enum class Difference {
   other,   // secret XML or text, or contents that were not compared
   hidden,  // the caller may not see the content, and therefore not whether it differs
 };
-std::string_view to_string(Difference difference) noexcept;
-const Type& type_of(Of<Difference>);
+std::string_view to_string(DiffKind kind) noexcept;
+const Codec& get_codec(TypeTag<DiffKind>);
 
-struct ComparedKey {
+struct KeyDiff {
   std::string key;
   std::optional<std::string> left, right;  // values; kMask for secret configs; absent if there is no such key
-  std::string item{};                      // see ChangedKey::item_name
-  bool moved = false;                      // `left` and `right` are the keys of a list item or a document
+  std::string item_name{};                      // see ChangedKey::item_name
+  bool moved = false;                      // `left_release` and `right_release` are the keys of a list item or a document
 };
-Record describe(Of<ComparedKey>);
+RecordDescriptor describe(TypeTag<KeyDiff>);
 
-struct ComparedConfig {
+struct ConfigDiff {
   std::string name;
-  Difference difference = Difference::other;
-  std::optional<Version> left, right;
-  std::vector<ComparedKey> keys{};
+  DiffKind kind = DiffKind::other;
+  std::optional<ReleaseNumber> left_release, right_release;
+  std::vector<KeyDiff> keys{};
 };
-Record describe(Of<ComparedConfig>);
+RecordDescriptor describe(TypeTag<ConfigDiff>);
 
-struct Comparison {
-  std::uint64_t equal = 0;
-  std::vector<ComparedConfig> configs;
-  std::vector<ComparedConfig> environment_specific{};
+struct CompareResponse {
+  std::uint64_t equal_count = 0;
+  std::vector<ConfigDiff> configs;
+  std::vector<ConfigDiff> environment_specific{};
   std::string next{};
   std::uint64_t remaining = 0;
 };
-Record describe(Of<Comparison>);
+RecordDescriptor describe(TypeTag<CompareResponse>);
 
-inline constexpr Operation<ComparedPlaces, Comparison> kCompare{
+inline constexpr Operation<CompareRequest, CompareResponse> kCompare{
     {.path = "/v1/compare",
      .id = "compare",
      .tag = "Configs",
@@ -76,8 +76,8 @@ inline constexpr Operation<ComparedPlaces, Comparison> kCompare{
          "Keys are compared with their types; their order, comments and layout are ignored. List items and documents "
          "are paired by their identity. XML and text are compared by lines. Values of "
          "secret configs are masked; without permission to see them, the response does not show whether they differ.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The differences"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

@@ -9,90 +9,90 @@
 namespace cc::contract {
 namespace {
 
-Result<> check_source_of_content(const ConfigToPublish& config) {
-  if (config.from && *config.from != kFromDraft) return fail(errors::FromIsNotDraft{});
-  if (!config.from && config.draft_revision) return fail(errors::DraftRevisionWithoutFrom{});
+Result<> validate_content_source(const PublishConfigRequest& config) {
+  if (config.content_source && *config.content_source != kFromDraft) return fail(errors::FromIsNotDraft{});
+  if (!config.content_source && config.draft_revision) return fail(errors::DraftRevisionWithoutFrom{});
   return {};
 }
 
-const Record& table_of_write() {
+const RecordDescriptor& config_write_descriptor() {
   using T = ConfigWrite;
-  static const Record kTable =
-      record(Of<T>(), {}, member<&T::key>("key", "environment/application/cluster/name"),
+  static const RecordDescriptor kDescriptor =
+      make_record(TypeTag<T>(), {}, member<&T::address>("key", "environment/application/cluster/name"),
              member<&T::content>("content", "The content to publish"),
              member<&T::draft_revision>("draft_revision", "Publish the draft instead, if it still has this revision")
-                 .schema(kFromOne),
-             member<&T::format>("format").as(wanted_format_type()),
-             member<&T::remove>("delete", "Delete the config instead").if_set(),
+                 .schema(kMinimumOneSchema),
+             member<&T::format>("format").with_codec(optional_format_codec()),
+             member<&T::remove>("delete", "Delete the config instead").omit_empty(),
              member<&T::if_match>("if_match", "The expected revision of the config; 0: it must not exist"),
-             member<&T::may_be_empty>("empty", "Blank content can replace other content"));
-  return kTable;
+             member<&T::allow_empty>("empty", "Blank content can replace other content"));
+  return kDescriptor;
 }
 
-json::object members_of_write(const ConfigWrite& write) {
-  return std::move(write_record(table_of_write(), &write).get_object());
+json::object encode_config_write(const ConfigWrite& write) {
+  return std::move(encode_record(config_write_descriptor(), &write).get_object());
 }
 
 // Two errors have their own words: the general ones would suggest that the body itself has such members.
-Result<ConfigWrite> write_of_members(const json::object& given) {
-  const std::vector<Field>& fields = table_of_write().fields;
-  for (const auto& each : given) {
-    const std::string_view name = each.key();
-    if (std::ranges::find(fields, name, &Field::name) == fields.end())
+Result<ConfigWrite> decode_config_write(const json::object& input) {
+  const std::vector<FieldDescriptor>& fields = config_write_descriptor().fields;
+  for (const auto& entry : input) {
+    const std::string_view name = entry.key();
+    if (std::ranges::find(fields, name, &FieldDescriptor::name) == fields.end())
       return fail(errors::WriteMemberUnknown{.name = name});
-    if (name == "if_match" && !from_json<Revision>(each.value(), Reading::strict))
+    if (name == "if_match" && !from_json<Revision>(entry.value(), DecodeMode::strict))
       return fail(errors::WriteIfMatchInvalid{});
   }
   ConfigWrite write;
-  TRYV(read_members(table_of_write(), given, &write, Reading::strict));
+  TRYV(decode_members(config_write_descriptor(), input, &write, DecodeMode::strict));
   if (int{write.remove} + int{write.content.has_value()} + int{write.draft_revision.has_value()} != 1)
     return fail(errors::WriteOfNoSingleKind{});
-  if (write.draft_revision && (write.format || write.may_be_empty.has_value()))
+  if (write.draft_revision && (write.format || write.allow_empty.has_value()))
     return fail(errors::WriteOfDraftWithFormat{});
   return write;
 }
 
-Result<> check_writes(const ConfigWrites& writes) {
+Result<> validate_writes(const WriteConfigsRequest& writes) {
   if (writes.configs.empty()) return fail(errors::TransactionEmpty{});
-  if (writes.configs.size() > ConfigWrites::kMax) return fail(errors::TransactionTooLong{.max = ConfigWrites::kMax});
-  std::set<std::string> keys;
+  if (writes.configs.size() > WriteConfigsRequest::kMaxWrites) return fail(errors::TransactionTooLong{.max = WriteConfigsRequest::kMaxWrites});
+  std::set<std::string> addresses;
   for (const ConfigWrite& write : writes.configs) {
-    const std::string key = write.key.to_string();
-    if (!keys.insert(key).second) return fail(errors::TransactionRepeatsConfig{.index = keys.size(), .key = key});
+    const std::string address = write.address.to_string();
+    if (!addresses.insert(address).second) return fail(errors::TransactionRepeatsConfig{.index = addresses.size(), .key = address});
   }
   return {};
 }
 
 }  // namespace
 
-Record describe(Of<KeyFilter> of) {
-  using T = KeyFilter;
-  return record(of, {}, environment_filter<&T::environment>(), application_filter<&T::application>(),
-                in_query<&T::cluster>("cluster", "Only this cluster", R"("default")"),
-                in_query<&T::name_prefix>("prefix", "Only names that begin with this", R"("application")"));
+RecordDescriptor describe(TypeTag<AddressFilter> tag) {
+  using T = AddressFilter;
+  return make_record(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
+                query_param<&T::cluster>("cluster", "Only this cluster", R"("default")"),
+                query_param<&T::name_prefix>("prefix", "Only names that begin with this", R"("application")"));
 }
 
-Record describe(Of<Page<Config>> of) {
-  using T = Page<Config>;
-  return record(
-      of, about_page(record_of<Config>()), member<&T::items>("items"),
-      member<&T::next>("next", "The cursor for the next page").if_set(),
+RecordDescriptor describe(TypeTag<Page<ConfigInfo>> tag) {
+  using T = Page<ConfigInfo>;
+  return make_record(
+      tag, make_page_metadata(get_descriptor<ConfigInfo>()), member<&T::items>("items"),
+      member<&T::next>("next", "The cursor for the next page").omit_empty(),
       member<&T::remaining>(
           "remaining",
           "A content search can end a page early, even with no items. This is the number of configs left to search")
-          .if_set(),
-      member<&T::skips_secrets>("skips_secrets",
+          .omit_empty(),
+      member<&T::secrets_skipped>("skips_secrets",
                                 "On the last page: the contents of secret configs were not searched, because "
                                 "there are more than 100. To search them, name an application")
-          .if_set());
+          .omit_empty());
 }
 
-Record describe(Of<ConfigSearch> of) {
-  using T = ConfigSearch;
-  return record(
-      of, {}, flat<&T::where>(),
-      in_query<&T::text>("q", "Only configs that contain this text; the parameter in selects where", R"("pool")"),
-      in_query<&T::in>(
+RecordDescriptor describe(TypeTag<ListConfigsRequest> tag) {
+  using T = ListConfigsRequest;
+  return make_record(
+      tag, {}, flattened_member<&T::filter>(),
+      query_param<&T::search_text>("q", "Only configs that contain this text; the parameter in selects where", R"("pool")"),
+      query_param<&T::search_in>(
           "in",
           "Where to search for q. Default: in the addresses of configs. content: in the content. keys: in the keys of "
           "the document, "
@@ -101,21 +101,21 @@ Record describe(Of<ConfigSearch> of) {
           "values. If you may see more than 100 secret configs, their contents are only searched with application.",
           R"("content")")
           .schema(R"({"enum": ["content", "keys", "all", "passwords"]})"),
-      flat<&T::page>());
+      flattened_member<&T::page>());
 }
 
-Record describe(Of<TextMatch> of) {
+RecordDescriptor describe(TypeTag<TextMatch> tag) {
   using T = TextMatch;
-  return record(
-      of, {.name = "Match"}, member<&T::line>("line").schema(kFromOne),
+  return make_record(
+      tag, {.name = "Match"}, member<&T::line>("line").schema(kMinimumOneSchema),
       member<&T::text>("text", "The line, at most 200 characters of it; absent for secret configs and passwords")
-          .if_set(),
-      member<&T::key>("key", "The key in the document, if the line has only one").if_set());
+          .omit_empty(),
+      member<&T::key>("key", "The key in the document, if the line has only one").omit_empty());
 }
 
-Record describe(Of<Config> of) {
-  using T = Config;
-  return record(of,
+RecordDescriptor describe(TypeTag<ConfigInfo> tag) {
+  using T = ConfigInfo;
+  return make_record(tag,
                 {.name = "Config",
                  .description = "A published config, without its content",
                  .example = R"({"key": "prod/order-service/default/application.yaml", "environment": "prod",
@@ -124,109 +124,109 @@ Record describe(Of<Config> of) {
                    "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
                    "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z",
                    "matches": [{"line": 2, "text": "  pool: 20", "key": "db.pool"}]})"},
-                member<&T::key>("key"), member<&T::environment>("environment"), member<&T::application>("application"),
+                member<&T::address>("key"), member<&T::environment>("environment"), member<&T::application>("application"),
                 member<&T::cluster>("cluster"), member<&T::name>("name"), member<&T::format>("format"),
-                member<&T::secret>("secret"), member<&T::version>("version"), member<&T::revision>("revision"),
+                member<&T::secret>("secret"), member<&T::release_number>("version"), member<&T::revision>("revision"),
                 member<&T::size>("size"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
                 member<&T::author>("author"), member<&T::comment>("comment"), member<&T::time>("time"),
                 member<&T::matches>("matches", "With in: the first lines that contain the text")
-                    .if_set()
+                    .omit_empty()
                     .schema(R"({"maxItems": 3})"));
 }
 
-Record describe(Of<ConfigToRead> of) {
-  using T = ConfigToRead;
-  return record(
-      of, {}, flat<&T::key>(key_in_path()),
-      in_query<&T::version>("version", "This release instead of the latest", "3").schema(kFromOne),
-      in_query<&T::gray>(
+RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
+  using T = ReadConfigRequest;
+  return make_record(
+      tag, {}, flattened_member<&T::address>(address_path_params()),
+      query_param<&T::release_number>("version", "This release instead of the latest", "3").schema(kMinimumOneSchema),
+      query_param<&T::gray_name>(
           "gray",
           "The content of this gray release, which requires permission to read drafts; main: the content published for "
           "all instances; @42: the content that a gray release got in this revision, even if it has ended",
           R"("main")"),
-      in_query<&T::after>("after", "Respond when there is a newer revision than this", "42"),
-      in_query<&T::wait>("wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait",
+      query_param<&T::after_revision>("after", "Respond when there is a newer revision than this", "42"),
+      query_param<&T::wait_timeout>("wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait",
                          R"("30s")"),
-      known_etag_header<&T::if_none_match>(), last_event_header<&T::last_event>(),
-      in_header<&T::values>("X-Config-Values",
+      if_none_match_header<&T::if_none_match>(), last_event_id_header<&T::last_event_id>(),
+      header_param<&T::value_mode>("X-Config-Values",
                             "sealed: return encrypted values in their encrypted form, even to readers with permission "
                             "to see them. Use this to change a config and publish it again.",
                             R"("sealed")")
           .schema(R"({"enum": ["sealed"]})"),
-      in_header<&T::dictionary>(
+      header_param<&T::dictionary_hash>(
           "Available-Dictionary",
           "The SHA-256 of a content of this config that the client has, in Base64 between colons. With "
           "Accept-Encoding: dcz, the response can be the difference from it (RFC 9842).",
           R"(":pZGm1Av0IEBKARczz7exkNYsZb8LzaMrV7J32a2fFG4=:")"),
-      in_header<&T::dictionary_id>("Dictionary-ID",
+      header_param<&T::dictionary_id>("Dictionary-ID",
                                    "The release of that content, in quotation marks. Default: the previous release",
                                    R"("\"3\"")"));
 }
 
-Record describe(Of<ConfigToPublish> of) {
-  using T = ConfigToPublish;
-  return checked_by<T, check_source_of_content>(record(
-      of, {}, flat<&T::key>(key_in_path()), content<&T::content>(), comment_in_query<&T::comment>(),
-      format_in_query<&T::format>(),
-      in_query<&T::secret>("secret",
+RecordDescriptor describe(TypeTag<PublishConfigRequest> tag) {
+  using T = PublishConfigRequest;
+  return with_validator<T, validate_content_source>(make_record(
+      tag, {}, flattened_member<&T::address>(address_path_params()), raw_body<&T::content>(), comment_query_param<&T::comment>(),
+      format_query_param<&T::format>(),
+      query_param<&T::secret>("secret",
                            "true: the config is secret. Its content is encrypted in storage, masked for users without "
                            "permission to see it, and not copied to Redis. Default: the current setting of the config",
                            "true"),
-      in_query<&T::from>("from", "draft: publish the draft, with an empty body", R"("draft")")
+      query_param<&T::content_source>("from", "draft: publish the draft, with an empty body", R"("draft")")
           .schema(R"({"enum": ["draft"]})"),
-      in_query<&T::draft_revision>(
+      query_param<&T::draft_revision>(
           "draft_revision", "With from=draft: the revision of the reviewed draft; 412 if it has been saved again since",
           "44")
-          .schema(kFromOne),
-      empty_in_query<&T::may_be_empty>(), force_in_query<&T::force>(), flat<&T::precondition>()));
+          .schema(kMinimumOneSchema),
+      allow_empty_query_param<&T::allow_empty>(), force_query_param<&T::force>(), flattened_member<&T::precondition>()));
 }
 
-Record describe(Of<ConfigToDelete> of) {
-  using T = ConfigToDelete;
-  return record(of, {}, flat<&T::key>(key_in_path()), comment_in_query<&T::comment>(), if_match_header<&T::if_match>());
+RecordDescriptor describe(TypeTag<DeleteConfigRequest> tag) {
+  using T = DeleteConfigRequest;
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()), comment_query_param<&T::comment>(), if_match_header<&T::if_match>());
 }
 
-const Type& type_of(Of<ConfigWrite>) {
-  return converted<ConfigWrite, json::object, members_of_write, write_of_members>(
-      [](json::object& named) { return record_schema(table_of_write(), named); });
+const Codec& get_codec(TypeTag<ConfigWrite>) {
+  return converting_codec<ConfigWrite, json::object, encode_config_write, decode_config_write>(
+      [](json::object& named_schemas) { return record_schema(config_write_descriptor(), named_schemas); });
 }
 
-Record describe(Of<ConfigWrites> of) {
-  using T = ConfigWrites;
-  return checked_by<T, check_writes>(record(
-      of, {.name = "Writes", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
+RecordDescriptor describe(TypeTag<WriteConfigsRequest> tag) {
+  using T = WriteConfigsRequest;
+  return with_validator<T, validate_writes>(make_record(
+      tag, {.name = "Writes", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
                 {"key": "prod/order-service/default/application.yaml", "content": "pool: 20\n", "if_match": 42},
                 {"key": "prod/order-service/default/old.yaml", "delete": true},
                 {"key": "prod/order-service/default/logback.xml", "draft_revision": 44, "if_match": 41}]})"},
-      member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})"), comment_in_query<&T::comment>()));
+      member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})"), comment_query_param<&T::comment>()));
 }
 
-Record describe(Of<ConfigsToMerge> of) {
-  using T = ConfigsToMerge;
-  return record(
-      of, {}, environment_in_path<&T::environment>(), application_in_path<&T::application>(),
-      cluster_in_path<&T::cluster>(),
-      in_query<&T::profiles>("profiles", "Separated by commas; the last one has priority. Default: default",
+RecordDescriptor describe(TypeTag<ReadMergedRequest> tag) {
+  using T = ReadMergedRequest;
+  return make_record(
+      tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
+      cluster_path_param<&T::cluster>(),
+      query_param<&T::profiles>("profiles", "Separated by commas; the last one has priority. Default: default",
                              R"("dev")"),
-      in_query<&T::configs>(
+      query_param<&T::configs>(
           "configs",
           "Names of configs, separated by commas: either all full names, or all without profile and extension. The "
           "last one has priority. Default: application; without such a config, all configs with keys",
           R"("application")"),
-      in_query<&T::resolve>(
+      query_param<&T::resolve_placeholders>(
           "resolve", "Replaces placeholders such as ${server.port:8080}; placeholders with an unknown key are kept",
           "true")
           .schema(R"({"default": false})"),
-      in_query<&T::as>("as",
+      query_param<&T::output_format>("as",
                        "Also returns the merged configs as one document in this format, with the types of their values",
                        R"("json")")
           .schema(R"({"enum": ["json", "yaml"]})"));
 }
 
-Record describe(Of<Merged> of) {
-  using T = Merged;
-  return record(
-      of, {.name = "Merged", .example = R"({"revision": 42, "secret": false, "sources": [
+RecordDescriptor describe(TypeTag<ReadMergedResponse> tag) {
+  using T = ReadMergedResponse;
+  return make_record(
+      tag, {.name = "Merged", .example = R"({"revision": 42, "secret": false, "sources": [
                    "dev/shop/default/application-dev.yml", "dev/shop/default/application.yml",
                    "dev/application/default/application.yml"], "keys": {"server.port": "8080", "hosts[0]": "a"}})"},
       member<&T::revision>("revision", "The latest revision among the sources; 0 if there are none"),
@@ -235,30 +235,30 @@ Record describe(Of<Merged> of) {
           "sources",
           "The configs and their documents, in order of priority: the first one with a key provides its value"),
       member<&T::keys>("keys"), member<&T::document>("document", "Only with the parameter as"),
-      member<&T::left_out>(
+      member<&T::omitted_configs>(
           "left_out", "Without the parameter configs: the names of the other configs of the application; at most 100")
-          .if_set());
+          .omit_empty());
 }
 
-Record describe(Of<ValueToSeal> of) {
-  using T = ValueToSeal;
-  return record(of, {}, environment_in_path<&T::environment>(), application_in_path<&T::application>(),
-                content<&T::value>());
+RecordDescriptor describe(TypeTag<EncryptValueRequest> tag) {
+  using T = EncryptValueRequest;
+  return make_record(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
+                raw_body<&T::value>());
 }
 
-Record describe(Of<SealedValue> of) {
-  return record(of, {.example = R"json({"sealed": "SEALED(AQAAAGm0…)"})json"},
-                member<&SealedValue::sealed>("sealed", "SEALED(…); different each time"));
+RecordDescriptor describe(TypeTag<EncryptValueResponse> tag) {
+  return make_record(tag, {.example = R"json({"sealed": "SEALED(AQAAAGm0…)"})json"},
+                member<&EncryptValueResponse::ciphertext>("sealed", "SEALED(…); different each time"));
 }
 
-Record describe(Of<ValueToUnseal> of) {
-  using T = ValueToUnseal;
-  return record(of, {.example = R"json({"sealed": "SEALED(AQAAAGm0…)"})json"}, environment_in_path<&T::environment>(),
-                application_in_path<&T::application>(), member<&T::sealed>("sealed", "The complete text SEALED(…)"));
+RecordDescriptor describe(TypeTag<DecryptValueRequest> tag) {
+  using T = DecryptValueRequest;
+  return make_record(tag, {.example = R"json({"sealed": "SEALED(AQAAAGm0…)"})json"}, environment_path_param<&T::environment>(),
+                application_path_param<&T::application>(), member<&T::ciphertext>("sealed", "The complete text SEALED(…)"));
 }
 
-Record describe(Of<UnsealedValue> of) {
-  return record(of, {.example = R"({"value": "correct horse"})"}, member<&UnsealedValue::value>("value"));
+RecordDescriptor describe(TypeTag<DecryptValueResponse> tag) {
+  return make_record(tag, {.example = R"({"value": "correct horse"})"}, member<&DecryptValueResponse::value>("value"));
 }
 
 }  // namespace cc::contract

@@ -14,83 +14,83 @@ inline constexpr std::string_view kConfigPath = "/v1/configs/{env}/{app}/{cluste
 
 // Parameters that drafts have, too.
 template <auto pointer>
-auto format_in_query() {
-  return in_query<pointer>(
+auto format_query_param() {
+  return query_param<pointer>(
       "format", "The format of the body. Default: the config's format, or the one its name implies", R"("yaml")");
 }
 template <auto pointer>
-auto empty_in_query() {
-  return in_query<pointer>("empty", "true: the content can be blank, even if it replaces other content", "true");
+auto allow_empty_query_param() {
+  return query_param<pointer>("empty", "true: the content can be blank, even if it replaces other content", "true");
 }
 template <auto pointer>
-auto known_etag_header() {
-  return in_header<pointer>(
+auto if_none_match_header() {
+  return header_param<pointer>(
       "If-None-Match", "The ETag that the client has; 304 if it is still current. Ignored with after.", R"("\"42\"")");
 }
 template <auto pointer>
-auto last_event_header() {
-  return in_header<pointer>("Last-Event-ID", "To continue an interrupted event stream: the revision of the last event",
+auto last_event_id_header() {
+  return header_param<pointer>("Last-Event-ID", "To continue an interrupted event stream: the revision of the last event",
                             "42");
 }
 
 // The first parts of keys. Empty: any.
-struct KeyFilter {
+struct AddressFilter {
   std::string environment{}, application{}, cluster{}, name_prefix{};
-  bool operator==(const KeyFilter&) const = default;
+  bool operator==(const AddressFilter&) const = default;
 };
-Record describe(Of<KeyFilter>);
+RecordDescriptor describe(TypeTag<AddressFilter>);
 
-struct ConfigSearch {
-  KeyFilter where{};
-  std::string text{}, in{};
+struct ListConfigsRequest {
+  AddressFilter filter{};
+  std::string search_text{}, search_in{};
   PageRequest page{};
 };
-Record describe(Of<ConfigSearch>);
+RecordDescriptor describe(TypeTag<ListConfigsRequest>);
 
-Record describe(Of<TextMatch>);
+RecordDescriptor describe(TypeTag<TextMatch>);
 
 // A published config, without its content.
-struct Config {
-  std::string key, environment, application, cluster, name;
+struct ConfigInfo {
+  std::string address, environment, application, cluster, name;
   Format format = Format::text;
   bool secret = false;
-  Version version = 0;
+  ReleaseNumber release_number = 0;
   Revision revision = 0;
   std::uint64_t size = 0;
   std::string md5, sha256, author, comment;
-  Wall time{};
+  Timestamp time{};
   std::vector<TextMatch> matches;
 };
-Record describe(Of<Config>);
-Record describe(Of<Page<Config>>);
+RecordDescriptor describe(TypeTag<ConfigInfo>);
+RecordDescriptor describe(TypeTag<Page<ConfigInfo>>);
 
-inline constexpr Operation<ConfigSearch, Page<Config>> kListConfigs{
+inline constexpr Operation<ListConfigsRequest, Page<ConfigInfo>> kListConfigs{
     {.path = "/v1/configs",
      .id = "listConfigs",
      .tag = "Configs",
      .summary = "List and search published configs",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200, "The configs that the caller may read, by address"}}}}};
 
-struct ConfigToRead {
-  ConfigKey key;
-  std::optional<Version> version{};
-  std::string gray{};
-  std::optional<Revision> after{};
-  std::string wait{}, if_none_match{};
-  Revision last_event = 0;
-  std::string values{};  // empty, or kSealedValues
-  std::string dictionary{}, dictionary_id{};
+struct ReadConfigRequest {
+  ConfigAddress address;
+  std::optional<ReleaseNumber> release_number{};
+  std::string gray_name{};
+  std::optional<Revision> after_revision{};
+  std::string wait_timeout{}, if_none_match{};
+  Revision last_event_id = 0;
+  std::string value_mode{};  // empty, or kEncryptedValues
+  std::string dictionary_hash{}, dictionary_id{};
 };
-Record describe(Of<ConfigToRead>);
-inline constexpr const char* kSealedValues = "sealed";
+RecordDescriptor describe(TypeTag<ReadConfigRequest>);
+inline constexpr const char* kEncryptedValues = "sealed";
 
-inline constexpr Success kConfigNotModified{
+inline constexpr SuccessResponse kConfigNotModified{
     304, "The client has the latest release, or no newer one was published in time",
     "ETag X-Config-Revision X-Config-Version X-Config-Missing X-Config-Deleted"};
 
-inline constexpr Operation<ConfigToRead, Raw> kReadConfig{
+inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
     {.path = kConfigPath,
      .id = "readConfig",
      .tag = "Configs",
@@ -99,8 +99,8 @@ inline constexpr Operation<ConfigToRead, Raw> kReadConfig{
                     "deletion, is newer than the revision after; otherwise when this happens, or with 304 after the "
                     "time. These two parameters cannot be combined with version. An event stream contains a comment "
                     "line every 15 seconds, which keeps the connection alive.",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{.status = 200,
                      .description =
                          "The content exactly as it was published, in its own media type. With Accept: "
@@ -114,38 +114,38 @@ inline constexpr Operation<ConfigToRead, Raw> kReadConfig{
                        "text/event-stream": {"schema": {"type": "string"},
                          "example": "id: 42\nevent: published\ndata: {\"key\": \"prod/shop/default/a.yaml\", …}\n\n"}})"},
                     kConfigNotModified}},
-     .further_errors = {404},
-     .not_found = "ConfigNotFound"}};
+     .extra_errors = {404},
+     .not_found_response = "ConfigNotFound"}};
 
-inline constexpr Operation<ConfigToRead, Nothing> kReadConfigHead{
+inline constexpr Operation<ReadConfigRequest, Empty> kReadConfigHead{
     {.method = Method::head,
      .path = kConfigPath,
      .id = "readConfigHead",
      .tag = "Configs",
      .summary = "Same as GET, without the content",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200, "The config is published",
                      "ETag X-Config-Revision X-Config-Version X-Config-Format X-Config-Secret X-Config-Masked "
                      "X-Config-Md5 X-Config-Gray"},
                     kConfigNotModified}},
-     .further_errors = {404},
-     .not_found = "ConfigNotFound"}};
+     .extra_errors = {404},
+     .not_found_response = "ConfigNotFound"}};
 
-struct ConfigToPublish {
-  ConfigKey key;
+struct PublishConfigRequest {
+  ConfigAddress address;
   std::string content{}, comment{};
   std::optional<Format> format{};
   std::optional<bool> secret{};
-  std::optional<std::string> from{};  // kFromDraft
+  std::optional<std::string> content_source{};  // kFromDraft
   std::optional<Revision> draft_revision{};
-  bool may_be_empty = false, force = false;
+  bool allow_empty = false, force = false;
   Precondition precondition{};
 };
-Record describe(Of<ConfigToPublish>);
+RecordDescriptor describe(TypeTag<PublishConfigRequest>);
 inline constexpr const char* kFromDraft = "draft";
 
-inline constexpr Operation<ConfigToPublish, Published> kPublishConfig{
+inline constexpr Operation<PublishConfigRequest, PublishResponse> kPublishConfig{
     {.method = Method::put,
      .path = kConfigPath,
      .id = "publishConfig",
@@ -153,78 +153,78 @@ inline constexpr Operation<ConfigToPublish, Published> kPublishConfig{
      .summary = "Publish a config",
      .description = "Creates the application and the cluster if they do not exist; the environment must exist. The "
                     "response is sent when every thread of the node serves the new content.",
-     .accepts = kChange | kPipeline | kEmergency,
-     .body = R"({"description":
+     .features = kMutation | kPipeline | kEmergency,
+     .raw_body_spec = R"({"description":
          "The content; it is stored unchanged. Empty with from=draft. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
-     .successes = {{{200, "A new release of an existing config"}, {201, "The first release of a config"}, kRollingOut}},
-     .further_errors = {404, 412}}};
+     .successes = {{{200, "A new release of an existing config"}, {201, "The first release of a config"}, kRolloutStartedResponse}},
+     .extra_errors = {404, 412}}};
 
-struct ConfigToDelete {
-  ConfigKey key;
+struct DeleteConfigRequest {
+  ConfigAddress address;
   std::string comment{}, if_match{};
 };
-Record describe(Of<ConfigToDelete>);
+RecordDescriptor describe(TypeTag<DeleteConfigRequest>);
 
-inline constexpr Operation<ConfigToDelete, Deleted> kDeleteConfig{
+inline constexpr Operation<DeleteConfigRequest, DeleteConfigResponse> kDeleteConfig{
     {.method = Method::delete_,
      .path = kConfigPath,
      .id = "deleteConfig",
      .tag = "Configs",
      .summary = "Delete a config",
-     .accepts = kChange | kEmergency,
+     .features = kMutation | kEmergency,
      .successes = {{{200, "The config was deleted; watchers are notified"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
 // Has exactly one of content, draft_revision and remove.
 struct ConfigWrite {
-  ConfigKey key;
+  ConfigAddress address;
   std::optional<std::string> content{};
   std::optional<Revision> draft_revision{};
   std::optional<Format> format{};
   bool remove = false;
   std::optional<Revision> if_match{};
-  std::optional<bool> may_be_empty{};
+  std::optional<bool> allow_empty{};
 };
-const Type& type_of(Of<ConfigWrite>);
+const Codec& get_codec(TypeTag<ConfigWrite>);
 
 // Each config at most once.
-struct ConfigWrites {
-  static constexpr std::size_t kMax = 1000;
+struct WriteConfigsRequest {
+  static constexpr std::size_t kMaxWrites = 1000;
   std::vector<ConfigWrite> configs;
   std::string comment{};
 };
-Record describe(Of<ConfigWrites>);
+RecordDescriptor describe(TypeTag<WriteConfigsRequest>);
 
-inline constexpr Operation<ConfigWrites, Committed> kWriteConfigs{
+inline constexpr Operation<WriteConfigsRequest, CommitResponse> kWriteConfigs{
     {.method = Method::post,
      .path = "/v1/configs",
      .id = "writeConfigs",
      .tag = "Configs",
      .summary = "Publish and delete several configs in one commit, or none",
-     .accepts = kChange | kPipeline | kEmergency,
-     .successes = {{{200, "All changes were made in one commit; unchanged configs were skipped"}, kRollingOut}},
-     .further_errors = {404, 412}}};
+     .features = kMutation | kPipeline | kEmergency,
+     .successes = {{{200, "All changes were made in one commit; unchanged configs were skipped"}, kRolloutStartedResponse}},
+     .extra_errors = {404, 412}}};
 
-struct ConfigsToMerge {
+struct ReadMergedRequest {
   std::string environment, application, cluster;
-  std::optional<std::string> profiles{}, configs{}, as{};
-  bool resolve = false;
+  std::optional<std::string> profiles{}, configs{}, output_format{};
+  bool resolve_placeholders = false;
 };
-Record describe(Of<ConfigsToMerge>);
+RecordDescriptor describe(TypeTag<ReadMergedRequest>);
 
-struct Merged {
+struct ReadMergedResponse {
   Revision revision = 0;
   bool secret = false;
   std::vector<std::string> sources{};
-  Entries<std::string> keys{};
+  OrderedEntries<std::string> keys{};
   std::optional<std::string> document{};
-  std::vector<std::string> left_out{};
+  std::vector<std::string> omitted_configs{};
 };
-Record describe(Of<Merged>);
+RecordDescriptor describe(TypeTag<ReadMergedResponse>);
 
-inline constexpr Operation<ConfigsToMerge, Merged> kReadMerged{
+inline constexpr Operation<ReadMergedRequest, ReadMergedResponse> kReadMerged{
     {.path = "/v1/merged/{env}/{app}/{cluster}",
      .id = "readMerged",
      .tag = "Configs",
@@ -233,20 +233,20 @@ inline constexpr Operation<ConfigsToMerge, Merged> kReadMerged{
                     "of the application over those of the shared application (security.shared_application). A config "
                     "that is missing in the cluster is taken from the cluster default. Lists are not merged: the first "
                     "source that has one provides all of it.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The keys and values"}}}}};
 
-struct ValueToSeal {
+struct EncryptValueRequest {
   std::string environment, application, value;
 };
-Record describe(Of<ValueToSeal>);
+RecordDescriptor describe(TypeTag<EncryptValueRequest>);
 
-struct SealedValue {
-  std::string sealed;
+struct EncryptValueResponse {
+  std::string ciphertext;
 };
-Record describe(Of<SealedValue>);
+RecordDescriptor describe(TypeTag<EncryptValueResponse>);
 
-inline constexpr Operation<ValueToSeal, SealedValue> kSealValue{
+inline constexpr Operation<EncryptValueRequest, EncryptValueResponse> kEncryptValue{
     {.method = Method::post,
      .path = "/v1/seal/{env}/{app}",
      .id = "sealValue",
@@ -255,32 +255,32 @@ inline constexpr Operation<ValueToSeal, SealedValue> kSealValue{
      .description = "The response is a text that represents the value in configs of this application and environment. "
                     "Readers with permission to see secret configs there get the config with the value; all others get "
                     "this text. Requires permission to save drafts there.",
-     .if_behind = IfBehind::answer,
-     .body = R"({"description": "The value, UTF-8 text of at most 16 KiB. Other content types are accepted, too.",
+     .if_stale = StaleNodePolicy::serve_stale,
+     .raw_body_spec = R"({"description": "The value, UTF-8 text of at most 16 KiB. Other content types are accepted, too.",
        "required": true, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "correct horse"}}})",
      .successes = {{{200, "The text for the config"}}},
-     .never = {504}}};
+     .excluded_statuses = {504}}};
 
-struct ValueToUnseal {
-  std::string environment, application, sealed;
+struct DecryptValueRequest {
+  std::string environment, application, ciphertext;
 };
-Record describe(Of<ValueToUnseal>);
+RecordDescriptor describe(TypeTag<DecryptValueRequest>);
 
-struct UnsealedValue {
+struct DecryptValueResponse {
   std::string value;
 };
-Record describe(Of<UnsealedValue>);
+RecordDescriptor describe(TypeTag<DecryptValueResponse>);
 
-inline constexpr Operation<ValueToUnseal, UnsealedValue> kUnsealValue{
+inline constexpr Operation<DecryptValueRequest, DecryptValueResponse> kDecryptValue{
     {.method = Method::post,
      .path = "/v1/unseal/{env}/{app}",
      .id = "unsealValue",
      .tag = "Configs",
      .summary = "Decrypt a single value of a config",
      .description = "Requires the permission reveal for this application and environment. It is audited.",
-     .if_behind = IfBehind::answer,
+     .if_stale = StaleNodePolicy::serve_stale,
      .successes = {{{200, "The value"}}},
-     .never = {504}}};
+     .excluded_statuses = {504}}};
 
 }  // namespace cc::contract

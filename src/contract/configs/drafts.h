@@ -11,113 +11,113 @@ namespace cc::contract {
 
 inline constexpr std::string_view kDraftPath = "/v1/drafts/{env}/{app}/{cluster}/{name...}";
 
-Record describe(Of<Draft>);
+RecordDescriptor describe(TypeTag<Draft>);
 
-struct DraftFilter {
-  KeyFilter where{};
+struct ListDraftsRequest {
+  AddressFilter filter{};
   PageRequest page{};
 };
-Record describe(Of<DraftFilter>);
+RecordDescriptor describe(TypeTag<ListDraftsRequest>);
 
-inline constexpr Operation<DraftFilter, Page<Draft>> kListDrafts{
+inline constexpr Operation<ListDraftsRequest, Page<Draft>> kListDrafts{
     {.path = "/v1/drafts",
      .id = "listDrafts",
      .tag = "Drafts",
      .summary = "List drafts",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The drafts that the caller may read, by address"}}}}};
 
-struct DraftToRead {
-  ConfigKey key;
+struct ReadDraftRequest {
+  ConfigAddress address;
   std::string if_none_match{};
 };
-Record describe(Of<DraftToRead>);
+RecordDescriptor describe(TypeTag<ReadDraftRequest>);
 
-inline constexpr std::string_view kHeadersOfDraft =
+inline constexpr std::string_view kDraftHeaders =
     "ETag X-Config-Revision X-Config-Base-Version X-Config-Format X-Config-Secret X-Config-Masked X-Config-Md5";
-inline constexpr Success kDraftNotModified{304, "The client has the current draft",
+inline constexpr SuccessResponse kDraftNotModified{304, "The client has the current draft",
                                            "ETag X-Config-Revision X-Config-Base-Version"};
 
-inline constexpr Operation<DraftToRead, Raw> kReadDraft{
+inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
     {.path = kDraftPath,
      .id = "readDraft",
      .tag = "Drafts",
      .summary = "Read the draft of a config",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{.status = 200,
                      .description = "The content as it was saved",
-                     .headers = kHeadersOfDraft,
+                     .headers = kDraftHeaders,
                      .content = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"}})"},
                     kDraftNotModified}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<DraftToRead, Nothing> kReadDraftHead{
+inline constexpr Operation<ReadDraftRequest, Empty> kReadDraftHead{
     {.method = Method::head,
      .path = kDraftPath,
      .id = "readDraftHead",
      .tag = "Drafts",
      .summary = "Same as GET, without the content",
-     .accepts = kConsistency,
-     .successes = {{{200, "The draft exists", kHeadersOfDraft}, kDraftNotModified}},
-     .further_errors = {404}}};
+     .features = kConsistency,
+     .successes = {{{200, "The draft exists", kDraftHeaders}, kDraftNotModified}},
+     .extra_errors = {404}}};
 
-struct DraftToSave {
-  ConfigKey key;
+struct SaveDraftRequest {
+  ConfigAddress address;
   std::string content{};
   std::optional<Format> format{};
-  std::optional<Version> base_version{};
-  bool may_be_empty = false, force = false;
+  std::optional<ReleaseNumber> base_release{};
+  bool allow_empty = false, force = false;
   Precondition precondition{};
 };
-Record describe(Of<DraftToSave>);
+RecordDescriptor describe(TypeTag<SaveDraftRequest>);
 
-struct SavedDraft {
-  std::string key;
+struct SaveDraftResponse {
+  std::string address;
   Revision revision = 0;
-  Version base_version = 0;
+  ReleaseNumber base_release = 0;
   std::string md5;
   bool valid = false;
-  std::optional<Invalid> problem{};
+  std::optional<ValidationFailure> problem{};
   std::vector<Warning> warnings{};
 };
-Record describe(Of<SavedDraft>);
+RecordDescriptor describe(TypeTag<SaveDraftResponse>);
 
-inline constexpr Operation<DraftToSave, SavedDraft> kSaveDraft{
+inline constexpr Operation<SaveDraftRequest, SaveDraftResponse> kSaveDraft{
     {.method = Method::put,
      .path = kDraftPath,
      .id = "saveDraft",
      .tag = "Drafts",
      .summary = "Save the draft of a config",
-     .accepts = kIdempotencyKey,
-     .body = R"({"description":
+     .features = kIdempotencyKey,
+     .raw_body_spec = R"({"description":
          "The content. It can be invalid; the response shows whether it is valid. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
      .successes = {{{200, "The draft was saved; clients see it only after it is published"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
-struct DraftToDiscard {
-  ConfigKey key;
+struct DiscardDraftRequest {
+  ConfigAddress address;
   bool force = false;
   std::string if_match{};
 };
-Record describe(Of<DraftToDiscard>);
+RecordDescriptor describe(TypeTag<DiscardDraftRequest>);
 
-struct DiscardedDraft {
-  std::string key;
+struct DiscardDraftResponse {
+  std::string address;
   Revision revision = 0;
 };
-Record describe(Of<DiscardedDraft>);
+RecordDescriptor describe(TypeTag<DiscardDraftResponse>);
 
-inline constexpr Operation<DraftToDiscard, DiscardedDraft> kDiscardDraft{
+inline constexpr Operation<DiscardDraftRequest, DiscardDraftResponse> kDiscardDraft{
     {.method = Method::delete_,
      .path = kDraftPath,
      .id = "discardDraft",
      .tag = "Drafts",
      .summary = "Discard the draft of a config",
-     .accepts = kIdempotencyKey,
+     .features = kIdempotencyKey,
      .successes = {{{200, "The draft was discarded; the published config is unchanged"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
 }  // namespace cc::contract

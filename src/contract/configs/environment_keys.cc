@@ -2,29 +2,29 @@
 
 namespace cc::contract {
 
-Record describe(Of<EnvironmentKeys> of) {
+RecordDescriptor describe(TypeTag<EnvironmentKeys> tag) {
   using T = EnvironmentKeys;
-  return record(of, {}, member<&T::application>("application"), member<&T::patterns>("patterns"),
-                hidden<&T::revision>());
+  return make_record(tag, {}, member<&T::application>("application"), member<&T::patterns>("patterns"),
+                ignored_member<&T::revision>());
 }
 
-Record describe(Of<AllEnvironmentKeys> of) {
-  using T = AllEnvironmentKeys;
-  return record(of, {.name = "EnvironmentKeys", .example = R"({"patterns": ["*.region"], "default": false,
+RecordDescriptor describe(TypeTag<EnvironmentKeysResponse> tag) {
+  using T = EnvironmentKeysResponse;
+  return make_record(tag, {.name = "EnvironmentKeys", .example = R"({"patterns": ["*.region"], "default": false,
                    "applications": [{"application": "order-service", "patterns": ["order.region", "!docs.url"]}]})"},
                 member<&T::patterns>("patterns", "The patterns for all applications"),
-                member<&T::are_usual>("default", "Whether these are the default: none"),
+                member<&T::is_default>("default", "Whether these are the default: none"),
                 member<&T::applications>("applications"));
 }
 
-Record describe(Of<EnvironmentKeysChange> of) {
-  using T = EnvironmentKeysChange;
-  return record(
-      of,
+RecordDescriptor describe(TypeTag<PutEnvironmentKeysRequest> tag) {
+  using T = PutEnvironmentKeysRequest;
+  return make_record(
+      tag,
       {.name = "EnvironmentKeysChange",
        .example = R"({"application": "order-service", "patterns": ["order.region", "!docs.url"]})"},
-      member<&T::application>("application", "Absent: all applications").if_set(),
-      member<&T::patterns>("patterns", "null: restore the default; for an application, delete its patterns").or_null());
+      member<&T::application>("application", "Absent: all applications").omit_empty(),
+      member<&T::patterns>("patterns", "null: restore the default; for an application, delete its patterns").nullable());
 }
 
 }  // namespace cc::contract

@@ -9,22 +9,22 @@
 
 namespace cc::contract {
 
-Record describe(Of<EnvironmentKeys>);
+RecordDescriptor describe(TypeTag<EnvironmentKeys>);
 
-struct AllEnvironmentKeys {
+struct EnvironmentKeysResponse {
   std::vector<std::string> patterns;            // for all applications
-  bool are_usual = true;                        // `patterns` are the defaults
+  bool is_default = true;                        // `patterns` are the defaults
   std::vector<EnvironmentKeys> applications{};  // applications with their own patterns, by name
 };
-Record describe(Of<AllEnvironmentKeys>);
+RecordDescriptor describe(TypeTag<EnvironmentKeysResponse>);
 
-struct EnvironmentKeysChange {
+struct PutEnvironmentKeysRequest {
   std::string application;
   std::optional<std::vector<std::string>> patterns;
 };
-Record describe(Of<EnvironmentKeysChange>);
+RecordDescriptor describe(TypeTag<PutEnvironmentKeysRequest>);
 
-inline constexpr Operation<Nothing, AllEnvironmentKeys> kReadEnvironmentKeys{
+inline constexpr Operation<Empty, EnvironmentKeysResponse> kReadEnvironmentKeys{
     {.path = "/v1/environment-keys",
      .id = "readEnvironmentKeys",
      .tag = "Places",
@@ -32,17 +32,17 @@ inline constexpr Operation<Nothing, AllEnvironmentKeys> kReadEnvironmentKeys{
      .description = "Addresses, credentials and secrets are recognised without patterns. In patterns, `*` matches any "
                     "text, and `!` excludes keys. The last matching pattern decides; those of an "
                     "application come after those for all applications. Upper and lower case, `-` and `_` are ignored.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The patterns, of the applications that the caller may read"}}}}};
 
-inline constexpr Operation<EnvironmentKeysChange, AllEnvironmentKeys> kPutEnvironmentKeys{
+inline constexpr Operation<PutEnvironmentKeysRequest, EnvironmentKeysResponse> kPutEnvironmentKeys{
     {.method = Method::put,
      .path = "/v1/environment-keys",
      .id = "putEnvironmentKeys",
      .tag = "Places",
      .summary = "Set the environment-specific keys",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "All current patterns"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

@@ -15,93 +15,93 @@ namespace cc::contract {
 struct LastChange {
   // Not empty: that release was not found. The others then say since when the content is known to be unchanged, and
   // name no person.
-  std::string unknown{};
-  Version version = 0;
+  std::string unknown_reason{};
+  ReleaseNumber release_number = 0;
   Revision revision = 0;
-  Wall time{};
+  Timestamp time{};
   std::string author{}, draft_author{}, comment{};
   std::uint64_t change_request = 0;
-  std::string emergency{};
-  std::optional<Version> rolled_back_from{};
+  std::string emergency_reason{};
+  std::optional<ReleaseNumber> rolled_back_from{};
   std::string source{};  // as in ReleaseInfo
-  std::string gray{};
+  std::string gray_name{};
 };
-Record describe(Of<LastChange>);
+RecordDescriptor describe(TypeTag<LastChange>);
 
-// The values of LastChange::unknown.
+// The values of LastChange::unknown_reason.
 inline constexpr const char* kHistoryDeleted = "history_deleted";
 inline constexpr const char* kHistoryUnavailable = "history_unavailable";
 inline constexpr const char* kHistoryTooLong = "history_too_long";
 inline constexpr const char* kHistorySecret = "history_secret";
 
-struct KeyToExplain {
+struct ExplainKeyRequest {
   std::string environment, application, cluster, key;
   std::optional<std::string> profiles{}, configs{};
   std::string apollo_namespace{}, data_center{};
-  std::string instance{}, labels{}, address{};
+  std::string instance{}, labels{}, ip{};
   bool reveal = false;
 };
-Record describe(Of<KeyToExplain>);
+RecordDescriptor describe(TypeTag<ExplainKeyRequest>);
 
 // A key in one config.
 struct KeySource {
   std::string config;
   std::uint64_t line = 0;
-  Version version = 0;
-  std::string gray{};
+  ReleaseNumber release_number = 0;
+  std::string gray_name{};
   std::optional<std::string> value{};
   bool secret = false;
   std::string overridden_by{};
 };
-Record describe(Of<KeySource>);
+RecordDescriptor describe(TypeTag<KeySource>);
 
 // The values of KeySource::overridden_by.
-inline constexpr const char* kByPriority = "priority";
-inline constexpr const char* kByList = "list";
-inline constexpr const char* kByGrayRelease = "gray";
-inline constexpr const char* kByCluster = "cluster";
+inline constexpr const char* kOverriddenByPriority = "priority";
+inline constexpr const char* kOverriddenByList = "list";
+inline constexpr const char* kOverriddenByGrayRelease = "gray";
+inline constexpr const char* kOverriddenByCluster = "cluster";
 
-struct UnreadSource {
+struct UnreadableSource {
   std::string name, reason;
 };
-Record describe(Of<UnreadSource>);
+RecordDescriptor describe(TypeTag<UnreadableSource>);
 
-// The values of UnreadSource::reason.
-inline constexpr const char* kUnreadSecret = "secret";
-inline constexpr const char* kUnreadShared = "shared_application";
-inline constexpr const char* kUnreadDirective = "sealed_directive";
+// The values of UnreadableSource::reason.
+inline constexpr const char* kUnreadableSecret = "secret";
+inline constexpr const char* kUnreadableSharedApplication = "shared_application";
+inline constexpr const char* kUnreadableDirective = "sealed_directive";
 
-struct ExplainedInstance {
-  std::string name, address;
-  Wall seen{};
+struct InstanceSummary {
+  std::string name, ip;
+  Timestamp last_seen_at{};
 };
-Record describe(Of<ExplainedInstance>);
+RecordDescriptor describe(TypeTag<InstanceSummary>);
 
 // A key in the configs of an application, and in those of the shared application.
-struct ListedKey {
+struct KeyInheritance {
   std::string key;
-  std::optional<KeySource> own{}, inherited{};
+  std::optional<KeySource> local{}, inherited{};
 };
-Record describe(Of<ListedKey>);
+RecordDescriptor describe(TypeTag<KeyInheritance>);
 
-struct Explanation {
+struct ExplainKeyResponse {
   static constexpr std::size_t kMaxKeys = 5000;
 
   std::string key;
   std::optional<KeySource> source{};
-  std::optional<LastChange> changed{}, origin{};
-  std::optional<std::string> previous{};
+  std::optional<LastChange> last_change{}, origin{};
+  std::optional<std::string> previous_value{};
   std::vector<KeySource> overridden{};
-  std::vector<std::string> configs{}, left_out{};
-  std::vector<UnreadSource> unread{};
-  std::vector<std::string> similar{};
-  std::optional<ExplainedInstance> instance{};
-  std::vector<ListedKey> keys{};
+  std::vector<std::string> configs{}, omitted_configs{};
+  std::vector<UnreadableSource> unreadable{};
+  std::vector<std::string> similar_keys{};
+  std::optional<InstanceSummary> instance{};
+  std::vector<KeyInheritance> keys{};
   bool has_more_keys = false;
 };
-Record describe(Of<Explanation>);
+RecordDescriptor describe(TypeTag<ExplainKeyResponse>);
 
-inline constexpr Operation<KeyToExplain, Explanation> kExplainKey{
+inline constexpr Operation<ExplainKeyRequest, ExplainKeyResponse> kExplainKey{
     {.path = "/v1/explain/{env}/{app}/{cluster}",
      .id = "explainKey",
      .tag = "Configs",
@@ -110,28 +110,28 @@ inline constexpr Operation<KeyToExplain, Explanation> kExplainKey{
                     "namespace as for a client of Apollo. Placeholders are not replaced. The request does not count as "
                     "a read of an instance. Without key, it lists all keys, with the inherited values beside the "
                     "application's own.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The explanation, even if the key has no value"}}}}};
 
-struct ConfigToBlame {
-  ConfigKey key;
-  std::optional<Version> version{};
+struct BlameRequest {
+  ConfigAddress address;
+  std::optional<ReleaseNumber> release_number{};
 };
-Record describe(Of<ConfigToBlame>);
+RecordDescriptor describe(TypeTag<BlameRequest>);
 
-struct BlamedLines {
-  std::uint64_t line = 0, count = 0, change = 0;
+struct BlameHunk {
+  std::uint64_t first_line = 0, line_count = 0, change_index = 0;
 };
-Record describe(Of<BlamedLines>);
+RecordDescriptor describe(TypeTag<BlameHunk>);
 
-struct Blame {
-  Version version = 0;
+struct BlameResponse {
+  ReleaseNumber release_number = 0;
   std::vector<LastChange> changes{};
-  std::vector<BlamedLines> lines{};
+  std::vector<BlameHunk> hunks{};
 };
-Record describe(Of<Blame>);
+RecordDescriptor describe(TypeTag<BlameResponse>);
 
-inline constexpr Operation<ConfigToBlame, Blame> kBlameConfig{
+inline constexpr Operation<BlameRequest, BlameResponse> kBlameConfig{
     {.path = "/v1/blame/{env}/{app}/{cluster}/{name...}",
      .id = "blameConfig",
      .tag = "Releases",
@@ -139,8 +139,8 @@ inline constexpr Operation<ConfigToBlame, Blame> kBlameConfig{
      .description = "A line with one value belongs to the release that changed this value: moving the line or editing "
                     "its comment does not count. Other lines are compared as text. A secret config requires the "
                     "permission reveal.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The releases, and their lines"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

@@ -9,43 +9,43 @@
 
 namespace cc::contract {
 
-Record describe(Of<MigratedConfig>);
-Record describe(Of<ImportMark>);
+RecordDescriptor describe(TypeTag<MigratedConfig>);
+RecordDescriptor describe(TypeTag<ImportMark>);
 
-struct MigratedConfigFilter {
+struct ListMigratedConfigsRequest {
   std::string environment;
   PageRequest page{};
 };
-Record describe(Of<MigratedConfigFilter>);
+RecordDescriptor describe(TypeTag<ListMigratedConfigsRequest>);
 
-struct ImportMarkFilter {
+struct ListImportMarksRequest {
   std::string prefix{};
   PageRequest page{};
 };
-Record describe(Of<ImportMarkFilter>);
+RecordDescriptor describe(TypeTag<ListImportMarksRequest>);
 
-struct ImportMarks {
+struct PutImportMarksRequest {
   std::vector<ImportMark> marks;
 };
-Record describe(Of<ImportMarks>);
+RecordDescriptor describe(TypeTag<PutImportMarksRequest>);
 
-inline constexpr Operation<MigratedConfigFilter, Page<MigratedConfig>> kListMigratedConfigs{
+inline constexpr Operation<ListMigratedConfigsRequest, Page<MigratedConfig>> kListMigratedConfigs{
     {.path = "/v1/migration/configs/{env}",
      .id = "listMigratedConfigs",
      .tag = "Moving",
      .summary = "List the configs that came from other products",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "Those whose drafts the caller may read, by key"}}}}};
 
-inline constexpr Operation<ImportMarkFilter, Page<ImportMark>> kListImportMarks{
+inline constexpr Operation<ListImportMarksRequest, Page<ImportMark>> kListImportMarks{
     {.path = "/v1/migration/marks",
      .id = "listImportMarks",
      .tag = "Moving",
      .summary = "List the finished steps of migrations",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The marks, by name"}}}}};
 
-inline constexpr Operation<ImportMarks, Nothing> kPutImportMarks{
+inline constexpr Operation<PutImportMarksRequest, Empty> kPutImportMarks{
     {.method = Method::put,
      .path = "/v1/migration/marks",
      .id = "putImportMarks",
@@ -53,7 +53,7 @@ inline constexpr Operation<ImportMarks, Nothing> kPutImportMarks{
      .summary = "Record finished steps of a migration",
      .description = "A repeated migration skips these steps, so it does not bring back a user, a role or a draft that "
                     "was deleted here. Other marks stay.",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{204, "The marks are stored"}}}}};
 
 }  // namespace cc::contract

@@ -6,7 +6,7 @@
 
 namespace cc::contract {
 
-Record describe(Of<SummarizedKey>);
-Record describe(Of<KeySummary>);
+RecordDescriptor describe(TypeTag<KeyChangeSummary>);
+RecordDescriptor describe(TypeTag<KeySummary>);
 
 }  // namespace cc::contract

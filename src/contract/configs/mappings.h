@@ -10,90 +10,90 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<MappingKind>);
-Record describe(Of<Mapping>);  // as a request
+const Codec& get_codec(TypeTag<MappingKind>);
+RecordDescriptor describe(TypeTag<Mapping>);  // as a request
 
-struct MappedName {
+struct DeleteMappingRequest {
   MappingKind kind = MappingKind::nacos_namespace;
   std::string name;
 };
-Record describe(Of<MappedName>);
+RecordDescriptor describe(TypeTag<DeleteMappingRequest>);
 
 // In responses the kind is a word, since a newer server may have more kinds.
-struct ShownMapping {
+struct MappingInfo {
   std::string kind, name, target;
 };
-Record describe(Of<ShownMapping>);
-ShownMapping shown_mapping(const Mapping& mapping);
+RecordDescriptor describe(TypeTag<MappingInfo>);
+MappingInfo to_mapping_info(const Mapping& mapping);
 
-struct Mappings {
-  std::vector<ShownMapping> items;
+struct ListMappingsResponse {
+  std::vector<MappingInfo> items;
 };
-Record describe(Of<Mappings>);
+RecordDescriptor describe(TypeTag<ListMappingsResponse>);
 
 // The instances that would no longer get a config.
-struct MappingLoss {
-  std::string key{}, instead{};
-  std::uint64_t count = 0;
+struct MappingImpact {
+  std::string address{}, replacement_address{};
+  std::uint64_t instance_count = 0;
   std::vector<std::string> instances{};
 };
-Record describe(Of<MappingLoss>);
+RecordDescriptor describe(TypeTag<MappingImpact>);
 
 struct MappingPreview {
-  std::vector<MappingLoss> losses{};
-  bool may_have_more_instances = false;
-  bool empty() const { return losses.empty() && !may_have_more_instances; }
+  std::vector<MappingImpact> impacts{};
+  bool instances_incomplete = false;
+  bool empty() const { return impacts.empty() && !instances_incomplete; }
 };
-Record describe(Of<MappingPreview>);
+RecordDescriptor describe(TypeTag<MappingPreview>);
 
-struct SavedMapping {
-  ShownMapping mapping;
+struct PutMappingResponse {
+  MappingInfo mapping;
   Revision revision = 0;
   MappingPreview preview{};
 };
-Record describe(Of<SavedMapping>);
+RecordDescriptor describe(TypeTag<PutMappingResponse>);
 
-struct RemovedMapping {
+struct DeleteMappingResponse {
   std::string kind, name;
   Revision revision = 0;
   MappingPreview preview{};
 };
-Record describe(Of<RemovedMapping>);
+RecordDescriptor describe(TypeTag<DeleteMappingResponse>);
 
-inline constexpr std::string_view kAboutChangingMappings =
+inline constexpr std::string_view kMappingChangeDescription =
     "Needs an administrator of all environments. If clients would get other configs of an environment that needs "
     "approvals or is frozen, it also needs an emergency reason. If instances would lose configs, a dry run names them, "
     "with status 200.";
 
-inline constexpr Operation<Nothing, Mappings> kListMappings{
+inline constexpr Operation<Empty, ListMappingsResponse> kListMappings{
     {.path = "/v1/mappings",
      .id = "listMappings",
      .tag = "Places",
      .summary = "List the mappings of names",
      .description = "Mappings to places and configs in which the caller may read nothing are omitted. A caller who may "
                     "edit drafts gets all mappings of dataIds, because an import needs them.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "All mappings, by kind and name"}}}}};
 
-inline constexpr Operation<Mapping, SavedMapping> kPutMapping{
+inline constexpr Operation<Mapping, PutMappingResponse> kPutMapping{
     {.method = Method::put,
      .path = "/v1/mappings/{kind}/{name...}",
      .id = "putMapping",
      .tag = "Places",
      .summary = "Map a name that clients of Nacos, Spring or Consul send",
-     .description = kAboutChangingMappings,
-     .accepts = kChange | kEmergency,
+     .description = kMappingChangeDescription,
+     .features = kMutation | kEmergency,
      .successes = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<MappedName, RemovedMapping> kDeleteMapping{{.method = Method::delete_,
+inline constexpr Operation<DeleteMappingRequest, DeleteMappingResponse> kDeleteMapping{{.method = Method::delete_,
                                                                        .path = "/v1/mappings/{kind}/{name...}",
                                                                        .id = "deleteMapping",
                                                                        .tag = "Places",
                                                                        .summary = "Delete a mapping",
-                                                                       .description = kAboutChangingMappings,
-                                                                       .accepts = kChange | kEmergency,
+                                                                       .description = kMappingChangeDescription,
+                                                                       .features = kMutation | kEmergency,
                                                                        .successes = {{{200, "Deleted"}}},
-                                                                       .further_errors = {404}}};
+                                                                       .extra_errors = {404}}};
 
 }  // namespace cc::contract

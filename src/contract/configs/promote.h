@@ -12,12 +12,12 @@
 namespace cc::contract {
 
 // The change request that gets the promoted drafts, in addition to the configs of `edit`.
-struct ChangeRequestOfPromotion {
+struct PromotionChangeRequest {
   std::uint64_t number = 0;  // 0: a new one
   std::optional<Revision> if_match{};
   ChangeRequestEdit edit{};
 };
-Record describe(Of<ChangeRequestOfPromotion>);
+RecordDescriptor describe(TypeTag<PromotionChangeRequest>);
 
 struct PromotionRequest {
   using Values = std::map<std::string, std::optional<std::string>, std::less<>>;  // see PromotionRules::values
@@ -25,88 +25,88 @@ struct PromotionRequest {
   std::string from, to;
   std::vector<std::string> configs{};  // empty: all
   std::vector<std::string> keys{};     // patterns (documents/keys/property_pattern.h); empty: all keys of each config
-  std::vector<std::string> take{}, keep{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
+  std::vector<std::string> overwrite_keys{}, keep_keys{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
   Values values{};
   bool dry_run = false;  // the service follows Call::dry_run
   bool force = false, with_diff = false;
-  std::optional<ChangeRequestOfPromotion> change_request{};
+  std::optional<PromotionChangeRequest> change_request{};
   std::string fingerprint{};
 };
-Record describe(Of<PromotionRequest>);
+RecordDescriptor describe(TypeTag<PromotionRequest>);
 
-enum class Promoted {
+enum class PromotionOutcome {
   created,
-  keys,  // in `keys`
-  text,  // the same keys and values, but other comments or layout
+  keys_changed,  // in `keys_changed`
+  text_changed,  // the same keys and values, but other comments or layout
   unchanged,
   hidden,       // secret, and the caller may not see it: it is not promoted
   target_only,  // only the target has this config: it stays unchanged
 };
-std::string_view to_string(Promoted promoted) noexcept;
-const Type& type_of(Of<Promoted>);
+std::string_view to_string(PromotionOutcome outcome) noexcept;
+const Codec& get_codec(TypeTag<PromotionOutcome>);
 
 // A release of the target that is later than the last change of the same thing in the source.
-struct ChangeInTarget {
-  Version version = 0;
+struct TargetChange {
+  ReleaseNumber release_number = 0;
   std::string author;
-  Wall time{};
+  Timestamp time{};
   bool emergency = false;
 };
-Record describe(Of<ChangeInTarget>);
+RecordDescriptor describe(TypeTag<TargetChange>);
 
 struct PromotedKey {
   std::string key;
   std::optional<std::string> before, after;  // absent: there is no such key
-  std::string item{};                        // these two as in ComparedKey
+  std::string item_name{};                        // these two as in KeyDiff
   bool moved = false;
-  std::optional<ChangeInTarget> changed_in_target{};
+  std::optional<TargetChange> changed_in_target{};
 };
-Record describe(Of<PromotedKey>);
+RecordDescriptor describe(TypeTag<PromotedKey>);
 
-struct DraftInTarget {
+struct TargetDraft {
   std::string author;
   Revision revision = 0;
-  Wall time{};
+  Timestamp time{};
 };
-Record describe(Of<DraftInTarget>);
+RecordDescriptor describe(TypeTag<TargetDraft>);
 
 struct PromotedConfig {
-  ConfigKey from, key;
-  Promoted result = Promoted::unchanged;
-  std::optional<Version> from_version{}, version{};  // the published versions
+  ConfigAddress source_address, address;
+  PromotionOutcome result = PromotionOutcome::unchanged;
+  std::optional<ReleaseNumber> source_release{}, target_release{};  // the published versions
   bool secret = false;
   std::vector<PromotedKey> keys{};
-  std::vector<std::string> kept{}, missing{};  // see PromotedText; clients get `missing` in the Promotion
-  std::vector<PromotedKey> kept_values{};
-  std::optional<ChangeInTarget> changed_in_target{};
-  std::optional<DraftInTarget> draft{};
+  std::vector<std::string> retained_keys{}, missing{};  // see TextPromotionResult; clients get `missing` in the Promotion
+  std::vector<PromotedKey> retained_values{};
+  std::optional<TargetChange> changed_in_target{};
+  std::optional<TargetDraft> draft{};
   std::string diff{};
-  std::optional<Invalid> problem{};
+  std::optional<ValidationFailure> problem{};
   std::vector<Warning> warnings{};
 
   // Whether the promotion saves a draft of it.
-  bool changes() const { return result == Promoted::created || result == Promoted::keys || result == Promoted::text; }
+  bool has_changes() const { return result == PromotionOutcome::created || result == PromotionOutcome::keys_changed || result == PromotionOutcome::text_changed; }
 };
-Record describe(Of<PromotedConfig>);
+RecordDescriptor describe(TypeTag<PromotedConfig>);
 
 struct MissingValue {
   std::string config, key;
-  std::string in_source{};
+  std::string source_value{};
 };
-Record describe(Of<MissingValue>);
+RecordDescriptor describe(TypeTag<MissingValue>);
 
-struct Promotion {
+struct PromotionResponse {
   bool saved = false;
   Revision revision = 0;
   std::vector<MissingValue> missing{};
   std::vector<PromotedConfig> configs{};  // by key in the target
-  std::optional<Error> refusal{};
-  std::optional<ShownChangeRequest> change_request{};
+  std::optional<Error> rejection{};
+  std::optional<ChangeRequestResponse> change_request{};
   std::string fingerprint{};
 };
-Record describe(Of<Promotion>);
+RecordDescriptor describe(TypeTag<PromotionResponse>);
 
-inline constexpr Operation<PromotionRequest, Promotion> kPromote{
+inline constexpr Operation<PromotionRequest, PromotionResponse> kPromote{
     {.method = Method::post,
      .path = "/v1/promote",
      .id = "promote",
@@ -117,8 +117,8 @@ inline constexpr Operation<PromotionRequest, Promotion> kPromote{
                     "target. If the target has no value for one, it must be given: 400 with `details.missing`, as in "
                     "the response of a dry run. All drafts are saved in one commit, or none. 412 if another user has a "
                     "draft there, unless `force` is set, and if `fingerprint` is outdated.",
-     .accepts = kIdempotencyKey,
+     .features = kIdempotencyKey,
      .successes = {{{200, "The changes that were made, or would be made"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
 }  // namespace cc::contract

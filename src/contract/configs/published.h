@@ -11,8 +11,8 @@
 
 namespace cc::contract {
 
-// Keywords for FieldOf::schema().
-inline constexpr std::string_view kFromOne = R"({"minimum": 1})";
+// Keywords for FieldBuilder::schema().
+inline constexpr std::string_view kMinimumOneSchema = R"({"minimum": 1})";
 
 template <auto pointer>
 auto md5_member() {
@@ -30,51 +30,51 @@ auto sha256_member() {
 }
 template <auto pointer>
 auto emergency_member() {
-  return member<pointer>("emergency", "true: published as an emergency").if_set();
+  return member<pointer>("emergency", "true: published as an emergency").omit_empty();
 }
 template <auto pointer>
 auto warnings_member() {
   return member<pointer>("warnings",
                          "Content that common parsers read differently than it looks; absent if there are no warnings")
-      .if_set();
+      .omit_empty();
 }
 
 // For a dry run whose response has the result, in place of kDryRun.
 template <auto pointer>
-auto forecast_in_query() {
-  return in_query<pointer>("dry_run", "true: only show what would be done", "true");
+auto dry_run_query_param() {
+  return query_param<pointer>("dry_run", "true: only show what would be done", "true");
 }
 
 // An error inside a successful response, such as "refused": as "error" in a failed one.
-const Type& type_of(Of<Error>);
+const Codec& get_codec(TypeTag<Error>);
 
 // Why a draft or a planned content is invalid: the member "problem".
-struct Invalid {
+struct ValidationFailure {
   Error error;  // a client gets it without code and details
 };
-const Type& type_of(Of<Invalid>);
+const Codec& get_codec(TypeTag<ValidationFailure>);
 
-Record describe(Of<lint::Reading>);
+RecordDescriptor describe(TypeTag<lint::Interpretation>);
 
 // The reason and the values of an error.
-struct Sentence {
+struct WireMessage {
   std::string reason;
   json::object values;
 };
-Record describe(Of<Sentence>);
+RecordDescriptor describe(TypeTag<WireMessage>);
 
 // A lint::Problem as it travels.
 struct Warning {
   std::string severity, code;
   std::uint64_t line = 0, column = 0;
   std::string text, message;
-  std::vector<lint::Reading> readings;
-  std::string write;
+  std::vector<lint::Interpretation> interpretations;
+  std::string suggestion;
   bool fixable = false;
-  std::optional<Sentence> sentence{};  // of `message`, if it has translations
+  std::optional<WireMessage> localized{};  // of `message`, if it has translations
 };
-Record describe(Of<Warning>);
-std::vector<Warning> warnings_of(const std::vector<lint::Problem>& found);
+RecordDescriptor describe(TypeTag<Warning>);
+std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings);
 
 // A result of a check. The members of a Warning are there only if the linter has found it.
 struct Problem {
@@ -82,20 +82,20 @@ struct Problem {
   std::optional<std::uint64_t> line{}, column{};
   std::optional<std::string> text{};
   std::string message;
-  std::optional<std::vector<lint::Reading>> readings{};
-  std::optional<std::string> write{};
+  std::optional<std::vector<lint::Interpretation>> interpretations{};
+  std::optional<std::string> suggestion{};
   std::optional<bool> fixable{};
-  std::optional<Sentence> sentence{};
+  std::optional<WireMessage> localized{};
   std::string reason;  // the message without the config and the position
 };
-Record describe(Of<Problem>);
+RecordDescriptor describe(TypeTag<Problem>);
 // `error`: that of publishing.
-Problem problem_of(bool is_error, const Error& error, std::string reason, const std::optional<lint::Problem>& found);
-Error error_of(const Problem& problem);
+Problem make_problem(bool is_error, const Error& error, std::string reason, const std::optional<lint::Problem>& finding);
+Error to_error(const Problem& problem);
 
-struct Published {
-  std::string key;
-  Version version = 0;  // 0: it is rolling out
+struct PublishResponse {
+  std::string address;
+  ReleaseNumber release_number = 0;  // 0: it is rolling out
   Revision revision = 0;
   std::string md5, sha256;
   bool unchanged = false;
@@ -103,40 +103,40 @@ struct Published {
   std::vector<std::string> gray_releases{};
   std::optional<bool> deleted{};  // only in a Committed
   bool emergency = false;
-  std::vector<std::string> together_with{};
-  std::string at_once{};
+  std::vector<std::string> grouped_configs{};
+  std::string rollout_skip_reason{};
   std::optional<RolloutStatus> rollout{};  // not in a Committed, which has its own
 };
-Record describe(Of<Published>);
+RecordDescriptor describe(TypeTag<PublishResponse>);
 
-struct Committed {
+struct CommitResponse {
   Revision revision = 0;
-  std::vector<Published> published;
+  std::vector<PublishResponse> published;
   bool emergency = false;
   std::optional<RolloutStatus> rollout{};
 };
-Record describe(Of<Committed>);
+RecordDescriptor describe(TypeTag<CommitResponse>);
 
-struct Deleted {
-  std::string key;
+struct DeleteConfigResponse {
+  std::string address;
   Revision revision = 0;
-  std::optional<Version> version{};
+  std::optional<ReleaseNumber> release_number{};
   bool emergency = false;
 };
-Record describe(Of<Deleted>);
+RecordDescriptor describe(TypeTag<DeleteConfigResponse>);
 
 // What a watcher gets.
-struct Change {
-  std::string key;
+struct WatchEvent {
+  std::string address;
   Revision revision = 0;
-  Version version = 0;
+  ReleaseNumber release_number = 0;
   Format format = Format::text;
   bool secret = false;
   std::string md5, sha256;
   std::uint64_t size = 0;
   bool deleted = false;
-  std::string gray{};
+  std::string gray_name{};
 };
-Record describe(Of<Change>);
+RecordDescriptor describe(TypeTag<WatchEvent>);
 
 }  // namespace cc::contract

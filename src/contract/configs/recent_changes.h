@@ -13,48 +13,48 @@
 namespace cc::contract {
 
 // Left is before the change, right after it. The name is the whole address.
-struct ConfigSummary : ComparedConfig {
-  std::uint64_t more_keys = 0;
-  bool changed_since = false;
+struct ConfigDiffSummary : ConfigDiff {
+  std::uint64_t omitted_key_count = 0;
+  bool superseded = false;
   std::vector<std::string> gray_releases{};
 };
-Record describe(Of<ConfigSummary>);
+RecordDescriptor describe(TypeTag<ConfigDiffSummary>);
 
-struct InstancesWithChange {
-  std::uint64_t have = 0, total = 0;
+struct ChangeAdoption {
+  std::uint64_t updated = 0, total = 0;
   bool incomplete = false;
-  StateCounts states{};  // of those that have got it: `have`, and those that have refused it
+  InstanceStateCounts states{};  // of those that have got it: `updated`, and those that have refused it
 };
-Record describe(Of<InstancesWithChange>);
+RecordDescriptor describe(TypeTag<ChangeAdoption>);
 
 // The leader has found that a change for all harms its instances, or has stopped a gray release.
 struct ChangeFailure {
-  std::string key{}, reason{};
-  bool inconclusive = false, changed_since = false;
+  std::string address{}, reason{};
+  bool inconclusive = false, superseded = false;
 };
-Record describe(Of<ChangeFailure>);
+RecordDescriptor describe(TypeTag<ChangeFailure>);
 
 struct RecentChange {
   Revision revision = 0;
-  Wall time{};
-  std::string author{}, comment{}, action{}, emergency{};
+  Timestamp time{};
+  std::string author{}, comment{}, action{}, emergency_reason{};
   std::uint64_t change_request = 0;
-  std::string gray{}, gray_percent{};
-  std::vector<std::string> places{};
-  std::uint64_t place_count = 0, config_count = 0;
-  std::vector<ConfigSummary> configs{};
-  std::optional<InstancesWithChange> instances{};
+  std::string gray_name{}, gray_percent{};
+  std::vector<std::string> scopes{};
+  std::uint64_t scope_count = 0, config_count = 0;
+  std::vector<ConfigDiffSummary> configs{};
+  std::optional<ChangeAdoption> instances{};
   std::optional<ChangeFailure> failure{};
 };
-Record describe(Of<RecentChange>);
+RecordDescriptor describe(TypeTag<RecentChange>);
 
 struct RecentChangesQuery {
   std::string environment{}, application{}, author{};
-  std::optional<Wall> since{}, until{};
+  std::optional<Timestamp> since{}, until{};
   bool emergency = false;
   PageRequest page{};
 };
-Record describe(Of<RecentChangesQuery>);
+RecordDescriptor describe(TypeTag<RecentChangesQuery>);
 
 inline constexpr Operation<RecentChangesQuery, Page<RecentChange>> kListRecentChanges{
     {.path = "/v1/changes",
@@ -63,7 +63,7 @@ inline constexpr Operation<RecentChangesQuery, Page<RecentChange>> kListRecentCh
      .summary = "List the revisions that changed configs or gray releases, latest first",
      .description = "Items and their counts include only the configs that the caller may read. A page has at most 100 "
                     "items. History that only the archive has is not listed.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "One item for each revision"}}}}};
 
 }  // namespace cc::contract

@@ -3,26 +3,26 @@
 namespace cc::contract {
 namespace {
 
-Result<std::string> stored_source(const ReleaseSource& source) {
-  return source_as_text(source);
+Result<std::string> to_stored_source(const ReleaseSource& source) {
+  return serialize_release_source(source);
 }
 
 }  // namespace
 
-Record describe(Of<ReleaseSource> of) {
+RecordDescriptor describe(TypeTag<ReleaseSource> tag) {
   using T = ReleaseSource;
-  return record(
-      of, {.name = "ReleaseSource", .description = "The pipeline that wrote the content. Unknown values are omitted"},
+  return make_record(
+      tag, {.name = "ReleaseSource", .description = "The pipeline that wrote the content. Unknown values are omitted"},
       member<&T::repository>("repository", "Without credentials. A URL only if it begins with http:// or https://")
-          .if_set(),
-      member<&T::commit>("commit").if_set(), member<&T::run>("run", "The URL of the job").if_set(),
-      member<&T::user>("user", "Who started the job").if_set(),
+          .omit_empty(),
+      member<&T::commit>("commit").omit_empty(), member<&T::run_url>("run", "The URL of the job").omit_empty(),
+      member<&T::user>("user", "Who started the job").omit_empty(),
       member<&T::verified>("verified", "true: from the signed token of the job. Otherwise, as reported by the client")
-          .if_set());
+          .omit_empty());
 }
 
-const Type& stored_source_type() {
-  return converted<std::string, ReleaseSource, source_in_text, stored_source>();
+const Codec& stored_source_codec() {
+  return converting_codec<std::string, ReleaseSource, parse_release_source, to_stored_source>();
 }
 
 }  // namespace cc::contract

@@ -8,13 +8,13 @@
 
 namespace cc::contract {
 
-Record describe(Of<ReleaseSource>);
-const Type& stored_source_type();
+RecordDescriptor describe(TypeTag<ReleaseSource>);
+const Codec& stored_source_codec();
 
 // For a member with the stored form of a ReleaseSource.
 template <auto pointer>
 auto source_member() {
-  return member<pointer>("source").if_set().as(stored_source_type());
+  return member<pointer>("source").omit_empty().with_codec(stored_source_codec());
 }
 
 }  // namespace cc::contract

@@ -8,24 +8,24 @@ namespace cc::contract {
 namespace {
 
 // ReleaseInfo has them as the text of their JSON.
-std::vector<ReleaseWarning> warnings_in_text(const std::string& text) {
+std::vector<ReleaseWarning> parse_release_warnings(const std::string& text) {
   if (text.empty()) return {};
-  return from_json<std::vector<ReleaseWarning>>(json::parse(text), Reading::lenient)
+  return from_json<std::vector<ReleaseWarning>>(json::parse(text), DecodeMode::lenient)
       .value_or(std::vector<ReleaseWarning>());
 }
 
-Result<std::string> warnings_as_text(const std::vector<ReleaseWarning>& warnings) {
+Result<std::string> serialize_release_warnings(const std::vector<ReleaseWarning>& warnings) {
   return json::serialize(to_json(warnings));
 }
 
 template <auto pointer>
-auto revision_in_path() {
-  return in_path<pointer>("revision", "The revision of a commit", "42");
+auto revision_path_param() {
+  return path_param<pointer>("revision", "The revision of a commit", "42");
 }
 
 template <auto pointer>
-auto diff_in_query() {
-  return in_query<pointer>("diff",
+auto diff_query_param() {
+  return query_param<pointer>("diff",
                            "A..B, where each side is a release, draft, published, or @REVISION for the content that a "
                            "gray release received in that revision",
                            R"("2..draft")")
@@ -33,28 +33,28 @@ auto diff_in_query() {
 }
 
 template <auto pointer>
-auto diff_output_in_query() {
-  return in_query<pointer>("output", "The format of the differences", R"("json")")
+auto diff_output_query_param() {
+  return query_param<pointer>("output", "The format of the differences", R"("json")")
       .schema(R"({"enum": ["unified", "json"], "default": "unified"})");
 }
 
 }  // namespace
 
-Record describe(Of<ReleaseWarning> of) {
+RecordDescriptor describe(TypeTag<ReleaseWarning> tag) {
   using T = ReleaseWarning;
-  return record(of, {}, member<&T::code>("code"), member<&T::line>("line").schema(kFromOne),
-                member<&T::column>("column").schema(kFromOne));
+  return make_record(tag, {}, member<&T::code>("code"), member<&T::line>("line").schema(kMinimumOneSchema),
+                member<&T::column>("column").schema(kMinimumOneSchema));
 }
 
-std::vector<ReleaseWarning> warnings_of(const ReleaseInfo& release) {
-  return warnings_in_text(release.warnings);
+std::vector<ReleaseWarning> release_warnings(const ReleaseInfo& release) {
+  return parse_release_warnings(release.warnings);
 }
 
-Record describe(Of<ReleaseInfo> of) {
+RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
   using T = ReleaseInfo;
-  return record(
-      of, {}, member<&T::key_text>("key", "The address of the config: environment/application/cluster/name"),
-      member<&T::version>(
+  return make_record(
+      tag, {}, member<&T::address_text>("key", "The address of the config: environment/application/cluster/name"),
+      member<&T::number>(
           "version",
           "The number of the release within its config: 1, 2, 3; for a deletion: that of the last release before it"),
       member<&T::revision>("revision", "The revision of the commit"),
@@ -63,137 +63,137 @@ Record describe(Of<ReleaseInfo> of) {
       sha256_member<&T::sha256>(), member<&T::author>("author", "The user who published it"),
       member<&T::comment>("comment", "The comment of the author"), member<&T::time>("time", "The time of the commit"),
       member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
-      member<&T::draft_author>("draft_author", "The author of the draft, if another user published it.").if_set(),
+      member<&T::draft_author>("draft_author", "The author of the draft, if another user published it.").omit_empty(),
       member<&T::warnings>("warnings", "The warnings when it was published; absent if there were none")
-          .if_set()
-          .as(converted<std::string, std::vector<ReleaseWarning>, warnings_in_text, warnings_as_text>()),
+          .omit_empty()
+          .with_codec(converting_codec<std::string, std::vector<ReleaseWarning>, parse_release_warnings, serialize_release_warnings>()),
       member<&T::change_request>("change_request", "The change request with which it was published.")
-          .if_set()
-          .schema(kFromOne),
+          .omit_empty()
+          .schema(kMinimumOneSchema),
       member<&T::declared_type>(
           "declared_type",
           "The type that Nacos clients get, if it is not the format; `apollo` for a namespace that came from Apollo")
-          .if_set(),
-      hidden<&T::encrypted_data_key>(), source_member<&T::source>(),
-      member<&T::emergency>("emergency", "The reason for publishing without approvals or during a freeze time")
-          .if_set());
+          .omit_empty(),
+      ignored_member<&T::encrypted_data_key>(), source_member<&T::source>(),
+      member<&T::emergency_reason>("emergency", "The reason for publishing without approvals or during a freeze time")
+          .omit_empty());
 }
 
-Record describe(Of<GrayContentInfo> of) {
+RecordDescriptor describe(TypeTag<GrayContentInfo> tag) {
   using T = GrayContentInfo;
-  return record(of,
+  return make_record(tag,
                 {.name = "GrayContent",
                  .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
-                member<&T::key>("key", "The address of the config"),
+                member<&T::address>("key", "The address of the config"),
                 member<&T::name>("name", "The name of the gray release"),
                 member<&T::revision>("revision", "The revision in which the gray release got it"),
-                member<&T::base_version>("base_version", "The release on which it is based"), member<&T::time>("time"),
+                member<&T::base_release>("base_version", "The release on which it is based"), member<&T::time>("time"),
                 member<&T::author>("author"), member<&T::comment>("comment"),
                 member<&T::status>("status", "replaced: the gray release received new content")
                     .schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
 }
 
-Record describe(Of<HistoryEntry> of) {
-  return record(
-      of, {.name = "Release", .description = "An entry of the history: a release without its content"},
-      base<ReleaseInfo>(of),
-      member<&HistoryEntry::version_before>("version_before",
+RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
+  return make_record(
+      tag, {.name = "Release", .description = "An entry of the history: a release without its content"},
+      base_fields<ReleaseInfo>(tag),
+      member<&HistoryEntry::previous_release>("version_before",
                                             "In the changes of a revision: the previously published release; 0: none"),
       member<&HistoryEntry::gray_contents>(
           "gray_contents",
           "In the history of a config: the contents of gray releases that are based on this release, latest first")
-          .if_set());
+          .omit_empty());
 }
 
-Record describe(Of<ReleaseWithContent> of) {
-  return record(of, {.name = "ReleaseWithContent", .description = "A release with its content"}, base<ReleaseInfo>(of),
+RecordDescriptor describe(TypeTag<ReleaseWithContent> tag) {
+  return make_record(tag, {.name = "ReleaseWithContent", .description = "A release with its content"}, base_fields<ReleaseInfo>(tag),
                 member<&ReleaseWithContent::content>("content", "The content as it was published"));
 }
 
-Record describe(Of<ComparedLine> of) {
-  using T = ComparedLine;
-  return record(
-      of, {}, member<&T::kind>("kind").schema(R"({"enum": ["same", "removed", "added"]})"),
+RecordDescriptor describe(TypeTag<DiffResponseLine> tag) {
+  using T = DiffResponseLine;
+  return make_record(
+      tag, {}, member<&T::kind>("kind").schema(R"({"enum": ["same", "removed", "added"]})"),
       member<&T::text>("text", "The line, without its newline"),
-      member<&T::old_line>("old_line", "The line number, from 1; absent for an added line").if_set().schema(kFromOne),
-      member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line").if_set().schema(kFromOne));
+      member<&T::old_line>("old_line", "The line number, from 1; absent for an added line").omit_empty().schema(kMinimumOneSchema),
+      member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line").omit_empty().schema(kMinimumOneSchema));
 }
 
-Record describe(Of<ComparedLines> of) {
-  using T = ComparedLines;
-  return record(of, {.name = "Diff", .description = "The differences, line by line"},
+RecordDescriptor describe(TypeTag<DiffResponse> tag) {
+  using T = DiffResponse;
+  return make_record(tag, {.name = "Diff", .description = "The differences, line by line"},
                 member<&T::from>("from", "A release, draft, published or @REVISION"),
                 member<&T::to>("to", "A release, draft, published or @REVISION"), member<&T::equal>("equal"),
                 member<&T::lines>("lines"));
 }
 
-Record describe(Of<ReleasesQuery> of) {
+RecordDescriptor describe(TypeTag<ReleasesQuery> tag) {
   using T = ReleasesQuery;
-  return record(of, {}, flat<&T::key>(key_in_path()),
-                in_query<&T::version>("version", "This release instead of the latest", "3").schema(kFromOne),
-                diff_in_query<&T::diff>(), diff_output_in_query<&T::output>(), flat<&T::page>());
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()),
+                query_param<&T::release_number>("version", "This release instead of the latest", "3").schema(kMinimumOneSchema),
+                diff_query_param<&T::diff_range>(), diff_output_query_param<&T::output_format>(), flattened_member<&T::page>());
 }
 
-Record describe(Of<HistoryQuery> of) {
-  return record(of, {}, flat<&HistoryQuery::key>(key_in_path()), flat<&HistoryQuery::page>());
+RecordDescriptor describe(TypeTag<HistoryQuery> tag) {
+  return make_record(tag, {}, flattened_member<&HistoryQuery::address>(address_path_params()), flattened_member<&HistoryQuery::page>());
 }
 
-Record describe(Of<DiffQuery> of) {
-  return record(of, {}, flat<&DiffQuery::key>(key_in_path()), diff_in_query<&DiffQuery::diff>(),
-                diff_output_in_query<&DiffQuery::output>());
+RecordDescriptor describe(TypeTag<DiffQuery> tag) {
+  return make_record(tag, {}, flattened_member<&DiffQuery::address>(address_path_params()), diff_query_param<&DiffQuery::diff_range>(),
+                diff_output_query_param<&DiffQuery::output_format>());
 }
 
-Record describe(Of<ConfigRollback> of) {
-  using T = ConfigRollback;
-  return record(of, {}, flat<&T::key>(key_in_path()),
-                in_query<&T::version>("rollback", "The release whose content is published again", "2")
+RecordDescriptor describe(TypeTag<RollBackConfigRequest> tag) {
+  using T = RollBackConfigRequest;
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()),
+                query_param<&T::release_number>("rollback", "The release whose content is published again", "2")
                     .required()
-                    .schema(kFromOne),
-                comment_in_query<&T::comment>(), flat<&T::precondition>());
+                    .schema(kMinimumOneSchema),
+                comment_query_param<&T::comment>(), flattened_member<&T::precondition>());
 }
 
-Record describe(Of<RevisionWait> of) {
-  return record(
-      of, {}, in_query<&RevisionWait::after>("after", "Respond when there is a newer revision than this", "42"),
-      in_query<&RevisionWait::wait>(
+RecordDescriptor describe(TypeTag<WatchRevisionsRequest> tag) {
+  return make_record(
+      tag, {}, query_param<&WatchRevisionsRequest::after_revision>("after", "Respond when there is a newer revision than this", "42"),
+      query_param<&WatchRevisionsRequest::wait_timeout>(
           "wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait", R"("30s")"));
 }
 
-Record describe(Of<Touched> of) {
-  return record(of, {},
-                member<&Touched::kind>("kind", "The part of an audit action before the dot, such as config or user"),
-                member<&Touched::environment>("environment", "For the kinds config, draft, gray and release").if_set(),
-                member<&Touched::application>("application").if_set());
+RecordDescriptor describe(TypeTag<ChangedResource> tag) {
+  return make_record(tag, {},
+                member<&ChangedResource::kind>("kind", "The part of an audit action before the dot, such as config or user"),
+                member<&ChangedResource::environment>("environment", "For the kinds config, draft, gray and release").omit_empty(),
+                member<&ChangedResource::application>("application").omit_empty());
 }
 
-Record describe(Of<NewestRevision> of) {
-  return record(of, {.name = "NewestRevision", .example = R"({"revision": 42, "changed": [
+RecordDescriptor describe(TypeTag<WatchRevisionsResponse> tag) {
+  return make_record(tag, {.name = "NewestRevision", .example = R"({"revision": 42, "changed": [
                    {"kind": "config", "environment": "prod", "application": "order-service"}]})"},
-                member<&NewestRevision::revision>("revision", "The value of after for the next request"),
-                member<&NewestRevision::changed>("changed",
+                member<&WatchRevisionsResponse::revision>("revision", "The value of after for the next request"),
+                member<&WatchRevisionsResponse::changed>("changed",
                                                  "What has changed since the revision in `after`, excluding the places "
                                                  "that the caller may not read. Absent: anything may have changed"));
 }
 
-Record describe(Of<OfRevision> of) {
-  return record(of, {}, revision_in_path<&OfRevision::revision>());
+RecordDescriptor describe(TypeTag<ReadRevisionRequest> tag) {
+  return make_record(tag, {}, revision_path_param<&ReadRevisionRequest::revision>());
 }
 
-Record describe(Of<RevisionChanges> of) {
-  return record(
-      of, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
+RecordDescriptor describe(TypeTag<RevisionChanges> tag) {
+  return make_record(
+      tag, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
                    {"key": "prod/order-service/default/application.yaml", "version": 3, "revision": 42,
                     "deleted": false, "format": "yaml", "secret": false, "size": 20,
                     "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                     "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
                     "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z", "version_before": 2}]})"},
       member<&RevisionChanges::revision>("revision"), member<&RevisionChanges::changes>("changes"),
-      member<&RevisionChanges::gray_contents>("gray_contents", "The contents that gray releases got").if_set());
+      member<&RevisionChanges::gray_contents>("gray_contents", "The contents that gray releases got").omit_empty());
 }
 
-Record describe(Of<RevisionToRollBack> of) {
-  using T = RevisionToRollBack;
-  return record(of, {}, revision_in_path<&T::revision>(), comment_in_query<&T::comment>(), force_in_query<&T::force>());
+RecordDescriptor describe(TypeTag<RollBackRevisionRequest> tag) {
+  using T = RollBackRevisionRequest;
+  return make_record(tag, {}, revision_path_param<&T::revision>(), comment_query_param<&T::comment>(), force_query_param<&T::force>());
 }
 
 }  // namespace cc::contract

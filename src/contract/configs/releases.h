@@ -17,96 +17,96 @@ struct ReleaseWarning {
   std::string code;
   std::uint64_t line = 0, column = 0;
 };
-Record describe(Of<ReleaseWarning>);
-std::vector<ReleaseWarning> warnings_of(const ReleaseInfo& release);
+RecordDescriptor describe(TypeTag<ReleaseWarning>);
+std::vector<ReleaseWarning> release_warnings(const ReleaseInfo& release);
 
 // The members of a release in all responses.
-Record describe(Of<ReleaseInfo>);
+RecordDescriptor describe(TypeTag<ReleaseInfo>);
 
-Record describe(Of<GrayContentInfo>);
+RecordDescriptor describe(TypeTag<GrayContentInfo>);
 
 struct HistoryEntry : ReleaseInfo {
-  std::optional<Version> version_before{};       // only in the changes of a revision
+  std::optional<ReleaseNumber> previous_release{};       // only in the changes of a revision
   std::vector<GrayContentInfo> gray_contents{};  // only in the history of a config
 };
-Record describe(Of<HistoryEntry>);
+RecordDescriptor describe(TypeTag<HistoryEntry>);
 
 struct ReleaseWithContent : ReleaseInfo {
   std::string content;
 };
-Record describe(Of<ReleaseWithContent>);
+RecordDescriptor describe(TypeTag<ReleaseWithContent>);
 
-struct ComparedLine {
+struct DiffResponseLine {
   std::string kind;  // "same", "removed" or "added"
   std::string text;
   std::uint64_t old_line = 0, new_line = 0;
 };
-Record describe(Of<ComparedLine>);
+RecordDescriptor describe(TypeTag<DiffResponseLine>);
 
-struct ComparedLines {
+struct DiffResponse {
   std::string from, to;
   bool equal = false;
-  std::vector<ComparedLine> lines;  // last, so that the server can append them one by one
+  std::vector<DiffResponseLine> lines;  // last, so that the server can append them one by one
 };
-Record describe(Of<ComparedLines>);
+RecordDescriptor describe(TypeTag<DiffResponse>);
 
 // Either a version, or differences with their output, or a page of the history.
 struct ReleasesQuery {
-  ConfigKey key;
-  std::optional<Version> version{};
-  std::optional<std::string> diff{}, output{};
+  ConfigAddress address;
+  std::optional<ReleaseNumber> release_number{};
+  std::optional<std::string> diff_range{}, output_format{};
   PageRequest page{};
 };
-Record describe(Of<ReleasesQuery>);
+RecordDescriptor describe(TypeTag<ReleasesQuery>);
 
-struct ConfigRollback {
-  ConfigKey key;
-  Version version = 0;
+struct RollBackConfigRequest {
+  ConfigAddress address;
+  ReleaseNumber release_number = 0;
   std::string comment{};
   Precondition precondition{};
 };
-Record describe(Of<ConfigRollback>);
+RecordDescriptor describe(TypeTag<RollBackConfigRequest>);
 
-struct RevisionWait {
-  std::optional<Revision> after{};
-  std::optional<std::string> wait{};
+struct WatchRevisionsRequest {
+  std::optional<Revision> after_revision{};
+  std::optional<std::string> wait_timeout{};
 };
-Record describe(Of<RevisionWait>);
+RecordDescriptor describe(TypeTag<WatchRevisionsRequest>);
 
-Record describe(Of<Touched>);
+RecordDescriptor describe(TypeTag<ChangedResource>);
 
-struct NewestRevision {
+struct WatchRevisionsResponse {
   Revision revision = 0;
-  std::optional<std::vector<Touched>> changed{};
+  std::optional<std::vector<ChangedResource>> changed{};
 };
-Record describe(Of<NewestRevision>);
+RecordDescriptor describe(TypeTag<WatchRevisionsResponse>);
 
-struct OfRevision {
+struct ReadRevisionRequest {
   Revision revision = 0;
 };
-Record describe(Of<OfRevision>);
+RecordDescriptor describe(TypeTag<ReadRevisionRequest>);
 
 struct RevisionChanges {
   Revision revision = 0;
   std::vector<HistoryEntry> changes;
   std::vector<GrayContentInfo> gray_contents{};
 };
-Record describe(Of<RevisionChanges>);
+RecordDescriptor describe(TypeTag<RevisionChanges>);
 
-struct RevisionToRollBack {
+struct RollBackRevisionRequest {
   Revision revision = 0;
   std::string comment;
   bool force = false;  // also restores configs that have changed again since then
 };
-Record describe(Of<RevisionToRollBack>);
+RecordDescriptor describe(TypeTag<RollBackRevisionRequest>);
 
-inline constexpr Operation<ReleasesQuery, Raw> kReadReleases{
+inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
     {.path = "/v1/releases/{env}/{app}/{cluster}/{name...}",
      .id = "readReleases",
      .tag = "Releases",
      .summary = "Read the history of a config, one of its releases, or the differences between two",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes =
          {{{.status = 200,
             .description =
@@ -129,61 +129,61 @@ inline constexpr Operation<ReleasesQuery, Raw> kReadReleases{
              {"kind": "added", "text": "  size: 20", "new_line": 2}]}}}},
        "text/plain": {"schema": {"type": "string"},
                       "example": "@@ -1,2 +1,2 @@\n pool:\n-  size: 10\n+  size: 20\n"}})"}}},
-     .further_errors = {404},
-     .schemas = {type_for<Page<HistoryEntry>>, type_for<ReleaseWithContent>, type_for<ComparedLines>}}};
+     .extra_errors = {404},
+     .referenced_codecs = {default_codec<Page<HistoryEntry>>, default_codec<ReleaseWithContent>, default_codec<DiffResponse>}}};
 
 struct HistoryQuery {
-  ConfigKey key;
+  ConfigAddress address;
   PageRequest page{};
 };
-Record describe(Of<HistoryQuery>);
+RecordDescriptor describe(TypeTag<HistoryQuery>);
 struct DiffQuery {
-  ConfigKey key;
-  std::string diff, output;
+  ConfigAddress address;
+  std::string diff_range, output_format;
 };
-Record describe(Of<DiffQuery>);
+RecordDescriptor describe(TypeTag<DiffQuery>);
 // Its forms for clients.
 inline constexpr auto kReadHistory = Operation<HistoryQuery, Page<HistoryEntry>>(kReadReleases);
-inline constexpr auto kReadDiff = Operation<DiffQuery, Raw>(kReadReleases);
+inline constexpr auto kReadDiff = Operation<DiffQuery, RawResponse>(kReadReleases);
 
-inline constexpr Operation<ConfigRollback, Published> kRollBackConfig{
+inline constexpr Operation<RollBackConfigRequest, PublishResponse> kRollBackConfig{
     {.method = Method::post,
      .path = kReadReleases.path,
      .id = "rollBackConfig",
      .tag = "Releases",
      .summary = "Roll back: publish the content of an earlier release again",
-     .accepts = kChange | kEmergency,
+     .features = kMutation | kEmergency,
      .successes = {{{200, "A new release with the earlier content"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
-inline constexpr Operation<RevisionWait, NewestRevision> kWatchRevisions{
+inline constexpr Operation<WatchRevisionsRequest, WatchRevisionsResponse> kWatchRevisions{
     {.path = "/v1/revisions",
      .id = "watchRevisions",
      .tag = "Watching",
      .summary = "Wait for the next commit of any kind",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200,
                      "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
                      "users and access keys. On timeout: the value of after"}}},
-     .never = {403}}};
+     .excluded_statuses = {403}}};
 
-inline constexpr Operation<OfRevision, RevisionChanges> kReadRevision{
+inline constexpr Operation<ReadRevisionRequest, RevisionChanges> kReadRevision{
     {.path = "/v1/revisions/{revision}",
      .id = "readRevision",
      .tag = "Releases",
      .summary = "List the configs changed by a commit",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The changed configs, with their previous releases"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<RevisionToRollBack, Committed> kRollBackRevision{
+inline constexpr Operation<RollBackRevisionRequest, CommitResponse> kRollBackRevision{
     {.method = Method::post,
      .path = "/v1/revisions/{revision}/rollback",
      .id = "rollBackRevision",
      .tag = "Releases",
      .summary = "Roll back all config changes of a commit",
-     .accepts = kChange | kEmergency,
+     .features = kMutation | kEmergency,
      .successes = {{{200, "All configs were restored to their previous state, in one commit"}}},
-     .further_errors = {404, 408, 412, 413}}};
+     .extra_errors = {404, 408, 412, 413}}};
 
 }  // namespace cc::contract

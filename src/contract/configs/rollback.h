@@ -11,46 +11,46 @@
 
 namespace cc::contract {
 
-// One of `revision`, `to` and `version`. The last two need a place.
+// One of `revision`, `restore_point` and `release_number`. The last two need a place.
 struct RollbackTarget {
-  std::string place{};  // "prod", "prod/shop", "prod/shop/default" or a config key
+  std::string scope{};  // "prod", "prod/shop", "prod/shop/default" or a config key
   Revision revision = 0;
-  std::string to{};  // for parse_moment()
-  Version version = 0;
+  std::string restore_point{};  // for parse_point_in_time()
+  ReleaseNumber release_number = 0;
   bool force = false;
   bool keep_passwords = false;
 };
-Record describe(Of<RollbackTarget>);
+RecordDescriptor describe(TypeTag<RollbackTarget>);
 
-struct GrayToAbandon {
-  std::string key{}, name{};
+struct GrayReleaseRef {
+  std::string address{}, name{};
 };
-Record describe(Of<GrayToAbandon>);
+RecordDescriptor describe(TypeTag<GrayReleaseRef>);
 
 struct RollbackPreview {
   Revision revision = 0;
   std::uint64_t config_count = 0;
-  std::vector<ConfigSummary> configs{};
-  std::optional<Error> refusal{};
-  std::vector<GrayToAbandon> abandons{};
-  std::vector<Error> not_undone{}, old_passwords{};
+  std::vector<ConfigDiffSummary> configs{};
+  std::optional<Error> rejection{};
+  std::vector<GrayReleaseRef> gray_releases_to_abandon{};
+  std::vector<Error> unreverted_changes{}, reverted_passwords{};
 };
-Record describe(Of<RollbackPreview>);
-
-struct Rollback {
-  RollbackTarget target;
-  std::optional<Revision> previewed{};
-  std::string comment{};
-};
-Record describe(Of<Rollback>);
+RecordDescriptor describe(TypeTag<RollbackPreview>);
 
 struct RollbackRequest {
   RollbackTarget target;
-  std::optional<Revision> previewed{};
+  std::optional<Revision> preview_revision{};
+  std::string comment{};
+};
+RecordDescriptor describe(TypeTag<RollbackRequest>);
+
+struct RollbackProposal {
+  RollbackTarget target;
+  std::optional<Revision> preview_revision{};
   std::string title{}, description{};
   std::vector<std::string> reviewers{};
 };
-Record describe(Of<RollbackRequest>);
+RecordDescriptor describe(TypeTag<RollbackProposal>);
 
 inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
     {.path = "/v1/rollback",
@@ -58,11 +58,11 @@ inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
      .tag = "Releases",
      .summary = "Preview which keys would change if you roll back a revision or go back to a time",
      .description = "404 if a part of the history that it needs is no longer kept.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The changes, and whether the rollback would be refused"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
-inline constexpr Operation<Rollback, Committed> kRollBack{
+inline constexpr Operation<RollbackRequest, CommitResponse> kRollBack{
     {.method = Method::post,
      .path = kPreviewRollback.path,
      .id = "rollBack",
@@ -70,19 +70,19 @@ inline constexpr Operation<Rollback, Committed> kRollBack{
      .summary = "Roll back a revision, or go back to a time, in one commit",
      .description = "Configs that were created since are deleted, and deleted ones are published again. Going back to "
                     "a time abandons the gray releases that have begun since.",
-     .accepts = kChange | kEmergency,
+     .features = kMutation | kEmergency,
      .successes = {{{200, "All configs were rolled back"}}},
-     .further_errors = {404, 408, 412, 413}}};
+     .extra_errors = {404, 408, 412, 413}}};
 
-inline constexpr Operation<RollbackRequest, ShownChangeRequest> kOpenRollbackRequest{
+inline constexpr Operation<RollbackProposal, ChangeRequestResponse> kOpenRollbackRequest{
     {.method = Method::post,
      .path = "/v1/rollback/change-request",
      .id = "openRollbackRequest",
      .tag = "Change requests",
      .summary = "Open a change request for a rollback",
      .description = "Requires permission to edit drafts, and to see the secret configs that it changes.",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{201, "The change request is open; nothing is published"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
 }  // namespace cc::contract

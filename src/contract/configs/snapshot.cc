@@ -2,30 +2,30 @@
 
 namespace cc::contract {
 
-Record describe(Of<SnapshotRequest> of) {
+RecordDescriptor describe(TypeTag<SnapshotRequest> tag) {
   using T = SnapshotRequest;
-  return record(
-      of, {.name = "SnapshotRequest", .example = R"({"profiles": ["eu"]})"}, environment_in_path<&T::environment>(),
-      application_in_path<&T::application>(), cluster_in_path<&T::cluster>(),
-      member<&T::configs>("configs", "Full names; the last one has priority. Default: all configs with keys").if_set(),
-      member<&T::profiles>("profiles", "The last one has priority").if_set(),
-      member<&T::resolve>("resolve", "Replaces placeholders such as ${server.port}").if_set(),
-      member<&T::after>("after",
+  return make_record(
+      tag, {.name = "SnapshotRequest", .example = R"({"profiles": ["eu"]})"}, environment_path_param<&T::environment>(),
+      application_path_param<&T::application>(), cluster_path_param<&T::cluster>(),
+      member<&T::configs>("configs", "Full names; the last one has priority. Default: all configs with keys").omit_empty(),
+      member<&T::profiles>("profiles", "The last one has priority").omit_empty(),
+      member<&T::resolve_placeholders>("resolve", "Replaces placeholders such as ${server.port}").omit_empty(),
+      member<&T::after_cursor>("after",
                         "The cursor of the newest snapshot that the program has received. No response is older")
-          .if_set(),
-      member<&T::wait>("wait",
+          .omit_empty(),
+      member<&T::wait_timeout>("wait",
                        "How long to wait for a snapshot other than `after`: 10s, at most 5m. Default: do not wait")
-          .if_set(),
-      member<&T::applied>("applied", "The cursor of the snapshot that the program uses").if_set(),
-      member<&T::refusal>("refusal",
+          .omit_empty(),
+      member<&T::applied_cursor>("applied", "The cursor of the snapshot that the program uses").omit_empty(),
+      member<&T::refusal_reason>("refusal",
                           "Why the program refused the snapshot named in `after`. The server keeps 300 bytes")
-          .if_set());
+          .omit_empty());
 }
 
-Record describe(Of<Snapshot> of) {
-  using T = Snapshot;
-  return record(
-      of, {.name = "Snapshot", .example = R"({"cursor": "42.9c1f5e0b7d2a4c66.01jb5rmaxnwxmzvtg22f4m300m",
+RecordDescriptor describe(TypeTag<SnapshotResponse> tag) {
+  using T = SnapshotResponse;
+  return make_record(
+      tag, {.name = "Snapshot", .example = R"({"cursor": "42.9c1f5e0b7d2a4c66.01jb5rmaxnwxmzvtg22f4m300m",
                    "revision": 42, "secret": false, "sources": ["prod/shop/default/order.yaml"],
                    "values": {"greeting": "hello", "pool": {"size": 8}}})"},
       member<&T::cursor>("cursor", "Identifies the snapshot. Do not parse it"),

@@ -11,21 +11,21 @@ namespace cc::contract {
 struct SnapshotRequest {
   std::string environment, application, cluster;
   std::vector<std::string> configs{}, profiles{};
-  bool resolve = false;
-  std::string after{}, wait{}, applied{}, refusal{};
+  bool resolve_placeholders = false;
+  std::string after_cursor{}, wait_timeout{}, applied_cursor{}, refusal_reason{};
 };
-Record describe(Of<SnapshotRequest>);
+RecordDescriptor describe(TypeTag<SnapshotRequest>);
 
-struct Snapshot {
+struct SnapshotResponse {
   std::string cursor;
   Revision revision = 0;
   bool secret = false;
   std::vector<std::string> sources{};
   json::object values{};  // the last member in JSON
 };
-Record describe(Of<Snapshot>);
+RecordDescriptor describe(TypeTag<SnapshotResponse>);
 
-inline constexpr Operation<SnapshotRequest, Snapshot> kFollowConfigs{
+inline constexpr Operation<SnapshotRequest, SnapshotResponse> kFollowConfigs{
     {.method = Method::post,
      .path = "/v1/merged/{env}/{app}/{cluster}",
      .id = "followConfigs",
@@ -33,9 +33,9 @@ inline constexpr Operation<SnapshotRequest, Snapshot> kFollowConfigs{
      .summary = "Get the configs of an application as one document, wait for a change, and report on the last one",
      .description =
          "This is the only request that a client library needs. All configs in a response come from the same revision.",
-     .login = Login::unless_anonymous_read,
-     .if_behind = IfBehind::answer,
+     .auth = AuthPolicy::allow_anonymous_read,
+     .if_stale = StaleNodePolicy::serve_stale,
      .successes = {{{200, "A snapshot"}, {.status = 204, .description = "No change during the wait"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

@@ -11,12 +11,12 @@
 
 namespace cc::contract {
 
-struct ExportedApplication {
+struct ExportApplicationRequest {
   std::string environment, application;
 };
-Record describe(Of<ExportedApplication>);
+RecordDescriptor describe(TypeTag<ExportApplicationRequest>);
 
-struct Import {
+struct ImportParams {
   std::string environment, application;  // application "": the top-level folders of the zip are applications
   std::string zip;
   std::string comment;
@@ -27,51 +27,51 @@ struct Import {
 };
 
 // The two requests differ in their paths.
-struct EnvironmentImport {
-  Import what;
+struct ImportEnvironmentRequest {
+  ImportParams params;
   bool dry_run = false;
 };
-Record describe(Of<EnvironmentImport>);
-struct ApplicationImport {
-  Import what;
+RecordDescriptor describe(TypeTag<ImportEnvironmentRequest>);
+struct ImportApplicationRequest {
+  ImportParams params;
   bool dry_run = false;
 };
-Record describe(Of<ApplicationImport>);
+RecordDescriptor describe(TypeTag<ImportApplicationRequest>);
 
 struct ImportedConfig {
-  std::string key;
-  Version version = 0;
+  std::string address;
+  ReleaseNumber release_number = 0;
   Revision revision = 0;
   std::string md5, sha256;
   std::vector<Warning> warnings;
   std::vector<std::string> gray_releases;
   bool unchanged = false;
   std::string format;
-  std::string at_once{};
-  std::vector<PlainSecret> plain_secrets{};
+  std::string rollout_skip_reason{};
+  std::vector<PlaintextSecret> plaintext_secrets{};
 };
-Record describe(Of<ImportedConfig>);
+RecordDescriptor describe(TypeTag<ImportedConfig>);
 
 struct ImportConflict {
-  std::string key;
-  Error why;
+  std::string address;
+  Error error;
 };
-Record describe(Of<ImportConflict>);
+RecordDescriptor describe(TypeTag<ImportConflict>);
 
-struct Imported {
+struct ImportResponse {
   Revision revision = 0;
   std::vector<ImportedConfig> published;
-  std::vector<std::string> deleted, left_out, as_text;
-  bool compared = false;
-  std::optional<std::vector<std::string>> kept;
-  std::optional<Error> refusal;
+  std::vector<std::string> deleted, skipped_files, imported_as_text;
+  bool revisions_compared = false;
+  std::optional<std::vector<std::string>> retained;
+  std::optional<Error> rejection;
   bool emergency = false;
   std::optional<RolloutStatus> rollout{};
   std::vector<ImportConflict> conflicts{};
   std::vector<std::string> other_sources{};
-  std::uint64_t earlier_releases = 0, history_left_out = 0;
+  std::uint64_t imported_history_count = 0, skipped_history_count = 0;
 };
-Record describe(Of<Imported>);
+RecordDescriptor describe(TypeTag<ImportResponse>);
 
 inline constexpr std::string_view kZipContent = R"({
   "application/zip": {"schema": {"type": "string", "format": "binary"}},
@@ -79,39 +79,39 @@ inline constexpr std::string_view kZipContent = R"({
 inline constexpr std::string_view kZipBody = R"({"required": true,
   "description": "The zip. Other content types are accepted, too.",
   "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}})";
-inline constexpr Success kAllImported{200, "All changes were published in one commit; unchanged configs were skipped"};
+inline constexpr SuccessResponse kImportSuccess{200, "All changes were published in one commit; unchanged configs were skipped"};
 
-inline constexpr Operation<EnvironmentName, Raw> kExportEnvironment{
+inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
     {.path = "/v1/export/{env}",
      .id = "exportEnvironment",
      .tag = "Moving",
      .summary = "Export an environment",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200,
                      "A zip with the published configs that the caller may read, as <application>/<cluster>/<name>. "
                      "Its file .config-center.json contains their formats and revisions, and which ones are secret.",
                      {},
                      {},
                      kZipContent}}},
-     .further_errors = {404, 413}}};
+     .extra_errors = {404, 413}}};
 
-inline constexpr Operation<ExportedApplication, Raw> kExportApplication{
+inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplication{
     {.path = "/v1/export/{env}/{app}",
      .id = "exportApplication",
      .tag = "Moving",
      .summary = "Export an application in an environment",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200,
                      "A zip with the published configs that the caller may read, as <cluster>/<name>. Its file "
                      ".config-center.json contains their formats and revisions, and which ones are secret.",
                      {},
                      {},
                      kZipContent}}},
-     .further_errors = {404, 413}}};
+     .extra_errors = {404, 413}}};
 
-inline constexpr Operation<EnvironmentImport, Imported> kImportEnvironment{
+inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvironment{
     {.method = Method::post,
      .path = "/v1/import/{env}",
      .id = "importEnvironment",
@@ -120,12 +120,12 @@ inline constexpr Operation<EnvironmentImport, Imported> kImportEnvironment{
      .description =
          "The body is a zip with <application>/<cluster>/<name>, and optionally with the file .config-center.json of "
          "an export, which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
-     .accepts = kIdempotencyKey | kEmergency | kPipeline,
-     .body = kZipBody,
-     .successes = {kAllImported, kRollingOut},
-     .further_errors = {404, 412}}};
+     .features = kIdempotencyKey | kEmergency | kPipeline,
+     .raw_body_spec = kZipBody,
+     .successes = {kImportSuccess, kRolloutStartedResponse},
+     .extra_errors = {404, 412}}};
 
-inline constexpr Operation<ApplicationImport, Imported> kImportApplication{
+inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportApplication{
     {.method = Method::post,
      .path = "/v1/import/{env}/{app}",
      .id = "importApplication",
@@ -134,9 +134,9 @@ inline constexpr Operation<ApplicationImport, Imported> kImportApplication{
      .description =
          "The body is a zip with <cluster>/<name>, and optionally with the file .config-center.json of an export, "
          "which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
-     .accepts = kIdempotencyKey | kEmergency | kPipeline,
-     .body = kZipBody,
-     .successes = {kAllImported, kRollingOut},
-     .further_errors = {404, 412}}};
+     .features = kIdempotencyKey | kEmergency | kPipeline,
+     .raw_body_spec = kZipBody,
+     .successes = {kImportSuccess, kRolloutStartedResponse},
+     .extra_errors = {404, 412}}};
 
 }  // namespace cc::contract

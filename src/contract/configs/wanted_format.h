@@ -6,16 +6,16 @@
 namespace cc::contract {
 
 // For a std::optional<Format>. "" is read as absent, since many clients send that for a text that they have not set.
-inline const Type& wanted_format_type() {
-  static const Type kType = [] {
-    Type type = type_of(Of<std::optional<Format>>());
-    type.read = [](const json::value& from, void* into, std::string_view name, Reading reading) -> Result<> {
-      if (from.get_string().empty()) return {};
-      return type_of(Of<std::optional<Format>>()).read(from, into, name, reading);
+inline const Codec& optional_format_codec() {
+  static const Codec kCodec = [] {
+    Codec codec = get_codec(TypeTag<std::optional<Format>>());
+    codec.decode = [](const json::value& input, void* out, std::string_view name, DecodeMode mode) -> Result<> {
+      if (input.get_string().empty()) return {};
+      return get_codec(TypeTag<std::optional<Format>>()).decode(input, out, name, mode);
     };
-    return type;
+    return codec;
   }();
-  return kType;
+  return kCodec;
 }
 
 }  // namespace cc::contract

@@ -6,7 +6,7 @@ namespace cc::contract {
 namespace {
 
 // A table cannot say that an item has one of two forms.
-constexpr std::string_view kWatchItems = R"({"maxItems": 10000, "items": {"oneOf": [
+constexpr std::string_view kWatchItemsSchema = R"({"maxItems": 10000, "items": {"oneOf": [
   {"type": "object", "required": ["key"], "properties": {"key": {"type": "string", "description": "The address of a config"},
     "revision": {"type": "integer", "minimum": 0,
       "description": "The revision that the client has; absent or 0: none"}}},
@@ -15,44 +15,44 @@ constexpr std::string_view kWatchItems = R"({"maxItems": 10000, "items": {"oneOf
     "revision": {"type": "integer", "minimum": 0,
       "description": "The revision that the client has; absent or 0: none"}}}]}})";
 
-Result<> check_watch_item(const WatchItem& item) {
-  if (item.key.has_value() == item.prefix.has_value()) return fail(errors::WatchItemOfNoSingleKind{});
+Result<> validate_watch_item(const WatchItem& item) {
+  if (item.address.has_value() == item.prefix.has_value()) return fail(errors::WatchItemOfNoSingleKind{});
   return {};
 }
 
 }  // namespace
 
-Record describe(Of<WatchItem> of) {
+RecordDescriptor describe(TypeTag<WatchItem> tag) {
   using T = WatchItem;
-  return checked_by<T, check_watch_item>(record(of, {}, member<&T::key>("key"), member<&T::prefix>("prefix"),
+  return with_validator<T, validate_watch_item>(make_record(tag, {}, member<&T::address>("key"), member<&T::prefix>("prefix"),
                                                 member<&T::revision>("revision").defaulted()));
 }
 
-Record describe(Of<WatchRequest> of) {
+RecordDescriptor describe(TypeTag<WatchRequest> tag) {
   using T = WatchRequest;
-  return record(
-      of,
+  return make_record(
+      tag,
       {.name = "WatchRequest",
        .description = "The configs to watch. A prefix includes all configs whose addresses begin with it.",
        .example = R"({"wait": "30s", "items": [
                    {"key": "prod/order-service/default/application.yaml", "revision": 41},
                    {"prefix": "prod/shop/", "revision": 0}]})"},
-      member<&T::wait>("wait", "How long to wait if nothing has changed: 30s, at most 5m. Default: do not wait")
-          .if_set()
+      member<&T::wait_timeout>("wait", "How long to wait if nothing has changed: 30s, at most 5m. Default: do not wait")
+          .omit_empty()
           .schema(R"({"examples": ["30s"]})"),
-      member<&T::items>("items").schema(kWatchItems),
+      member<&T::items>("items").schema(kWatchItemsSchema),
       member<&T::timeline>("timeline",
                            "X-Config-Timeline of the last response. With it, the wait ends early at a node that has "
                            "another timeline, is stale, or lacks the revisions of the items"),
-      last_event_header<&T::last_event>());
+      last_event_id_header<&T::last_event_id>());
 }
 
-Record describe(Of<Changes> of) {
-  return record(of,
+RecordDescriptor describe(TypeTag<WatchResponse> tag) {
+  return make_record(tag,
                 {.name = "Changes",
                  .description = "The changes that the client does not have, oldest first; empty if the wait timed out"},
-                member<&Changes::revision>("revision", "The revision for the next request, for all items"),
-                member<&Changes::changes>("changes"));
+                member<&WatchResponse::revision>("revision", "The revision for the next request, for all items"),
+                member<&WatchResponse::changes>("changes"));
 }
 
 }  // namespace cc::contract

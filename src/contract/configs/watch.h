@@ -11,38 +11,38 @@
 namespace cc::contract {
 
 inline constexpr std::string_view kTimelineHeader = "X-Config-Timeline";
-inline constexpr std::string_view kForgottenHeader = "X-Config-Forgotten";
+inline constexpr std::string_view kPurgedHeader = "X-Config-Forgotten";
 
 // Has either a key or a prefix.
 struct WatchItem {
-  std::optional<std::string> key{}, prefix{};
+  std::optional<std::string> address{}, prefix{};
   Revision revision = 0;
 };
-Record describe(Of<WatchItem>);
+RecordDescriptor describe(TypeTag<WatchItem>);
 
 struct WatchRequest {
-  std::string wait{};
+  std::string wait_timeout{};
   std::vector<WatchItem> items{};
-  Revision last_event = 0;
+  Revision last_event_id = 0;
   std::optional<std::string> timeline{};
 };
-Record describe(Of<WatchRequest>);
+RecordDescriptor describe(TypeTag<WatchRequest>);
 
-struct Changes {
+struct WatchResponse {
   Revision revision = 0;
-  std::vector<Change> changes{};
+  std::vector<WatchEvent> changes{};
 };
-Record describe(Of<Changes>);
+RecordDescriptor describe(TypeTag<WatchResponse>);
 
-inline constexpr Operation<WatchRequest, Changes> kWatch{
+inline constexpr Operation<WatchRequest, WatchResponse> kWatch{
     {.method = Method::post,
      .path = "/v1/watch",
      .id = "watch",
      .tag = "Watching",
      .summary = "Watch many configs for changes",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
-     .if_behind = IfBehind::answer,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
+     .if_stale = StaleNodePolicy::serve_stale,
      .successes =
          {{{.status = 200,
             .description =
@@ -57,6 +57,6 @@ inline constexpr Operation<WatchRequest, Changes> kWatch{
                            "format": "yaml", "secret": false, "size": 20, "deleted": false}]}},
                        "text/event-stream": {"schema": {"type": "string"},
                          "example": "id: 42\nevent: published\ndata: {\"key\": \"prod/shop/default/a.yaml\", …}\n\n"}})"}}},
-     .schemas = {type_for<Changes>}}};
+     .referenced_codecs = {default_codec<WatchResponse>}}};
 
 }  // namespace cc::contract

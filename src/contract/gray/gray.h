@@ -18,112 +18,112 @@ namespace cc::contract {
 struct Percent {
   std::uint32_t slots = 0;
 };
-const Type& type_of(Of<Percent>);
+const Codec& get_codec(TypeTag<Percent>);
 
 // The members that the automatic steps have in requests and in responses.
 // Without `instances`, `percents` and `then_promote`, a request gets GraySteps::usual().
 struct StepPlan {
   std::uint64_t instances = 0;  // of the first step; 0: it is a percentage
   std::vector<Percent> percents{};
-  std::string every{};       // "30m"; empty: GraySteps::kUsualStep
+  std::string interval{};       // "30m"; empty: GraySteps::kDefaultInterval
   std::string on_failure{};  // "hold" or "abandon"; empty: hold
   bool then_promote = false;
-  std::string prometheus{}, query{}, webhook{};
+  std::string prometheus_url{}, query{}, webhook_url{};
 };
 
-struct WantedSteps {
+struct StepsRequest {
   StepPlan plan{};
   std::string token{};
 };
-Record describe(Of<WantedSteps>);
+RecordDescriptor describe(TypeTag<StepsRequest>);
 // Errors: invalid_argument for the duration and for on_failure.
-Result<GraySteps> steps_of(const StepPlan& plan);
-StepPlan plan_of(const GraySteps& steps);
+Result<GraySteps> to_gray_steps(const StepPlan& plan);
+StepPlan to_step_plan(const GraySteps& steps);
 
 // null in JSON if it is empty.
-struct StepsOrNone {
-  std::optional<WantedSteps> wanted{};
+struct NullableSteps {
+  std::optional<StepsRequest> value{};
 };
-const Type& type_of(Of<StepsOrNone>);
+const Codec& get_codec(TypeTag<NullableSteps>);
 
 // Which instances get a gray release, now and later. Absent members stay as they are; labels, addresses and members are
 // replaced together.
 struct GrayTargeting {
   std::optional<Percent> percent{};
-  std::optional<std::vector<std::string>> labels{}, addresses{}, members{};
-  std::optional<StepsOrNone> steps{};
+  std::optional<std::vector<std::string>> labels{}, ip_ranges{}, members{};
+  std::optional<NullableSteps> steps{};
 
-  bool is_empty() const { return !percent && !labels && !addresses && !members && !steps; }
+  bool is_empty() const { return !percent && !labels && !ip_ranges && !members && !steps; }
 };
-Record describe(Of<GrayTargeting>);
+RecordDescriptor describe(TypeTag<GrayTargeting>);
 
 struct GrayName {
-  ConfigKey key;
+  ConfigAddress address;
   std::string name;
 };
-Record describe(Of<GrayName>);
+RecordDescriptor describe(TypeTag<GrayName>);
 
 // Absent members stay as they are.
-struct GrayChange {
+struct PutGrayReleaseRequest {
   GrayName gray;
   Precondition precondition{};  // of the gray release
   std::optional<std::string> content{};
   std::optional<Format> format{};
   std::optional<std::string> comment{};
   GrayTargeting targeting{};
-  std::optional<bool> held{};
-  bool may_be_empty = false, force = false;
+  std::optional<bool> paused{};
+  bool allow_empty = false, force = false;
 };
-Record describe(Of<GrayChange>);
+RecordDescriptor describe(TypeTag<PutGrayReleaseRequest>);
 
 // To promote or abandon one.
-struct GrayEnd {
+struct EndGrayReleaseRequest {
   GrayName gray;
   std::string comment{}, if_match{};
 };
-Record describe(Of<GrayEnd>);
+RecordDescriptor describe(TypeTag<EndGrayReleaseRequest>);
 
-struct ShownSteps {
+struct StepsResponse {
   StepPlan plan{};
-  Wall due{};
-  std::string by{};
-  std::vector<Percent> passed{};
-  std::vector<std::string> tried{};
+  Timestamp due_at{};
+  std::string actor{};
+  std::vector<Percent> completed_percents{};
+  std::vector<std::string> tried_members{};
 };
-Record describe(Of<ShownSteps>);
+RecordDescriptor describe(TypeTag<StepsResponse>);
 
-// Clients get the steps only as `shown_steps`, and of the slots only their number.
-struct ShownGrayRelease : GrayRelease {
+// Clients get the steps only as `step_progress`, and of the slots only their number.
+struct GrayReleaseResponse : GrayRelease {
   std::uint64_t instances = 0;
-  StateCounts states{};
+  InstanceStateCounts states{};
   bool watched = false;
   std::vector<NodeId> missing_nodes{};
-  std::optional<ShownSteps> shown_steps{};
+  std::optional<StepsResponse> step_progress{};
   std::vector<Warning> warnings{};
   bool selects_no_instance = false;
 };
-Record describe(Of<GrayRelease>);
-Record describe(Of<ShownGrayRelease>);
-ShownGrayRelease shown_gray_release(const GrayRelease& release, const StateCounts& states);
+RecordDescriptor describe(TypeTag<GrayRelease>);
+RecordDescriptor describe(TypeTag<GrayReleaseResponse>);
+GrayReleaseResponse to_gray_release_response(const GrayRelease& release, const InstanceStateCounts& states);
 
 struct GrayFilter {
-  std::optional<std::string> key{}, prefix{};  // at most one of them
+  std::optional<std::string> address{}, prefix{};  // at most one of them
 };
-Record describe(Of<GrayFilter>);
+RecordDescriptor describe(TypeTag<GrayFilter>);
 
-struct GrayList {
-  std::vector<ShownGrayRelease> items;
+struct ListGrayReleasesResponse {
+  std::vector<GrayReleaseResponse> items;
 };
-Record describe(Of<GrayList>);
+RecordDescriptor describe(TypeTag<ListGrayReleasesResponse>);
 
-struct AbandonedGray {
-  std::string key, name;
+struct AbandonGrayReleaseResponse {
+  std::string address, name;
   Revision revision = 0;
-  std::vector<std::string> together_with;
+  std::vector<std::string> grouped_configs;
 };
-Record describe(Of<AbandonedGray>);
+RecordDescriptor describe(TypeTag<AbandonGrayReleaseResponse>);
 
-inline constexpr Operation<GrayFilter, GrayList> kListGrayReleases{
+inline constexpr Operation<GrayFilter, ListGrayReleasesResponse> kListGrayReleases{
     {.path = "/v1/gray",
      .id = "listGrayReleases",
      .tag = "Releases",
@@ -131,11 +131,11 @@ inline constexpr Operation<GrayFilter, GrayList> kListGrayReleases{
      .description =
          "Sorted by config, then in the order in which they are matched: first gray releases with labels or addresses, "
          "then those for all instances, each by start time. An instance gets the first one that matches.",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200, "The gray releases of configs that the caller may read"}}}}};
 
-inline constexpr Operation<GrayChange, ShownGrayRelease> kPutGrayRelease{
+inline constexpr Operation<PutGrayReleaseRequest, GrayReleaseResponse> kPutGrayRelease{
     {.method = Method::put,
      .path = "/v1/gray/{env}/{app}/{cluster}/{name...}",
      .id = "putGrayRelease",
@@ -146,30 +146,30 @@ inline constexpr Operation<GrayChange, ShownGrayRelease> kPutGrayRelease{
          "shares. If the total exceeds 100, the response is 412 with the available percentage. Everything except the "
          "content is also changed for the other gray releases of its group, for which the caller needs the same "
          "permission. If-Match and If-None-Match refer to the gray release, not to the config.",
-     .accepts = kChange | kPipeline,
+     .features = kMutation | kPipeline,
      .successes = {{{200, "The gray release was changed"}, {201, "The gray release was started"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
-inline constexpr Operation<GrayEnd, Published> kPromoteGrayRelease{
+inline constexpr Operation<EndGrayReleaseRequest, PublishResponse> kPromoteGrayRelease{
     {.method = Method::post,
      .path = kPutGrayRelease.path,
      .id = "promoteGrayRelease",
      .tag = "Releases",
      .summary = "Promote a gray release: publish its content for all instances, and end it",
      .description = "Gray releases of a change request with the same name are promoted in one commit.",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "A new release with this content"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
-inline constexpr Operation<GrayEnd, AbandonedGray> kAbandonGrayRelease{
+inline constexpr Operation<EndGrayReleaseRequest, AbandonGrayReleaseResponse> kAbandonGrayRelease{
     {.method = Method::delete_,
      .path = kPutGrayRelease.path,
      .id = "abandonGrayRelease",
      .tag = "Releases",
      .summary = "Abandon a gray release: all instances get the published content",
      .description = "Gray releases of a change request with the same name are abandoned in one commit.",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "Deleted"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
 }  // namespace cc::contract

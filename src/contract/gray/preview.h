@@ -10,36 +10,36 @@
 
 namespace cc::contract {
 
-struct PreviewedRule {
-  std::vector<ConfigKey> keys{};
+struct GrayPreviewRequest {
+  std::vector<ConfigAddress> configs{};
   std::string name{};
   std::optional<Percent> percent{};
-  std::vector<std::string> labels{}, addresses{}, members{};
+  std::vector<std::string> labels{}, ip_ranges{}, members{};
   std::uint64_t change_request = 0;
 };
-Record describe(Of<PreviewedRule>);
+RecordDescriptor describe(TypeTag<GrayPreviewRequest>);
 
-struct PreviewedInstance {
-  std::string name, address;
+struct GrayPreviewInstance {
+  std::string name, ip;
   bool matches = false, selected = false;
 };
-Record describe(Of<PreviewedInstance>);
+RecordDescriptor describe(TypeTag<GrayPreviewInstance>);
 
 struct GrayPreview {
-  std::vector<PreviewedInstance> items{};
+  std::vector<GrayPreviewInstance> items{};
   bool incomplete = false;
 };
-Record describe(Of<GrayPreview>);
+RecordDescriptor describe(TypeTag<GrayPreview>);
 
-inline constexpr Operation<PreviewedRule, GrayPreview> kPreviewGrayRelease{
+inline constexpr Operation<GrayPreviewRequest, GrayPreview> kPreviewGrayRelease{
     {.method = Method::post,
      .path = "/v1/gray/preview",
      .id = "previewGrayRelease",
      .tag = "Releases",
      .summary = "Show which instances a rule would select",
      .description = "Nothing is changed. If other gray releases leave too few instances, the response is 412.",
-     .if_behind = IfBehind::answer,
+     .if_stale = StaleNodePolicy::serve_stale,
      .successes = {{{200, "The instances of the configs, except lost ones, sorted by name and address"}}},
-     .further_errors = {412}}};
+     .extra_errors = {412}}};
 
 }  // namespace cc::contract

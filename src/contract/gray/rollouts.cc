@@ -2,20 +2,20 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<RolloutStatus::Phase>) {
-  return response_word<RolloutStatus::Phase::abandoned, RolloutStatus::Phase::rolling_out>();
+const Codec& get_codec(TypeTag<RolloutStatus::Phase>) {
+  return response_enum_codec<RolloutStatus::Phase::abandoned, RolloutStatus::Phase::rolling_out>();
 }
 
-Record describe(Of<RolloutStatus::Config> of) {
+RecordDescriptor describe(TypeTag<RolloutStatus::Config> tag) {
   using T = RolloutStatus::Config;
-  return record(of, {}, member<&T::key>("key"),
-                member<&T::version>("version", "Its release, once the rollout is published").if_set());
+  return make_record(tag, {}, member<&T::address>("key"),
+                member<&T::release_number>("version", "Its release, once the rollout is published").omit_empty());
 }
 
-Record describe(Of<RolloutStatus> of) {
+RecordDescriptor describe(TypeTag<RolloutStatus> tag) {
   using T = RolloutStatus;
-  return record(
-      of,
+  return make_record(
+      tag,
       {.name = "RolloutStatus",
        .description = "A change that is rolled out in the steps that its environment requires",
        .example = R"({"name": "rollout-42", "status": "rolling out", "revision": 42,
@@ -23,12 +23,12 @@ Record describe(Of<RolloutStatus> of) {
       member<&T::name>("name", "The name of its gray releases; empty after a dry run"),
       member<&T::phase>("status", "published: for all instances"), member<&T::configs>("configs"),
       member<&T::revision>("revision", "The revision in which it ended; until then, the one in which it started"),
-      member<&T::reason>("reason", "Why it waits, is paused, or was abandoned").if_set(),
-      member<&T::ended_by>("ended_by", "The user or access key that has abandoned it, or system").if_set());
+      member<&T::reason>("reason", "Why it waits, is paused, or was abandoned").omit_empty(),
+      member<&T::ended_by>("ended_by", "The user or access key that has abandoned it, or system").omit_empty());
 }
 
-Record describe(Of<RolloutName> of) {
-  return record(of, {}, in_path<&RolloutName::name>("rollout", "The name of the rollout", R"("rollout-42")"));
+RecordDescriptor describe(TypeTag<ReadRolloutRequest> tag) {
+  return make_record(tag, {}, path_param<&ReadRolloutRequest::name>("rollout", "The name of the rollout", R"("rollout-42")"));
 }
 
 }  // namespace cc::contract

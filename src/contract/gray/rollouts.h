@@ -8,9 +8,9 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<RolloutStatus::Phase>);
-Record describe(Of<RolloutStatus::Config>);
-Record describe(Of<RolloutStatus>);
+const Codec& get_codec(TypeTag<RolloutStatus::Phase>);
+RecordDescriptor describe(TypeTag<RolloutStatus::Config>);
+RecordDescriptor describe(TypeTag<RolloutStatus>);
 
 // For the responses of changes.
 template <auto pointer>
@@ -20,23 +20,23 @@ auto rollout_member() {
                          "published yet. GET /v1/rollouts/{rollout} returns the outcome");
 }
 template <auto pointer>
-auto at_once_member() {
+auto rollout_skip_reason_member() {
   return member<pointer>("at_once", "Why it was published at once, although its environment requires steps")
-      .if_set()
+      .omit_empty()
       .schema(R"({"enum": ["new", "no_instances", "same_content"]})");
 }
-inline constexpr Success kRollingOut{202, "Rolling out: the environment requires steps"};
+inline constexpr SuccessResponse kRolloutStartedResponse{202, "Rolling out: the environment requires steps"};
 // In the response to a dry run.
 inline constexpr std::string_view kRolloutHeader = "X-Config-Rollout";
 // In the response to a change that has replaced rollouts.
 inline constexpr std::string_view kAbandonedHeader = "X-Config-Abandoned";
 
-struct RolloutName {
+struct ReadRolloutRequest {
   std::string name;
 };
-Record describe(Of<RolloutName>);
+RecordDescriptor describe(TypeTag<ReadRolloutRequest>);
 
-inline constexpr Operation<RolloutName, RolloutStatus> kReadRollout{
+inline constexpr Operation<ReadRolloutRequest, RolloutStatus> kReadRollout{
     {.path = "/v1/rollouts/{rollout}",
      .id = "readRollout",
      .tag = "Releases",
@@ -44,8 +44,8 @@ inline constexpr Operation<RolloutName, RolloutStatus> kReadRollout{
      .description =
          "While it runs, a rollout is a gray release of this name for each of its configs. A finished one is "
          "available as long as it is in the recent changes.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The rollout, with those of its configs that the caller may read"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

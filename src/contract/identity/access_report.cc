@@ -2,33 +2,33 @@
 
 namespace cc::contract {
 
-Record describe(Of<AccessQuery> of) {
+RecordDescriptor describe(TypeTag<AccessQuery> tag) {
   using T = AccessQuery;
-  return record(of, {}, application_in_path<&T::application>(), environment_filter<&T::environment>(),
-                in_query<&T::config>("config",
+  return make_record(tag, {}, application_path_param<&T::application>(), environment_filter_param<&T::environment>(),
+                query_param<&T::config>("config",
                                      "Only configs with this name, since a team can own a config of the shared "
                                      "application. Absent: the permissions that apply to all configs",
                                      R"("database.yaml")"),
-                flat<&T::page>());
+                flattened_member<&T::page>());
 }
 
-Record describe(Of<AccessReason> of) {
+RecordDescriptor describe(TypeTag<AccessReason> tag) {
   using T = AccessReason;
-  return record(
-      of, {.name = "AccessReason", .description = "A role that applies to the application, and where it comes from"},
+  return make_record(
+      tag, {.name = "AccessReason", .description = "A role that applies to the application, and where it comes from"},
       member<&T::source>("source",
                          "own: granted to the user. team: the team names the user. group: it names a group of the "
                          "user. key: of the access key. implied: the role keys and the roles for a team also read the "
                          "shared application.")
           .schema(R"({"enum": ["own", "team", "group", "key", "implied"]})"),
-      member<&T::grant>("grant"), member<&T::team>("team", "The team that gives the role").if_set(),
-      member<&T::group>("group", "The group that makes the user a member of this team").if_set());
+      member<&T::grant>("grant"), member<&T::team>("team", "The team that gives the role").omit_empty(),
+      member<&T::group>("group", "The group that makes the user a member of this team").omit_empty());
 }
 
-Record describe(Of<AccessEntry> of) {
+RecordDescriptor describe(TypeTag<AccessEntry> tag) {
   using T = AccessEntry;
-  return record(
-      of,
+  return make_record(
+      tag,
       {.name = "AccessEntry",
        .description = "What a user or an access key can do with the configs of an application",
        .example = R"({"kind": "user", "name": "zhang", "read": ["dev", "prod"], "reveal": [], "publish": ["dev"],
@@ -42,11 +42,11 @@ Record describe(Of<AccessEntry> of) {
           .schema(R"({"enum": ["anonymous", "user", "group", "access_key"]})"),
       member<&T::name>("name", "As in audit records"),
       member<&T::description>("description", "The display name of a user, or the description of an access key")
-          .if_set(),
-      member<&T::created_by>("created_by", "For an access key: who created it").if_set(),
-      member<&T::read>("read", "The environments in which it reads configs"),
-      member<&T::reveal>("reveal", "Those in which it also reads secret configs and encrypted values"),
-      member<&T::publish>("publish", "Those in which it publishes, within their rules"),
+          .omit_empty(),
+      member<&T::created_by>("created_by", "For an access key: who created it").omit_empty(),
+      member<&T::read_environments>("read", "The environments in which it reads configs"),
+      member<&T::reveal_environments>("reveal", "Those in which it also reads secret configs and encrypted values"),
+      member<&T::publish_environments>("publish", "Those in which it publishes, within their rules"),
       member<&T::reasons>("reasons"));
 }
 

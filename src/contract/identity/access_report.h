@@ -15,7 +15,7 @@ struct AccessQuery {
   std::string config{};       // a name; empty: what holds for all configs
   PageRequest page{};
 };
-Record describe(Of<AccessQuery>);
+RecordDescriptor describe(TypeTag<AccessQuery>);
 
 struct AccessReason {
   std::string source;  // "own", "team", "group", "key" or "implied"
@@ -23,26 +23,26 @@ struct AccessReason {
   std::string team{}, group{};
   bool operator==(const AccessReason&) const = default;
 };
-Record describe(Of<AccessReason>);
+RecordDescriptor describe(TypeTag<AccessReason>);
 
 struct AccessEntry {
   std::string kind;  // "anonymous", "user" or "access_key"
   std::string name;  // as in audit records
   std::string description{}, created_by{};
-  std::vector<std::string> read{}, reveal{}, publish{};  // environments
+  std::vector<std::string> read_environments{}, reveal_environments{}, publish_environments{};  // environments
   std::vector<AccessReason> reasons{};
 };
-Record describe(Of<AccessEntry>);
+RecordDescriptor describe(TypeTag<AccessEntry>);
 
 inline constexpr Operation<AccessQuery, Page<AccessEntry>> kReportAccess{
     {.path = "/v1/applications/{app}/access",
      .id = "reportAccess",
      .tag = "Identity",
      .summary = "List who can read, reveal and publish the configs of an application, and why",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200,
                      "The enabled users, then the valid access keys, with a role in those environments for which the "
                      "caller has the permission inspect"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

@@ -8,47 +8,47 @@ namespace cc::contract {
 
 namespace {
 
-json::value values_of_text(const std::string& text) {
-  boost::system::error_code broken;
-  json::value values = json::parse(text, broken);
-  return broken ? json::value(text) : values;
+json::value parse_audit_values(const std::string& text) {
+  boost::system::error_code error;
+  json::value values = json::parse(text, error);
+  return error ? json::value(text) : values;
 }
 
-Result<std::string> text_of_values(const json::value& values) {
+Result<std::string> serialize_audit_values(const json::value& values) {
   return json::serialize(values);
 }
 
 // A JSON object that the state stores as text.
-const Type& audited_values_type() {
-  static const Type kType = [] {
-    Type type = converted<std::string, json::value, values_of_text, text_of_values>(type_of(Of<json::object>()).schema);
-    type.is_set = [](const void* text) { return !static_cast<const std::string*>(text)->empty(); };
-    return type;
+const Codec& audit_values_codec() {
+  static const Codec kCodec = [] {
+    Codec codec = converting_codec<std::string, json::value, parse_audit_values, serialize_audit_values>(get_codec(TypeTag<json::object>()).schema);
+    codec.is_set = [](const void* text) { return !static_cast<const std::string*>(text)->empty(); };
+    return codec;
   }();
-  return kType;
+  return kCodec;
 }
 
 // A count that is left out if it is 1.
-const Type& audit_count_type() {
-  static const Type kType = [] {
-    Type type = type_of(Of<std::uint64_t>());
-    type.is_set = [](const void* count) { return *static_cast<const std::uint64_t*>(count) > 1; };
-    return type;
+const Codec& audit_count_codec() {
+  static const Codec kCodec = [] {
+    Codec codec = get_codec(TypeTag<std::uint64_t>());
+    codec.is_set = [](const void* count) { return *static_cast<const std::uint64_t*>(count) > 1; };
+    return codec;
   }();
-  return kType;
+  return kCodec;
 }
 
-json::object audit_action_schema(json::object& named) {
-  return words_schema(named, "AuditAction", "What was done, or was refused",
+json::object audit_action_schema(json::object& named_schemas) {
+  return enum_schema(named_schemas, "AuditAction", "What was done, or was refused",
                       {kAuditActionNames.begin(), kAuditActionNames.end()});
 }
 
 }  // namespace
 
-Record describe(Of<AuditRecord> of) {
+RecordDescriptor describe(TypeTag<AuditRecord> tag) {
   using T = AuditRecord;
-  return record(
-      of,
+  return make_record(
+      tag,
       {.name = "AuditRecord",
        .description = "A record of the audit log. It contains no secrets and no contents of configs."},
       member<&T::id>("id", "Increases by one for each record, except at a restore"), member<&T::time>("time"),
@@ -56,52 +56,52 @@ Record describe(Of<AuditRecord> of) {
       member<&T::node>(
           "node",
           "The node that created the record. \"1 for site-a\": the observer site-a forwarded the request to node 1")
-          .if_set(),
-      member<&T::address>("address", "The address of the client"), member<&T::request_id>("request_id"),
-      member<&T::action>("action").as(with_schema<std::string, audit_action_schema>()),
+          .omit_empty(),
+      member<&T::client_ip>("address", "The address of the client"), member<&T::request_id>("request_id"),
+      member<&T::action>("action").with_codec(codec_with_schema<std::string, audit_action_schema>()),
       member<&T::target>("target", "A config, a user, an application, and others"),
       member<&T::outcome>("outcome", "done, or the error code"),
-      member<&T::message>("message", "The error message, and the workload that has acted as the access key").if_set(),
+      member<&T::message>("message", "The error message, and the workload that has acted as the access key").omit_empty(),
       member<&T::comment>("comment",
                           "For a change of a config that the caller may read: its comment, while the history has it")
-          .if_set(),
-      member<&T::before>("before", "The values before the change").if_set().as(audited_values_type()),
+          .omit_empty(),
+      member<&T::before>("before", "The values before the change").omit_empty().with_codec(audit_values_codec()),
       member<&T::after>("after", "The values after the change, or the version that was revealed")
-          .if_set()
-          .as(audited_values_type()),
+          .omit_empty()
+          .with_codec(audit_values_codec()),
       member<&T::count>("count", "The number of identical requests within a short time that this record combines")
-          .if_set()
-          .as(audit_count_type())
+          .omit_empty()
+          .with_codec(audit_count_codec())
           .schema(R"({"minimum": 2})"),
       member<&T::revision>("revision", "The revision of the commit; 0 if nothing changed"));
 }
 
-Record describe(Of<Page<AuditRecord>> of) {
-  Record table = describe<AuditRecord>(of);
-  table.about.name = "AuditPage";
-  return table;
+RecordDescriptor describe(TypeTag<Page<AuditRecord>> tag) {
+  RecordDescriptor descriptor = describe<AuditRecord>(tag);
+  descriptor.metadata.name = "AuditPage";
+  return descriptor;
 }
 
-Record describe(Of<AuditFilter> of) {
+RecordDescriptor describe(TypeTag<AuditFilter> tag) {
   using T = AuditFilter;
-  return record(
-      of, {}, in_query<&T::actor>("actor", "Only records of this actor", R"("zhang")"),
-      in_query<&T::action>("action", "Only this action", R"("config.publish")"),
-      in_query<&T::target>("target",
+  return make_record(
+      tag, {}, query_param<&T::actor>("actor", "Only records of this actor", R"("zhang")"),
+      query_param<&T::action>("action", "Only this action", R"("config.publish")"),
+      query_param<&T::target>("target",
                            "Only records of this target and everything within it: prod/order-service includes its "
                            "configs. For a config name, a prefix is enough.",
                            R"("prod/order-service")"),
-      in_query<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
-      in_query<&T::from>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
-      in_query<&T::to>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
-      in_query<&T::emergency>("emergency", "true: only emergencies", "false"),
-      in_query<&T::config_changes>("config_changes", "true: only changes of configs and gray releases", "false"),
-      in_query<&T::team_changes>("team_changes", "true: only records about teams", "false"));
+      query_param<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
+      query_param<&T::from>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
+      query_param<&T::to>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
+      query_param<&T::emergency>("emergency", "true: only emergencies", "false"),
+      query_param<&T::config_changes>("config_changes", "true: only changes of configs and gray releases", "false"),
+      query_param<&T::team_changes>("team_changes", "true: only records about teams", "false"));
 }
 
-Record describe(Of<AuditQuery> of) {
+RecordDescriptor describe(TypeTag<AuditQuery> tag) {
   using T = AuditQuery;
-  return record(of, {}, flat<&T::filter>(), flat<&T::page>());
+  return make_record(tag, {}, flattened_member<&T::filter>(), flattened_member<&T::page>());
 }
 
 }  // namespace cc::contract

@@ -8,15 +8,15 @@
 
 namespace cc::contract {
 
-Record describe(Of<AuditRecord>);
-Record describe(Of<Page<AuditRecord>>);
-Record describe(Of<AuditFilter>);
+RecordDescriptor describe(TypeTag<AuditRecord>);
+RecordDescriptor describe(TypeTag<Page<AuditRecord>>);
+RecordDescriptor describe(TypeTag<AuditFilter>);
 
 struct AuditQuery {
   AuditFilter filter;
   PageRequest page{};
 };
-Record describe(Of<AuditQuery>);
+RecordDescriptor describe(TypeTag<AuditQuery>);
 
 // With this type in Accept, the response is a stream of all records, one on each line.
 inline constexpr std::string_view kAuditExportType = "application/x-ndjson";
@@ -38,13 +38,13 @@ inline constexpr Operation<AuditQuery, Page<AuditRecord>> kReadAudit{
      .summary = "Search the audit log",
      .description = "Each change, login and refused request is recorded. With the permission for one environment or "
                     "application only, use a target within it: prod/ or prod/order-service/.",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes =
          {{{200,
             "Latest first. With Accept: application/x-ndjson: all records, one per line, without limit and cursor.",
             "X-Config-Source",
             {},
             kAuditContent}}},
-     .schemas = {type_for<Page<AuditRecord>>}}};
+     .referenced_codecs = {default_codec<Page<AuditRecord>>}}};
 
 }  // namespace cc::contract

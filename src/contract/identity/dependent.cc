@@ -2,10 +2,10 @@
 
 namespace cc::contract {
 
-Record describe(Of<Dependent> of) {
-  using T = Dependent;
-  return record(
-      of,
+RecordDescriptor describe(TypeTag<DependentResource> tag) {
+  using T = DependentResource;
+  return make_record(
+      tag,
       {.name = "Dependent",
        .description = "Something that depends on a user, a role, an access key or an application that has ended"},
       member<&T::kind>("kind", "sessions: all logins, watches and streams")

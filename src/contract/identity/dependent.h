@@ -8,9 +8,9 @@
 namespace cc::contract {
 
 // Something that depends on a user or an access key, and what has happened to it: store/state/apply/dependents.h.
-struct Dependent {
-  std::string kind, name, scope, effect;  // as in log::Dependent
+struct DependentResource {
+  std::string kind, name, scope, effect;  // as in log::DependentResource
 };
-Record describe(Of<Dependent>);
+RecordDescriptor describe(TypeTag<DependentResource>);
 
 }  // namespace cc::contract

@@ -4,26 +4,26 @@
 
 namespace cc::contract {
 
-Record describe(Of<LdapCheckRequest> of) {
+RecordDescriptor describe(TypeTag<LdapCheckRequest> tag) {
   using T = LdapCheckRequest;
-  return record(of, {},
-                in_query<&T::name>("name", "The name with which the person logs in", R"("zhang")")
+  return make_record(tag, {},
+                query_param<&T::name>("name", "The name with which the person logs in", R"("zhang")")
                     .required()
                     .schema(R"({"minLength": 1, "maxLength": 128})"));
 }
 
-Record describe(Of<LdapStep> of) {
-  using T = LdapStep;
-  return record(
-      of, {.name = "LdapStep"},
+RecordDescriptor describe(TypeTag<LdapCheckStep> tag) {
+  using T = LdapCheckStep;
+  return make_record(
+      tag, {.name = "LdapStep"},
       member<&T::name>("name", "server, certificate and service_account for each server; then entry, groups and user"),
-      member<&T::found>("found", "An address, names, or a number; empty if the step has failed"),
+      member<&T::result>("found", "An address, names, or a number; empty if the step has failed"),
       member<&T::error>("error", "Why the step has failed"));
 }
 
-Record describe(Of<LdapCheck> of) {
-  using T = LdapCheck;
-  return record(of, {.name = "LdapCheck", .example = R"({"can_log_in": true, "steps": [
+RecordDescriptor describe(TypeTag<LdapCheckResponse> tag) {
+  using T = LdapCheckResponse;
+  return make_record(tag, {.name = "LdapCheck", .example = R"({"can_log_in": true, "steps": [
                    {"name": "server", "found": "ldaps://dc1.example.com:636"},
                    {"name": "entry", "found": "uid=zhang,ou=people,dc=example,dc=com"}],
                    "groups": ["cn=shop,ou=groups,dc=example,dc=com"], "grants": []})"},

@@ -13,23 +13,23 @@ namespace cc::contract {
 struct LdapCheckRequest {
   std::string name;
 };
-Record describe(Of<LdapCheckRequest>);
+RecordDescriptor describe(TypeTag<LdapCheckRequest>);
 
-struct LdapStep {
-  std::string name, found{};
+struct LdapCheckStep {
+  std::string name, result{};
   std::optional<Error> error{};
 };
-Record describe(Of<LdapStep>);
+RecordDescriptor describe(TypeTag<LdapCheckStep>);
 
-struct LdapCheck {
+struct LdapCheckResponse {
   bool can_log_in = false;
-  std::vector<LdapStep> steps{};
+  std::vector<LdapCheckStep> steps{};
   std::vector<std::string> groups{};
   std::vector<Grant> grants{};
 };
-Record describe(Of<LdapCheck>);
+RecordDescriptor describe(TypeTag<LdapCheckResponse>);
 
-inline constexpr Operation<LdapCheckRequest, LdapCheck> kCheckLdap{
+inline constexpr Operation<LdapCheckRequest, LdapCheckResponse> kCheckLdap{
     {.path = "/v1/ldap/check",
      .id = "checkLdap",
      .tag = "Identity",

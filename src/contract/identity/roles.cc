@@ -4,65 +4,65 @@ namespace cc::contract {
 
 namespace {
 
-json::object role_schema(json::object& named) {
-  return words_schema(
-      named, "Role",
+json::object role_schema(json::object& named_schemas) {
+  return enum_schema(
+      named_schemas, "Role",
       "viewer: reads configs. developer: also edits drafts. publisher: also publishes. operator: operates the cluster "
       "and reads the audit log, but no configs. auditor: reads users, teams, access keys, rules, change requests and "
       "the audit log, but no configs. admin: has all permissions. In addition to another role: emergency "
       "publishes without approvals and during freeze times; secrets sees secret configs where the user may read; keys "
       "creates access keys with at most the user's own permissions, and reads the shared application.",
-      words_until(Role::auditor));
+      enum_names(Role::auditor));
 }
 
-json::object permissions_schema(json::object& named) {
+json::object permissions_schema(json::object& named_schemas) {
   return collection_schema(
       "array", "items",
-      words_schema(named, "Permission",
+      enum_schema(named_schemas, "Permission",
                    "reveal: see the content of secret configs; access keys can see those of their "
                    "application. emergency: publish without approvals and during freeze times. inspect: see "
                    "users, teams, access keys, rules, who has access, and change requests without contents.",
-                   words_until(kPermissions.back())));
+                   enum_names(kPermissions.back())));
 }
 
-Record scope_table(Field::Presence presence) {
+RecordDescriptor describe_scope(FieldDescriptor::Presence presence) {
   using T = Scope;
-  Record table = record(Of<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
+  RecordDescriptor descriptor = make_record(TypeTag<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
                         member<&T::application>("application", "Only for this application; empty: for all"),
                         member<&T::team>("team", "Only for the applications of this team; empty: for all"));
-  for (Field& field : table.fields)
+  for (FieldDescriptor& field : descriptor.fields)
     field.presence = presence;
-  return table;
+  return descriptor;
 }
 
 }  // namespace
 
-const Type& type_of(Of<Role>) {
-  return extensible_word<parse_role, Role::unknown>(role_schema);
+const Codec& get_codec(TypeTag<Role>) {
+  return open_enum_codec<parse_role, Role::unknown>(role_schema);
 }
 
-Record describe(Of<Grant> of) {
-  static const Record kScope = scope_table(Field::Presence::required);
-  return record(of, {.name = "Grant", .description = "A role and its scope"}, member<&Grant::role>("role"),
-                flat<&Grant::scope>(kScope));
+RecordDescriptor describe(TypeTag<Grant> tag) {
+  static const RecordDescriptor kScope = describe_scope(FieldDescriptor::Presence::required);
+  return make_record(tag, {.name = "Grant", .description = "A role and its scope"}, member<&Grant::role>("role"),
+                flattened_member<&Grant::scope>(kScope));
 }
 
-const Record& grant_in_request() {
-  static const Record kScope = scope_table(Field::Presence::if_set);
-  static const Record kTable = record(Of<Grant>(), {}, member<&Grant::role>("role"), flat<&Grant::scope>(kScope));
-  return kTable;
+const RecordDescriptor& grant_request_descriptor() {
+  static const RecordDescriptor kScope = describe_scope(FieldDescriptor::Presence::omit_empty);
+  static const RecordDescriptor kDescriptor = make_record(TypeTag<Grant>(), {}, member<&Grant::role>("role"), flattened_member<&Grant::scope>(kScope));
+  return kDescriptor;
 }
 
-Record describe(Of<RoleSummary> of) {
+RecordDescriptor describe(TypeTag<RoleSummary> tag) {
   using T = RoleSummary;
-  return record(of, {}, member<&T::name>("name").as(with_schema<std::string, role_schema>()),
-                member<&T::permissions>("permissions").as(with_schema<std::vector<std::string>, permissions_schema>()),
+  return make_record(tag, {}, member<&T::name>("name").with_codec(codec_with_schema<std::string, role_schema>()),
+                member<&T::permissions>("permissions").with_codec(codec_with_schema<std::vector<std::string>, permissions_schema>()),
                 member<&T::description>("description"));
 }
 
-Record describe(Of<Roles> of) {
-  using T = Roles;
-  return record(of, {.name = "Roles", .example = R"({"items": [{"name": "viewer", "permissions": ["read"],
+RecordDescriptor describe(TypeTag<ListRolesResponse> tag) {
+  using T = ListRolesResponse;
+  return make_record(tag, {.name = "Roles", .example = R"({"items": [{"name": "viewer", "permissions": ["read"],
                    "description": "Reads published configs and their history"}]})"},
                 member<&T::items>("items"));
 }

@@ -9,10 +9,10 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<Role>);
-Record describe(Of<Grant>);
+const Codec& get_codec(TypeTag<Role>);
+RecordDescriptor describe(TypeTag<Grant>);
 // For flat(): a Grant in a request, where the parts of its scope need not be sent.
-const Record& grant_in_request();
+const RecordDescriptor& grant_request_descriptor();
 
 // With words, since a newer server may have more roles and permissions.
 struct RoleSummary {
@@ -20,19 +20,19 @@ struct RoleSummary {
   std::vector<std::string> permissions;
   std::string description;
 };
-Record describe(Of<RoleSummary>);
+RecordDescriptor describe(TypeTag<RoleSummary>);
 
-struct Roles {
+struct ListRolesResponse {
   std::vector<RoleSummary> items;
 };
-Record describe(Of<Roles>);
+RecordDescriptor describe(TypeTag<ListRolesResponse>);
 
-inline constexpr Operation<Nothing, Roles> kListRoles{{.path = "/v1/roles",
+inline constexpr Operation<Empty, ListRolesResponse> kListRoles{{.path = "/v1/roles",
                                                        .id = "listRoles",
                                                        .tag = "Identity",
                                                        .summary = "List roles",
-                                                       .accepts = kConsistency,
+                                                       .features = kConsistency,
                                                        .successes = {{{200, "All roles with their permissions"}}},
-                                                       .never = {403}}};
+                                                       .excluded_statuses = {403}}};
 
 }  // namespace cc::contract

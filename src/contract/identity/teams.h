@@ -14,95 +14,95 @@
 
 namespace cc::contract {
 
-Record describe(Of<TeamMember>);
-Record describe(Of<TeamRules>);
-Record describe(Of<Team>);
+RecordDescriptor describe(TypeTag<TeamMember>);
+RecordDescriptor describe(TypeTag<TeamRules>);
+RecordDescriptor describe(TypeTag<Team>);
 
-struct ShownTeam : Team {
+struct TeamResponse : Team {
   std::vector<std::string> applications{};
-  std::vector<Dependent> dependents{};
+  std::vector<DependentResource> dependents{};
 };
-Record describe(Of<ShownTeam>);
+RecordDescriptor describe(TypeTag<TeamResponse>);
 
-struct TeamName {
+struct TeamRef {
   std::string name;
 };
-Record describe(Of<TeamName>);
+RecordDescriptor describe(TypeTag<TeamRef>);
 
-struct TeamChange {
-  TeamName team;
+struct PutTeamRequest {
+  TeamRef team;
   std::optional<std::string> description{};
 };
-Record describe(Of<TeamChange>);
+RecordDescriptor describe(TypeTag<PutTeamRequest>);
 
 // Has either a user or a group.
 struct TeamMemberRequest {
-  TeamName team;
+  TeamRef team;
   std::string user{}, group{};
   bool admin = false;
 };
-Record describe(Of<TeamMemberRequest>);
+RecordDescriptor describe(TypeTag<TeamMemberRequest>);
 
 struct TeamGrantRequest {
-  TeamName team;
+  TeamRef team;
   Grant grant;
 };
-Record describe(Of<TeamGrantRequest>);
+RecordDescriptor describe(TypeTag<TeamGrantRequest>);
 
 // The rules are those of EnvironmentChange.
-struct TeamRulesChange {
-  TeamName team;
+struct PutTeamRulesRequest {
+  TeamRef team;
   std::string environment;
   std::optional<std::uint64_t> approvals{};
   std::optional<std::vector<Freeze>> freezes{};
-  std::vector<Freeze> more_freezes{};
+  std::vector<Freeze> added_freezes{};
   std::optional<StepsChange> steps{};
 };
-Record describe(Of<TeamRulesChange>);
+RecordDescriptor describe(TypeTag<PutTeamRulesRequest>);
 
-inline constexpr std::string_view kAboutSeeingTeams =
+inline constexpr std::string_view kTeamVisibilityDescription =
     "A team is shown to its members, and to users who administer or audit its applications.";
 
-inline constexpr Operation<PageRequest, Page<ShownTeam>> kListTeams{
+inline constexpr Operation<PageRequest, Page<TeamResponse>> kListTeams{
     {.path = "/v1/teams",
      .id = "listTeams",
      .tag = "Identity",
      .summary = "List teams",
-     .description = kAboutSeeingTeams,
-     .accepts = kConsistency,
+     .description = kTeamVisibilityDescription,
+     .features = kConsistency,
      .successes = {{{200, "The teams that the caller may see, by name"}}},
-     .never = {403}}};
+     .excluded_statuses = {403}}};
 
-inline constexpr Operation<TeamName, ShownTeam> kReadTeam{{.path = "/v1/teams/{name}",
+inline constexpr Operation<TeamRef, TeamResponse> kReadTeam{{.path = "/v1/teams/{name}",
                                                            .id = "readTeam",
                                                            .tag = "Identity",
                                                            .summary = "Read a team",
-                                                           .description = kAboutSeeingTeams,
-                                                           .accepts = kConsistency,
+                                                           .description = kTeamVisibilityDescription,
+                                                           .features = kConsistency,
                                                            .successes = {{{200, "The team"}}},
-                                                           .further_errors = {404}}};
+                                                           .extra_errors = {404}}};
 
-inline constexpr Operation<TeamChange, ShownTeam> kPutTeam{
+inline constexpr Operation<PutTeamRequest, TeamResponse> kPutTeam{
     {.method = Method::put,
      .path = "/v1/teams/{name}",
      .id = "putTeam",
      .tag = "Identity",
      .summary = "Create or change a team",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The team was changed"}, {201, "The team was created"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<TeamName, Removed> kDeleteTeam{
+inline constexpr Operation<TeamRef, DeleteResponse> kDeleteTeam{
     {.method = Method::delete_,
      .path = "/v1/teams/{name}",
      .id = "deleteTeam",
      .tag = "Identity",
      .summary = "Delete a team without applications",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "Deleted, with its roles and all roles for its applications"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
-inline constexpr Operation<TeamMemberRequest, ShownTeam> kAddTeamMember{
+inline constexpr Operation<TeamMemberRequest, TeamResponse> kAddTeamMember{
     {.method = Method::post,
      .path = "/v1/teams/{name}/members",
      .id = "addTeamMember",
@@ -110,48 +110,48 @@ inline constexpr Operation<TeamMemberRequest, ShownTeam> kAddTeamMember{
      .summary = "Add a user or a group to a team",
      .description =
          "For an existing member, this updates `admin`. The caller must be allowed to grant each role of the team.",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The team"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<TeamMemberRequest, ShownTeam> kRemoveTeamMember{
+inline constexpr Operation<TeamMemberRequest, TeamResponse> kRemoveTeamMember{
     {.method = Method::delete_,
      .path = "/v1/teams/{name}/members",
      .id = "removeTeamMember",
      .tag = "Identity",
      .summary = "Remove a user or a group from a team",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The team"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<TeamGrantRequest, ShownTeam> kGrantTeamRole{
+inline constexpr Operation<TeamGrantRequest, TeamResponse> kGrantTeamRole{
     {.method = Method::post,
      .path = "/v1/teams/{name}/grants",
      .id = "grantTeamRole",
      .tag = "Identity",
      .summary = "Grant a role to all members of a team",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The team"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<TeamGrantRequest, ShownTeam> kRevokeTeamRole{{.method = Method::delete_,
+inline constexpr Operation<TeamGrantRequest, TeamResponse> kRevokeTeamRole{{.method = Method::delete_,
                                                                          .path = "/v1/teams/{name}/grants",
                                                                          .id = "revokeTeamRole",
                                                                          .tag = "Identity",
                                                                          .summary = "Revoke a role of a team",
-                                                                         .accepts = kChange,
+                                                                         .features = kMutation,
                                                                          .successes = {{{200, "The team"}}},
-                                                                         .further_errors = {404}}};
+                                                                         .extra_errors = {404}}};
 
-inline constexpr Operation<TeamRulesChange, ShownTeam> kPutTeamRules{
+inline constexpr Operation<PutTeamRulesRequest, TeamResponse> kPutTeamRules{
     {.method = Method::put,
      .path = "/v1/teams/{name}/rules/{env}",
      .id = "putTeamRules",
      .tag = "Identity",
      .summary = "Change the rules of a team in an environment",
      .description = "They apply to the applications of the team, in addition to the rules of the environment.",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The team"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

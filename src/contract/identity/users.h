@@ -12,139 +12,139 @@
 
 namespace cc::contract {
 
-Record describe(Of<User>);
+RecordDescriptor describe(TypeTag<User>);
 
 // A user, with the recent failed logins on one node.
-struct ShownUser : User {
+struct UserResponse : User {
   std::uint64_t failed_logins = 0;
-  std::optional<Wall> locked_until{};
-  std::vector<Dependent> dependents{};
+  std::optional<Timestamp> locked_until{};
+  std::vector<DependentResource> dependents{};
   std::vector<std::string> teams{};
 };
-Record describe(Of<ShownUser>);
+RecordDescriptor describe(TypeTag<UserResponse>);
 
-struct UserName {
+struct UserRef {
   std::string name;
 };
-Record describe(Of<UserName>);
+RecordDescriptor describe(TypeTag<UserRef>);
 
 // Absent members stay as they are. A new user needs a password.
-struct UserChange {
+struct PutUserRequest {
   std::string name;
   std::optional<std::string> display_name{}, password{};
   std::optional<bool> disabled{};
   std::optional<std::string> password_hash{};  // for a new user, in place of `password`: bcrypt, or "" for none
 };
-Record describe(Of<UserChange>);
+RecordDescriptor describe(TypeTag<PutUserRequest>);
 
-struct DeletedUser {
+struct DeleteUserResponse {
   std::string name;
   Revision revision = 0;
-  std::vector<Dependent> dependents;
+  std::vector<DependentResource> dependents;
 };
-Record describe(Of<DeletedUser>);
+RecordDescriptor describe(TypeTag<DeleteUserResponse>);
 
-struct PasswordChange {
-  UserName user;
+struct SetPasswordRequest {
+  UserRef user;
   std::string password{};
   std::optional<std::string> current_password{};
 };
-Record describe(Of<PasswordChange>);
+RecordDescriptor describe(TypeTag<SetPasswordRequest>);
 
 struct GrantRequest {
-  UserName user;
+  UserRef user;
   Grant grant;
 };
-Record describe(Of<GrantRequest>);
+RecordDescriptor describe(TypeTag<GrantRequest>);
 
-inline constexpr std::string_view kAboutRolesOfOthers =
+inline constexpr std::string_view kRoleVisibilityDescription =
     "For other users, the list shows only roles that overlap the scope that the caller administers.";
 
-inline constexpr Operation<PageRequest, Page<ShownUser>> kListUsers{{.path = "/v1/users",
+inline constexpr Operation<PageRequest, Page<UserResponse>> kListUsers{{.path = "/v1/users",
                                                                      .id = "listUsers",
                                                                      .tag = "Identity",
                                                                      .summary = "List users",
-                                                                     .description = kAboutRolesOfOthers,
-                                                                     .accepts = kConsistency,
+                                                                     .description = kRoleVisibilityDescription,
+                                                                     .features = kConsistency,
                                                                      .successes = {{{200, "All users, by name"}}}}};
 
-inline constexpr Operation<UserName, ShownUser> kReadUser{{.path = "/v1/users/{name}",
+inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/{name}",
                                                            .id = "readUser",
                                                            .tag = "Identity",
                                                            .summary = "Read a user",
-                                                           .description = kAboutRolesOfOthers,
-                                                           .accepts = kConsistency,
+                                                           .description = kRoleVisibilityDescription,
+                                                           .features = kConsistency,
                                                            .successes = {{{200, "The user"}}},
-                                                           .further_errors = {404}}};
+                                                           .extra_errors = {404}}};
 
-inline constexpr Operation<UserChange, ShownUser> kPutUser{
+inline constexpr Operation<PutUserRequest, UserResponse> kPutUser{
     {.method = Method::put,
      .path = "/v1/users/{name}",
      .id = "putUser",
      .tag = "Identity",
      .summary = "Create or change a user",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The user was changed"},
                     {201,
                      "The user was created",
                      {},
                      R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false, "grants": [],
           "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"}}},
-     .further_errors = {404, 409, 412}}};
+     .extra_errors = {404, 409, 412}}};
 
-inline constexpr Operation<UserName, DeletedUser> kDeleteUser{
+inline constexpr Operation<UserRef, DeleteUserResponse> kDeleteUser{
     {.method = Method::delete_,
      .path = "/v1/users/{name}",
      .id = "deleteUser",
      .tag = "Identity",
      .summary = "Delete a user",
-     .accepts = kChange,
+     .features = kMutation,
      .successes =
          {{{200, "The user was deleted, and the user's tokens are invalid. With dry_run=true: nothing was changed"}}},
-     .further_errors = {404, 412},
-     .never = {204}}};
+     .extra_errors = {404, 412},
+     .excluded_statuses = {204}}};
 
-inline constexpr Operation<PasswordChange, Nothing> kSetPassword{
+inline constexpr Operation<SetPasswordRequest, Empty> kSetPassword{
     {.method = Method::put,
      .path = "/v1/users/{name}/password",
      .id = "setPassword",
      .tag = "Identity",
      .summary = "Change a password",
-     .accepts = kIdempotencyKey,
+     .features = kIdempotencyKey,
      .successes = {{{204, "The password was changed, and all tokens of the user are invalid"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
-inline constexpr Operation<UserName, ShownUser> kUnlockUser{
+inline constexpr Operation<UserRef, UserResponse> kUnlockUser{
     {.method = Method::post,
      .path = "/v1/users/{name}/unlock",
      .id = "unlockUser",
      .tag = "Identity",
      .summary = "Reset the failed logins of a user",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The user; logins are no longer blocked"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<GrantRequest, ShownUser> kGrantRole{{.method = Method::post,
+inline constexpr Operation<GrantRequest, UserResponse> kGrantRole{{.method = Method::post,
                                                                 .path = "/v1/users/{name}/grants",
                                                                 .id = "grantRole",
                                                                 .tag = "Identity",
                                                                 .summary = "Grant a role",
-                                                                .accepts = kChange,
+                                                                .features = kMutation,
                                                                 .successes = {{{200, "The user with all grants"}}},
-                                                                .further_errors = {404}}};
+                                                                .extra_errors = {404}}};
 
-inline constexpr Operation<GrantRequest, ShownUser> kRevokeRole{
+inline constexpr Operation<GrantRequest, UserResponse> kRevokeRole{
     {.method = Method::delete_,
      .path = "/v1/users/{name}/grants",
      .id = "revokeRole",
      .tag = "Identity",
      .summary = "Revoke a granted role",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200,
                      "The user with the remaining grants",
                      {},
                      R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false, "grants": [],
           "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
 }  // namespace cc::contract

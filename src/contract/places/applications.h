@@ -11,77 +11,77 @@
 
 namespace cc::contract {
 
-Record describe(Of<Application>);
+RecordDescriptor describe(TypeTag<Application>);
 
-struct ApplicationName {
+struct ApplicationRef {
   std::string name;
 };
-Record describe(Of<ApplicationName>);
+RecordDescriptor describe(TypeTag<ApplicationRef>);
 
 // Absent members stay as they are.
-struct ApplicationChange {
+struct PutApplicationRequest {
   std::string name;
   std::optional<std::string> team{}, description{};
-  std::optional<std::vector<std::string>> readers{};
+  std::optional<std::vector<std::string>> parsers{};
   std::optional<ConfigTeams> config_teams{};                    // other configs keep theirs; an empty team: none
   std::optional<std::map<std::string, bool>> anonymous_read{};  // by environment; others stay as they are
 };
-Record describe(Of<ApplicationChange>);
+RecordDescriptor describe(TypeTag<PutApplicationRequest>);
 
 inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
     {.path = "/v1/applications",
      .id = "listApplications",
      .tag = "Places",
      .summary = "List applications",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200,
                      "The applications in which the caller may read at least one config, by name. A page can be "
                      "shorter than its limit."}}},
-     .never = {403}}};
+     .excluded_statuses = {403}}};
 
-inline constexpr Operation<ApplicationName, Application> kReadApplication{{.path = "/v1/applications/{app}",
+inline constexpr Operation<ApplicationRef, Application> kReadApplication{{.path = "/v1/applications/{app}",
                                                                            .id = "readApplication",
                                                                            .tag = "Places",
                                                                            .summary = "Read an application",
-                                                                           .accepts = kConsistency,
-                                                                           .login = Login::unless_anonymous_read,
+                                                                           .features = kConsistency,
+                                                                           .auth = AuthPolicy::allow_anonymous_read,
                                                                            .successes = {{{200, "The application"}}},
-                                                                           .further_errors = {404}}};
+                                                                           .extra_errors = {404}}};
 
-inline constexpr Operation<ApplicationChange, Application> kPutApplication{
+inline constexpr Operation<PutApplicationRequest, Application> kPutApplication{
     {.method = Method::put,
      .path = "/v1/applications/{app}",
      .id = "putApplication",
      .tag = "Places",
      .summary = "Create or change an application",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The application was changed"}, {201, "The application was created"}}},
-     .further_errors = {404, 409}}};
+     .extra_errors = {404, 409}}};
 
-struct ApplicationToDelete {
+struct DeleteApplicationRequest {
   std::string name;
   bool with_configs = false;
-  std::optional<Revision> previewed{};
+  std::optional<Revision> preview_revision{};
 };
-Record describe(Of<ApplicationToDelete>);
+RecordDescriptor describe(TypeTag<DeleteApplicationRequest>);
 
-struct ConfigInUse {
-  std::string key;
+struct ConfigUsage {
+  std::string address;
   std::uint64_t instances = 0;
 };
-Record describe(Of<ConfigInUse>);
+RecordDescriptor describe(TypeTag<ConfigUsage>);
 
-struct DeletedApplication {
+struct DeleteApplicationResponse {
   std::string name;
   Revision revision = 0;
-  std::vector<Dependent> dependents{};
-  std::vector<ConfigInUse> in_use{};
-  bool may_have_more_instances = false;
+  std::vector<DependentResource> dependents{};
+  std::vector<ConfigUsage> configs_in_use{};
+  bool instances_incomplete = false;
 };
-Record describe(Of<DeletedApplication>);
+RecordDescriptor describe(TypeTag<DeleteApplicationResponse>);
 
-inline constexpr Operation<ApplicationToDelete, DeletedApplication> kDeleteApplication{
+inline constexpr Operation<DeleteApplicationRequest, DeleteApplicationResponse> kDeleteApplication{
     {.method = Method::delete_,
      .path = "/v1/applications/{app}",
      .id = "deleteApplication",
@@ -90,62 +90,62 @@ inline constexpr Operation<ApplicationToDelete, DeletedApplication> kDeleteAppli
      .description =
          "Also deletes its clusters, roles, access keys and subscriptions, in one revision. Its history is kept. A "
          "dry run with `with_configs` returns the preview, with status 200.",
-     .accepts = kChange | kEmergency,
+     .features = kMutation | kEmergency,
      .successes = {{{200, "What was deleted, or would be deleted"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
-Record describe(Of<Cluster>);
+RecordDescriptor describe(TypeTag<Cluster>);
 
-struct ClusterFilter {
+struct ListClustersRequest {
   std::string environment, application;  // empty: any
   PageRequest page{};
 };
-Record describe(Of<ClusterFilter>);
+RecordDescriptor describe(TypeTag<ListClustersRequest>);
 
-struct ClusterName {
+struct ClusterRef {
   std::string environment, application, name;
 };
-Record describe(Of<ClusterName>);
+RecordDescriptor describe(TypeTag<ClusterRef>);
 
-struct ClusterChange {
-  ClusterName cluster;
+struct PutClusterRequest {
+  ClusterRef cluster;
   std::optional<std::string> description{};
 };
-Record describe(Of<ClusterChange>);
+RecordDescriptor describe(TypeTag<PutClusterRequest>);
 
-struct RemovedCluster {
+struct DeleteClusterResponse {
   std::string environment, application, cluster;
   Revision revision = 0;
 };
-Record describe(Of<RemovedCluster>);
+RecordDescriptor describe(TypeTag<DeleteClusterResponse>);
 
-inline constexpr Operation<ClusterFilter, Page<Cluster>> kListClusters{
+inline constexpr Operation<ListClustersRequest, Page<Cluster>> kListClusters{
     {.path = "/v1/clusters",
      .id = "listClusters",
      .tag = "Places",
      .summary = "List clusters",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes = {{{200, "The clusters that the caller may read"}}},
-     .never = {403}}};
+     .excluded_statuses = {403}}};
 
-inline constexpr Operation<ClusterChange, Cluster> kPutCluster{
+inline constexpr Operation<PutClusterRequest, Cluster> kPutCluster{
     {.method = Method::put,
      .path = "/v1/clusters/{env}/{app}/{cluster}",
      .id = "putCluster",
      .tag = "Places",
      .summary = "Create or change a cluster",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<ClusterName, RemovedCluster> kDeleteCluster{{.method = Method::delete_,
+inline constexpr Operation<ClusterRef, DeleteClusterResponse> kDeleteCluster{{.method = Method::delete_,
                                                                         .path = "/v1/clusters/{env}/{app}/{cluster}",
                                                                         .id = "deleteCluster",
                                                                         .tag = "Places",
                                                                         .summary = "Delete a cluster without configs",
-                                                                        .accepts = kChange,
+                                                                        .features = kMutation,
                                                                         .successes = {{{200, "Deleted"}}},
-                                                                        .further_errors = {404, 412}}};
+                                                                        .extra_errors = {404, 412}}};
 
 }  // namespace cc::contract

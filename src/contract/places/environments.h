@@ -10,82 +10,82 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<Freeze>);
-const Type& type_of(Of<RequiredSteps>);
-const Type& type_of(Of<StepsChange>);  // null in JSON if it is empty
-Record describe(Of<Environment>);
-Record describe(Of<EnvironmentChange>);
+const Codec& get_codec(TypeTag<Freeze>);
+const Codec& get_codec(TypeTag<RequiredSteps>);
+const Codec& get_codec(TypeTag<StepsChange>);  // null in JSON if it is empty
+RecordDescriptor describe(TypeTag<Environment>);
+RecordDescriptor describe(TypeTag<EnvironmentChange>);
 
 // The rules of an environment together with those of a team, at some time.
-struct TeamRulesNow {
+struct EffectiveTeamRules {
   std::string team;
   std::vector<std::string> applications;
   std::vector<std::string> configs{};
   std::uint32_t approvals = 0;
   std::optional<RequiredSteps> steps{};
-  std::optional<Wall> frozen_until{};
+  std::optional<Timestamp> frozen_until{};
   std::string frozen_reason{};
 };
-Record describe(Of<TeamRulesNow>);
+RecordDescriptor describe(TypeTag<EffectiveTeamRules>);
 
 // An environment at some time.
-struct EnvironmentNow : Environment {
-  std::optional<Wall> frozen_until;
+struct EnvironmentResponse : Environment {
+  std::optional<Timestamp> frozen_until;
   std::string frozen_reason;
-  std::vector<TeamRulesNow> teams{};  // only in lists
+  std::vector<EffectiveTeamRules> teams{};  // only in lists
 };
-Record describe(Of<EnvironmentNow>);
-EnvironmentNow environment_at(Environment environment, Wall now);
+RecordDescriptor describe(TypeTag<EnvironmentResponse>);
+EnvironmentResponse to_environment_response(Environment environment, Timestamp now);
 
-struct EnvironmentName {
+struct EnvironmentRef {
   std::string name;
 };
-Record describe(Of<EnvironmentName>);
+RecordDescriptor describe(TypeTag<EnvironmentRef>);
 
-inline constexpr Operation<PageRequest, Page<EnvironmentNow>> kListEnvironments{
+inline constexpr Operation<PageRequest, Page<EnvironmentResponse>> kListEnvironments{
     {.path = "/v1/environments",
      .id = "listEnvironments",
      .tag = "Places",
      .summary = "List environments",
-     .accepts = kConsistency,
-     .login = Login::unless_anonymous_read,
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
      .successes =
          {{{200, "The environments in which the caller may read at least one config, sorted by order, then by name"}}},
-     .never = {403}}};
+     .excluded_statuses = {403}}};
 
-inline constexpr Operation<EnvironmentName, EnvironmentNow> kReadEnvironment{{.path = "/v1/environments/{env}",
+inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment{{.path = "/v1/environments/{env}",
                                                                               .id = "readEnvironment",
                                                                               .tag = "Places",
                                                                               .summary = "Read an environment",
-                                                                              .accepts = kConsistency,
-                                                                              .login = Login::unless_anonymous_read,
+                                                                              .features = kConsistency,
+                                                                              .auth = AuthPolicy::allow_anonymous_read,
                                                                               .successes = {{{200, "The environment"}}},
-                                                                              .further_errors = {404}}};
+                                                                              .extra_errors = {404}}};
 
-inline constexpr Operation<EnvironmentChange, EnvironmentNow> kPutEnvironment{
+inline constexpr Operation<EnvironmentChange, EnvironmentResponse> kPutEnvironment{
     {.method = Method::put,
      .path = "/v1/environments/{env}",
      .id = "putEnvironment",
      .tag = "Places",
      .summary = "Create or change an environment",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The environment was changed"}, {201, "The environment was created"}}}}};
 
-struct EnvironmentToCopy {
-  EnvironmentChange created;
-  std::string from;
-  std::optional<Revision> previewed{};
+struct CopyEnvironmentRequest {
+  EnvironmentChange target;
+  std::string source;
+  std::optional<Revision> preview_revision{};
   bool dry_run = false;  // the service follows Call::dry_run
 };
-Record describe(Of<EnvironmentToCopy>);
+RecordDescriptor describe(TypeTag<CopyEnvironmentRequest>);
 
-struct CopiedEnvironment {
+struct CopyEnvironmentResponse {
   Revision revision = 0;
-  std::vector<std::string> configs{}, with_gray_releases{};
+  std::vector<std::string> configs{}, configs_with_gray_releases{};
 };
-Record describe(Of<CopiedEnvironment>);
+RecordDescriptor describe(TypeTag<CopyEnvironmentResponse>);
 
-inline constexpr Operation<EnvironmentToCopy, CopiedEnvironment> kCopyEnvironment{
+inline constexpr Operation<CopyEnvironmentRequest, CopyEnvironmentResponse> kCopyEnvironment{
     {.method = Method::post,
      .path = "/v1/environments/{env}",
      .id = "copyEnvironment",
@@ -93,18 +93,18 @@ inline constexpr Operation<EnvironmentToCopy, CopiedEnvironment> kCopyEnvironmen
      .summary = "Create an environment as a copy of another one",
      .description = "Publishes all published configs of `from` in the new environment, in one revision. Their values "
                     "stay the same, also addresses and passwords. Rules, roles and access keys are not copied.",
-     .accepts = kIdempotencyKey,
+     .features = kIdempotencyKey,
      .successes = {{{200, "What was copied, or would be copied"}}},
-     .further_errors = {404, 409, 412}}};
+     .extra_errors = {404, 409, 412}}};
 
-inline constexpr Operation<EnvironmentName, Removed> kDeleteEnvironment{
+inline constexpr Operation<EnvironmentRef, DeleteResponse> kDeleteEnvironment{
     {.method = Method::delete_,
      .path = "/v1/environments/{env}",
      .id = "deleteEnvironment",
      .tag = "Places",
      .summary = "Delete an empty environment",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "Deleted, with its empty clusters"}}},
-     .further_errors = {404, 412}}};
+     .extra_errors = {404, 412}}};
 
 }  // namespace cc::contract

@@ -13,70 +13,70 @@ constexpr std::string_view kEventGroups = R"({"items": {"type": "string", "enum"
     "gray-release", "change-request", "emergency", "key-expiry", "draft", "schema", "environment", "application",
     "access", "subscription", "operation", "all"]}})";
 
-json::object message_form_schema(json::object& named) {
-  return words_schema(named, {}, {}, words_until(MessageForm::spring_bus_refresh));
+json::object receiver_type_schema(json::object& named_schemas) {
+  return enum_schema(named_schemas, {}, {}, enum_names(ReceiverType::spring_bus_refresh));
 }
 
-json::object message_language_schema(json::object& named) {
-  return words_schema(named, {}, {}, words_until(Language::chinese));
+json::object message_language_schema(json::object& named_schemas) {
+  return enum_schema(named_schemas, {}, {}, enum_names(Language::chinese));
 }
 
 template <auto pointer>
-auto subscription_in_path() {
-  return in_path<pointer>("subscription", "The name of the subscription", R"("shop-team")");
+auto subscription_path_param() {
+  return path_param<pointer>("subscription", "The name of the subscription", R"("shop-team")");
 }
 
-Result<> check_delivery_ids(const RetriedDeliveries& request) {
+Result<> validate_delivery_ids(const RetryDeliveriesRequest& request) {
   const auto is_id = [](std::uint64_t id) { return id != 0 && std::in_range<std::int64_t>(id); };
-  if (!std::ranges::all_of(request.deliveries, is_id)) return fail(errors::DeliveryIdsInvalid{});
+  if (!std::ranges::all_of(request.delivery_ids, is_id)) return fail(errors::DeliveryIdsInvalid{});
   return {};
 }
 
 }  // namespace
 
-const Type& type_of(Of<MessageForm>) {
-  return converted<MessageForm, std::string, [](MessageForm form) { return to_string(form); }, parse_message_form>(
-      message_form_schema);
+const Codec& get_codec(TypeTag<ReceiverType>) {
+  return converting_codec<ReceiverType, std::string, [](ReceiverType receiver_type) { return to_string(receiver_type); }, parse_receiver_type>(
+      receiver_type_schema);
 }
 
-const Type& type_of(Of<Language>) {
-  return converted<Language, std::string, [](Language language) { return to_string(language); }, parse_language>(
+const Codec& get_codec(TypeTag<Language>) {
+  return converting_codec<Language, std::string, [](Language language) { return to_string(language); }, parse_language>(
       message_language_schema);
 }
 
-const Type& type_of(Of<Delivery::State>) {
-  return extensible_word<parse_delivery_state, Delivery::State::unknown>(
-      [](json::object& named) { return words_schema(named, {}, {}, words_until(Delivery::State::waiting)); });
+const Codec& get_codec(TypeTag<Delivery::State>) {
+  return open_enum_codec<parse_delivery_state, Delivery::State::unknown>(
+      [](json::object& named_schemas) { return enum_schema(named_schemas, {}, {}, enum_names(Delivery::State::waiting)); });
 }
 
-Record describe(Of<Subscription::Failure> of) {
+RecordDescriptor describe(TypeTag<Subscription::Failure> tag) {
   using T = Subscription::Failure;
-  return record(of, {}, member<&T::since>("since"), member<&T::attempts>("attempts"), member<&T::reason>("reason"));
+  return make_record(tag, {}, member<&T::since>("since"), member<&T::attempts>("attempts"), member<&T::reason>("reason"));
 }
 
-Record describe(Of<Delivery> of) {
+RecordDescriptor describe(TypeTag<Delivery> tag) {
   using T = Delivery;
-  return record(of,
+  return make_record(tag,
                 {.name = "Delivery",
                  .description = "A message that was delivered, has failed or is waiting",
                  .example = R"({"id": 4711, "time": "2026-01-02T03:04:05.678Z",
                    "action": "config.publish", "target": "prod/order-service/default/application.yaml",
                    "changes": 1, "state": "failed", "attempts": 412, "status": 503, "duration_ms": 12,
                    "answer": "no healthy upstream"})"},
-                member<&T::first>("id", "The ID of the first audit record in the message"), hidden<&T::last>(),
+                member<&T::first_audit_id>("id", "The ID of the first audit record in the message"), ignored_member<&T::last_audit_id>(),
                 member<&T::time>("time"), member<&T::action>("action"), member<&T::target>("target"),
-                member<&T::changes>("changes", "The number of changes in the message"),
+                member<&T::change_count>("changes", "The number of changes in the message"),
                 member<&T::state>("state", "failed: it will not be sent again; waiting: it will be sent again"),
                 member<&T::attempts>("attempts"),
                 member<&T::status>("status", "The status of HTTP or SMTP; 0: no response"),
-                member<&T::took>("duration_ms"),
-                member<&T::answer>("answer", "The beginning of the response, or why there was none"));
+                member<&T::duration>("duration_ms"),
+                member<&T::response>("answer", "The beginning of the response, or why there was none"));
 }
 
-Record describe(Of<ShownSubscription> of) {
-  using T = ShownSubscription;
-  return record(
-      of,
+RecordDescriptor describe(TypeTag<SubscriptionResponse> tag) {
+  using T = SubscriptionResponse;
+  return make_record(
+      tag,
       {.name = "Subscription",
        .description = "The receiver of messages about selected changes",
        .example = R"({"name": "shop-team", "environment": "prod",
@@ -87,43 +87,43 @@ Record describe(Of<ShownSubscription> of) {
       member<&T::environment>("environment", "Only changes in this environment; empty: in all"),
       member<&T::application>("application", "Only changes of this application; empty: of all"),
       member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").schema(kEventGroups),
-      member<&T::form>("form", "The kind of receiver, which defines the form of messages")
-          .as(with_schema<std::string, message_form_schema>()),
-      member<&T::language>("language").as(with_schema<std::string, message_language_schema>()),
-      member<&T::shows_values>(
+      member<&T::receiver_type>("form", "The kind of receiver, which defines the form of messages")
+          .with_codec(codec_with_schema<std::string, receiver_type_schema>()),
+      member<&T::language>("language").with_codec(codec_with_schema<std::string, message_language_schema>()),
+      member<&T::include_values>(
           "values",
           "Whether messages contain the values of changed keys, except secret ones; otherwise only their names"),
       member<&T::address>("address", "The address, without parts that can be secret"),
       member<&T::is_signed>("signed", "Whether messages are signed"), member<&T::created_by>("created_by"),
-      member<&T::created>("created"),
+      member<&T::created_at>("created"),
       member<&T::paused>("paused",
                          "Present while no messages are sent because the user who set the address is disabled, deleted "
                          "or no longer an administrator of its scope. A PUT resumes the subscription.")
-          .if_set(),
-      member<&T::failing>("failing", "Present while the receiver does not accept messages"));
+          .omit_empty(),
+      member<&T::failure>("failing", "Present while the receiver does not accept messages"));
 }
 
-Record describe(Of<SubscriptionName> of) {
-  using T = SubscriptionName;
-  return record(of, {}, subscription_in_path<&T::name>());
+RecordDescriptor describe(TypeTag<SubscriptionRef> tag) {
+  using T = SubscriptionRef;
+  return make_record(tag, {}, subscription_path_param<&T::name>());
 }
 
-Record describe(Of<SubscriptionChange> of) {
-  using T = SubscriptionChange;
-  return record(
-      of,
+RecordDescriptor describe(TypeTag<PutSubscriptionRequest> tag) {
+  using T = PutSubscriptionRequest;
+  return make_record(
+      tag,
       {.name = "SubscriptionChange",
        .description = "Absent members stay unchanged. A new subscription needs an address.",
        .example = R"({"environment": "prod", "application": "order-service",
                    "events": ["publish", "delete", "rollback"], "form": "slack",
                    "address": "https://hooks.slack.com/services/T0/B0/x"})"},
-      subscription_in_path<&T::name>(),
+      subscription_path_param<&T::name>(),
       member<&T::environment>("environment", "Only changes in this environment; empty: in all"),
       member<&T::application>("application", "Only changes of this application; empty: of all"),
       member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").schema(kEventGroups),
-      member<&T::form>("form", "The kind of receiver, which defines the form of messages"),
+      member<&T::receiver_type>("form", "The kind of receiver, which defines the form of messages"),
       member<&T::language>("language"),
-      member<&T::shows_values>(
+      member<&T::include_values>(
           "values",
           "Whether messages contain the values of changed keys, except secret ones; otherwise only their names"),
       member<&T::address>("address",
@@ -133,37 +133,37 @@ Record describe(Of<SubscriptionChange> of) {
                          "feishu: the secret in the robot's security settings. Other forms have no secret."));
 }
 
-Record describe(Of<ChangedSubscription> of) {
-  using T = ChangedSubscription;
-  return record(of,
+RecordDescriptor describe(TypeTag<PutSubscriptionResponse> tag) {
+  using T = PutSubscriptionResponse;
+  return make_record(tag,
                 {.name = "ChangedSubscription",
                  .description = "A subscription; with its secret if it was just created",
-                 .example = record_of<ShownSubscription>().about.example},
-                base<ShownSubscription>(of),
-                member<&T::secret>("secret", "The secret with which messages are signed; shown only once").if_set());
+                 .example = get_descriptor<SubscriptionResponse>().metadata.example},
+                base_fields<SubscriptionResponse>(tag),
+                member<&T::secret>("secret", "The secret with which messages are signed; shown only once").omit_empty());
 }
 
-Record describe(Of<TestedSubscription> of) {
-  using T = TestedSubscription;
-  return record(of,
+RecordDescriptor describe(TypeTag<TestSubscriptionResponse> tag) {
+  using T = TestSubscriptionResponse;
+  return make_record(tag,
                 {.name = "TestedSubscription",
                  .description = "The response of the receiver",
                  .example = R"({"accepted": true, "status": 200, "duration_ms": 180, "answer": "ok"})"},
                 member<&T::accepted>("accepted"), member<&T::status>("status", "0: no response"),
-                member<&T::took>("duration_ms"), member<&T::answer>("answer"));
+                member<&T::duration>("duration_ms"), member<&T::response>("answer"));
 }
 
-Record describe(Of<DeliveryFilter> of) {
-  using T = DeliveryFilter;
-  return record(of, {}, flat<&T::subscription>(),
-                in_query<&T::state>("state", "Only messages in this state", R"("failed")"), flat<&T::page>());
+RecordDescriptor describe(TypeTag<ListDeliveriesRequest> tag) {
+  using T = ListDeliveriesRequest;
+  return make_record(tag, {}, flattened_member<&T::subscription>(),
+                query_param<&T::state>("state", "Only messages in this state", R"("failed")"), flattened_member<&T::page>());
 }
 
-Record describe(Of<RetriedDeliveries> of) {
-  using T = RetriedDeliveries;
-  return checked_by<T, check_delivery_ids>(
-      record(of, {.name = "RetriedDeliveries", .example = R"({"deliveries": [4711]})"}, flat<&T::subscription>(),
-             member<&T::deliveries>("deliveries", "The IDs of the messages; absent: all failed messages").if_set()));
+RecordDescriptor describe(TypeTag<RetryDeliveriesRequest> tag) {
+  using T = RetryDeliveriesRequest;
+  return with_validator<T, validate_delivery_ids>(
+      make_record(tag, {.name = "RetriedDeliveries", .example = R"({"deliveries": [4711]})"}, flattened_member<&T::subscription>(),
+             member<&T::delivery_ids>("deliveries", "The IDs of the messages; absent: all failed messages").omit_empty()));
 }
 
 }  // namespace cc::contract

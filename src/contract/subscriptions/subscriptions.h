@@ -12,94 +12,94 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<MessageForm>);
-const Type& type_of(Of<Language>);
-const Type& type_of(Of<Delivery::State>);
-Record describe(Of<Subscription::Failure>);
-Record describe(Of<Delivery>);
+const Codec& get_codec(TypeTag<ReceiverType>);
+const Codec& get_codec(TypeTag<Language>);
+const Codec& get_codec(TypeTag<Delivery::State>);
+RecordDescriptor describe(TypeTag<Subscription::Failure>);
+RecordDescriptor describe(TypeTag<Delivery>);
 
 // A subscription as callers see it: without its secret, and without the parts of its address that can be secret.
-struct ShownSubscription {
+struct SubscriptionResponse {
   std::string name{}, environment{}, application{};
   std::vector<std::string> events{};
-  std::string form{}, language{};  // words, since a newer server may have more
-  bool shows_values = true;
+  std::string receiver_type{}, language{};  // words, since a newer server may have more
+  bool include_values = true;
   std::string address{};
   bool is_signed = false;
   std::string created_by{};
-  Wall created{};
+  Timestamp created_at{};
   bool paused = false;
-  std::optional<Subscription::Failure> failing{};
+  std::optional<Subscription::Failure> failure{};
 };
-Record describe(Of<ShownSubscription>);
+RecordDescriptor describe(TypeTag<SubscriptionResponse>);
 
-struct SubscriptionName {
+struct SubscriptionRef {
   std::string name;
 };
-Record describe(Of<SubscriptionName>);
+RecordDescriptor describe(TypeTag<SubscriptionRef>);
 
 // Absent members stay unchanged; a new subscription gets the defaults.
-struct SubscriptionChange {
+struct PutSubscriptionRequest {
   std::string name{};
   std::optional<std::string> environment{}, application{};  // "": all
   std::optional<std::vector<std::string>> events{};
-  std::optional<MessageForm> form{};
+  std::optional<ReceiverType> receiver_type{};
   std::optional<Language> language{};
-  std::optional<bool> shows_values{};
+  std::optional<bool> include_values{};
   std::optional<std::string> address{}, secret{};
 };
-Record describe(Of<SubscriptionChange>);
+RecordDescriptor describe(TypeTag<PutSubscriptionRequest>);
 
-struct ChangedSubscription : ShownSubscription {
+struct PutSubscriptionResponse : SubscriptionResponse {
   std::string secret{};  // only of a new subscription
 };
-Record describe(Of<ChangedSubscription>);
+RecordDescriptor describe(TypeTag<PutSubscriptionResponse>);
 
-struct TestedSubscription {
+struct TestSubscriptionResponse {
   bool accepted = false;
   unsigned status = 0;  // 0: no response
-  std::chrono::milliseconds took{0};
-  std::string answer{};
+  std::chrono::milliseconds duration{0};
+  std::string response{};
 };
-Record describe(Of<TestedSubscription>);
+RecordDescriptor describe(TypeTag<TestSubscriptionResponse>);
 
-struct DeliveryFilter {
-  SubscriptionName subscription;
+struct ListDeliveriesRequest {
+  SubscriptionRef subscription;
   std::optional<Delivery::State> state{};
   PageRequest page{};
 };
-Record describe(Of<DeliveryFilter>);
+RecordDescriptor describe(TypeTag<ListDeliveriesRequest>);
 
-struct RetriedDeliveries {
-  SubscriptionName subscription;
-  std::vector<std::uint64_t> deliveries;  // none: all failed ones, and the one that is failing now
+struct RetryDeliveriesRequest {
+  SubscriptionRef subscription;
+  std::vector<std::uint64_t> delivery_ids;  // none: all failed ones, and the one that is failing now
 };
-Record describe(Of<RetriedDeliveries>);
+RecordDescriptor describe(TypeTag<RetryDeliveriesRequest>);
 
-inline constexpr Operation<PageRequest, Page<ShownSubscription>> kListSubscriptions{
+inline constexpr Operation<PageRequest, Page<SubscriptionResponse>> kListSubscriptions{
     {.path = "/v1/notifications/subscriptions",
      .id = "listSubscriptions",
      .tag = "Notifications",
      .summary = "List subscriptions",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The subscriptions that the caller may manage, by name"}}}}};
 
-inline constexpr Operation<SubscriptionName, ShownSubscription> kReadSubscription{
+inline constexpr Operation<SubscriptionRef, SubscriptionResponse> kReadSubscription{
     {.path = "/v1/notifications/subscriptions/{subscription}",
      .id = "readSubscription",
      .tag = "Notifications",
      .summary = "Read a subscription",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "The subscription"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<SubscriptionChange, ChangedSubscription> kPutSubscription{
+inline constexpr Operation<PutSubscriptionRequest, PutSubscriptionResponse> kPutSubscription{
     {.method = Method::put,
      .path = "/v1/notifications/subscriptions/{subscription}",
      .id = "putSubscription",
      .tag = "Notifications",
      .summary = "Create or change a subscription",
-     .accepts = kChange,
+     .features = kMutation,
      .successes = {{{200, "The subscription was changed"},
                     {201,
                      "The subscription was created",
@@ -108,45 +108,45 @@ inline constexpr Operation<SubscriptionChange, ChangedSubscription> kPutSubscrip
           "events": ["publish", "delete", "rollback"], "form": "webhook", "language": "en", "values": true,
           "address": "https://example.com/…", "signed": true, "created_by": "admin",
           "created": "2026-01-02T03:04:05.678Z", "secret": "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"})"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<SubscriptionName, Removed> kDeleteSubscription{
+inline constexpr Operation<SubscriptionRef, DeleteResponse> kDeleteSubscription{
     {.method = Method::delete_,
      .path = "/v1/notifications/subscriptions/{subscription}",
      .id = "deleteSubscription",
      .tag = "Notifications",
      .summary = "Delete a subscription",
-     .accepts = kChange,
+     .features = kMutation,
      .successes =
          {{{200, "The subscription and its deliveries were deleted", {}, R"({"name": "shop-team", "revision": 50})"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<SubscriptionName, TestedSubscription> kTestSubscription{
+inline constexpr Operation<SubscriptionRef, TestSubscriptionResponse> kTestSubscription{
     {.method = Method::post,
      .path = "/v1/notifications/subscriptions/{subscription}/test",
      .id = "testSubscription",
      .tag = "Notifications",
      .summary = "Send a test message",
      .successes = {{{200, "The result"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<DeliveryFilter, Page<Delivery>> kListDeliveries{
+inline constexpr Operation<ListDeliveriesRequest, Page<Delivery>> kListDeliveries{
     {.path = "/v1/notifications/subscriptions/{subscription}/deliveries",
      .id = "listDeliveries",
      .tag = "Notifications",
      .summary = "List the messages of a subscription",
-     .accepts = kConsistency,
+     .features = kConsistency,
      .successes = {{{200, "Latest first: several hundred delivered and several hundred failed messages"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
-inline constexpr Operation<RetriedDeliveries, Removed> kRetryDeliveries{
+inline constexpr Operation<RetryDeliveriesRequest, DeleteResponse> kRetryDeliveries{
     {.method = Method::post,
      .path = "/v1/notifications/subscriptions/{subscription}/retry",
      .id = "retryDeliveries",
      .tag = "Notifications",
      .summary = "Send messages again",
-     .accepts = kIdempotencyKey,
+     .features = kIdempotencyKey,
      .successes = {{{200, "The messages will be sent soon", {}, R"({"name": "shop-team", "revision": 51})"}}},
-     .further_errors = {404}}};
+     .extra_errors = {404}}};
 
 }  // namespace cc::contract

@@ -34,37 +34,37 @@ class Diff {
 
    private:
     const Diff* diff_;
-    std::size_t old_at_ = 0, new_at_ = 0, old_lines_ = 0, new_lines_ = 0;
+    std::size_t old_offset_ = 0, new_offset_ = 0, old_lines_ = 0, new_lines_ = 0;
   };
 
  private:
-  bool keeps(const std::vector<bool>& middle, std::size_t line) const;
+  bool is_unchanged(const std::vector<bool>& middle, std::size_t line) const;
 
   std::string_view before_, after_;
-  std::size_t head_ = 0;  // number of equal lines at the start
+  std::size_t common_prefix_lines_ = 0;  // number of equal lines at the start
   // For the lines after them, up to the last difference: whether the line is unchanged.
-  std::vector<bool> in_old_, in_new_;
+  std::vector<bool> old_unchanged_, new_unchanged_;
 };
 
 // Calls `visit` for each line in order: a list of all lines would take many times the memory of the texts.
-void diff_lines(std::string_view before, std::string_view after, const std::function<void(const DiffLine&)>& each);
+void for_each_diff_line(std::string_view before, std::string_view after, const std::function<void(const DiffLine&)>& visit);
 
 // A diff in the format of `diff -u`, with "\ No newline at end of file", in chunks; empty if the texts are equal.
 class UnifiedDiff {
  public:
-  UnifiedDiff(const Diff& diff, std::string_view before_name, std::string_view after_name, std::size_t context = 3);
-  // Appends lines until `out` has at least `enough` bytes; returns false at the end.
-  bool next(std::string& out, std::size_t enough);
+  UnifiedDiff(const Diff& diff, std::string_view before_name, std::string_view after_name, std::size_t context_lines = 3);
+  // Appends lines until `out` has at least `min_bytes` bytes; returns false at the end.
+  bool next(std::string& out, std::size_t min_bytes);
 
  private:
   bool begin_hunk(std::string& out);
 
-  std::string head_;  // the file header, until it was returned
-  std::size_t context_;
-  Diff::Cursor at_, end_;  // begin and end of the current hunk
+  std::string header_;  // the file header, until it was returned
+  std::size_t context_lines_;
+  Diff::Cursor cursor_, hunk_end_;  // begin and end of the current hunk
 };
 
 std::string unified_diff(std::string_view before, std::string_view after, std::string_view before_name,
-                         std::string_view after_name, std::size_t context = 3);
+                         std::string_view after_name, std::size_t context_lines = 3);
 
 }  // namespace cc

@@ -13,7 +13,7 @@ using Kind = DiffLine::Kind;
 
 std::vector<DiffLine> all_lines(std::string_view before, std::string_view after) {
   std::vector<DiffLine> lines;
-  diff_lines(before, after, [&](const DiffLine& line) { lines.push_back(line); });
+  for_each_diff_line(before, after, [&](const DiffLine& line) { lines.push_back(line); });
   return lines;
 }
 

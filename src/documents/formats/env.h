@@ -25,17 +25,17 @@ struct EnvVariable {
 };
 
 // In their order; a name can be repeated. requires: `content` passes check_format(), and has no byte order mark
-std::vector<EnvVariable> env_variables(std::string_view content);
+std::vector<EnvVariable> parse_env_variables(std::string_view content);
 
-// The default format of a new config: format_of_name(), but text for a file of env that has another syntax, such as a
+// The default format of a new config: format_from_extension(), but text for a file of env that has another syntax, such as a
 // script.
-Format format_of_new_config(std::string_view name, std::string_view content);
+Format detect_format(std::string_view name, std::string_view content);
 
 // Whether a file can have a variable with this name: letters and digits of ASCII, `_`, `.` and `-`.
-bool is_env_name(std::string_view name);
+bool is_valid_env_name(std::string_view name);
 // A value in double quotes.
-std::string quoted_env_value(std::string_view value);
+std::string quote_env_value(std::string_view value);
 // A value as most readers understand it: without quotes if it can be, otherwise in single quotes if it can be.
-std::string env_notation(std::string_view value);
+std::string format_env_value(std::string_view value);
 
 }  // namespace cc

@@ -11,20 +11,20 @@ namespace cc {
 
 // Of one node and all below it, without the keys above it.
 struct FlatSize {
-  static constexpr std::uint64_t kPerKey = 72;  // bytes, apart from the texts
-  static constexpr std::size_t kIndex = 5;      // the usual length of "[123]"
+  static constexpr std::uint64_t kBytesPerKey = 72;  // bytes, apart from the texts
+  static constexpr std::size_t kIndexLength = 5;      // the usual length of "[123]"
 
-  std::uint64_t keys = 1, bytes = kPerKey;
+  std::uint64_t keys = 1, bytes = kBytesPerKey;
 
-  // `name`: the length of the item's key in this collection, or kIndex.
-  void add(std::size_t name, const FlatSize& item) {
+  // `key_length`: the length of the item's key in this collection, or kIndexLength.
+  void add(std::size_t key_length, const FlatSize& item) {
     keys += item.keys;
-    bytes += item.bytes + (name + 1) * item.keys;
+    bytes += item.bytes + (key_length + 1) * item.keys;
   }
 };
 
 // False if the text has no alias of YAML.
-constexpr bool may_have_aliases(std::string_view content) noexcept {
+constexpr bool might_have_aliases(std::string_view content) noexcept {
   return content.contains('&') && content.contains('*');
 }
 

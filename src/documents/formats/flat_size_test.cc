@@ -26,7 +26,7 @@ FormattedTexts lists_below_a_long_key(std::size_t length, std::size_t items) {
 }
 
 // Each level repeats the one before nine times.
-std::string levels_of_aliases(int levels) {
+std::string nested_aliases(int levels) {
   std::string text = "l0: &l0 [1" + repeat(",1", 8) + "]\n";
   for (int i = 1; i < levels; ++i) {
     const std::string name = "l" + std::to_string(i), alias = "*l" + std::to_string(i - 1);
@@ -37,29 +37,29 @@ std::string levels_of_aliases(int levels) {
 
 TEST(FlatSize, IsLimitedInEachFormat) {
   FormattedTexts refused = lists_below_a_long_key(1000, 17'000);
-  refused.emplace_back(Format::yaml, levels_of_aliases(6));
-  refused.emplace_back(Format::yaml, repeat("---\n" + levels_of_aliases(5), 3));
-  refused.emplace_back(Format::yaml, levels_of_aliases(5) + "set: !!set\n  ? [" + repeat("*l4,", 8) + "*l4]\n");
+  refused.emplace_back(Format::yaml, nested_aliases(6));
+  refused.emplace_back(Format::yaml, repeat("---\n" + nested_aliases(5), 3));
+  refused.emplace_back(Format::yaml, nested_aliases(5) + "set: !!set\n  ? [" + repeat("*l4,", 8) + "*l4]\n");
   for (const auto& [format, text] : refused)
-    EXPECT_THAT(verdict(format, text), HasReason("flat_size_too_large", {{"limit", "16 MiB"}})) << to_string(format);
+    EXPECT_THAT(format_check_result(format, text), HasReason("flat_size_too_large", {{"limit", "16 MiB"}})) << to_string(format);
   for (const auto& [format, text] : lists_below_a_long_key(1000, 15'000))
-    EXPECT_EQ(verdict(format, text), "accepted") << to_string(format);
+    EXPECT_EQ(format_check_result(format, text), "accepted") << to_string(format);
 }
 
 TEST(FlatSize, MayGrowWithALargerText) {
   const std::string text = lists_below_a_long_key(1000, 17'000)[1].second;
-  EXPECT_EQ(verdict(Format::json, text + std::string(2u << 20, ' ')), "accepted");
+  EXPECT_EQ(format_check_result(Format::json, text + std::string(2u << 20, ' ')), "accepted");
 }
 
 TEST(FlatSize, MakesTheCostOfParsingFollowTheMemoryOfTheKeys) {
   FormattedTexts texts = lists_below_a_long_key(500, 1000);
-  texts.emplace_back(Format::yaml, levels_of_aliases(4));
+  texts.emplace_back(Format::yaml, nested_aliases(4));
   for (const auto& [format, text] : texts) {
     const FlatDocuments documents = flatten(format, text).value();
     std::uint64_t memory = 0;
-    for (const FlatKey& each : documents.front().keys)
-      memory += sizeof(FlatKey) + each.key.size() + each.value.size();
-    const std::uint64_t counted = 16 * parsing_cost(format, text, text.size());
+    for (const FlatKey& entry : documents.front().keys)
+      memory += sizeof(FlatKey) + entry.key.size() + entry.value.size();
+    const std::uint64_t counted = 16 * estimate_parse_cost(format, text, text.size());
     EXPECT_GE(counted, memory) << to_string(format);
     EXPECT_LE(counted, memory * 3 / 2) << to_string(format);
   }
@@ -67,9 +67,9 @@ TEST(FlatSize, MakesTheCostOfParsingFollowTheMemoryOfTheKeys) {
 
 TEST(FlatSize, LeavesTheCostOfAnOrdinaryDocumentAtItsSize) {
   const std::string text = "server:\n  port: 8080\n  hosts: [alpha.example.com, beta.example.com]\n";
-  EXPECT_EQ(parsing_cost(Format::yaml, text, text.size()), text.size());
-  EXPECT_TRUE(is_quick_to_parse(text));
-  EXPECT_FALSE(is_quick_to_parse(levels_of_aliases(2)));
+  EXPECT_EQ(estimate_parse_cost(Format::yaml, text, text.size()), text.size());
+  EXPECT_TRUE(is_cheap_to_parse(text));
+  EXPECT_FALSE(is_cheap_to_parse(nested_aliases(2)));
 }
 
 }  // namespace

@@ -28,9 +28,9 @@ Result<> check_format(Format format, std::string_view content);
 
 // The work and memory of parsing, for all budgets: the size of an ordinary text that costs as much. That is more than
 // the size of `content` if it expands. Parses it, unless it is larger than `limit`.
-std::uint64_t parsing_cost(Format format, std::string_view content, std::uint64_t limit);
+std::uint64_t estimate_parse_cost(Format format, std::string_view content, std::uint64_t limit);
 // Whether an I/O thread may parse it in any format: it is short, and has no aliases.
-bool is_quick_to_parse(std::string_view content) noexcept;
+bool is_cheap_to_parse(std::string_view content) noexcept;
 
 // Valid JSON except for comments and trailing commas. Some readers accept these: .NET, TypeScript, VS Code.
 bool is_json_with_comments(std::string_view content);

@@ -8,7 +8,7 @@
 
 namespace cc {
 
-Position position_of(std::string_view content, std::size_t offset) {
+Position offset_to_position(std::string_view content, std::size_t offset) {
   offset = std::min(offset, content.size());
   Position position;
   for (std::size_t i = 0; i < offset; ++i) {
@@ -30,12 +30,12 @@ std::string_view character_at(std::string_view content, std::size_t offset) {
   return content.substr(offset, end - offset);
 }
 
-Phrase duplicate_key(std::string_view content, std::string_view key, std::size_t first_offset) {
-  return errors::SyntaxDuplicateKey{.key = key, .first_line = position_of(content, first_offset).line};
+LocalizedMessage duplicate_key_error(std::string_view content, std::string_view key, std::size_t first_offset) {
+  return errors::SyntaxDuplicateKey{.key = key, .first_line = offset_to_position(content, first_offset).line};
 }
 
-Phrase too_deep() {
-  return errors::SyntaxTooDeep{.limit = kDeepest};
+LocalizedMessage too_deep_error() {
+  return errors::SyntaxTooDeep{.limit = kMaxNestingDepth};
 }
 
 std::size_t find_control_character(std::string_view content) {
@@ -46,7 +46,7 @@ std::size_t find_control_character(std::string_view content) {
   return found == content.end() ? std::string_view::npos : static_cast<std::size_t>(found - content.begin());
 }
 
-Phrase control_character(char c) {
+LocalizedMessage control_character_error(char c) {
   return errors::SyntaxControlCharacter{.code_point = fmt::format("{:04X}", static_cast<unsigned char>(c))};
 }
 

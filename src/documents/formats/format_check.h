@@ -1,5 +1,5 @@
 // One checker per format, for format.cc only, and their error messages. The input is valid UTF-8 without its byte order
-// mark. The result has the offset of the first error. For any input, no checker recurses deeper than kDeepest or takes
+// mark. The result has the offset of the first error. For any input, no checker recurses deeper than kMaxNestingDepth or takes
 // more than O(n log n) time.
 #pragma once
 
@@ -14,39 +14,39 @@ namespace cc {
 
 class YamlVisitor;
 
-inline constexpr std::size_t kDeepest = 100;  // levels of nesting
+inline constexpr std::size_t kMaxNestingDepth = 100;  // levels of nesting
 
 struct SyntaxError {
   std::size_t offset = 0;  // in bytes; content.size() means "at the end"
-  Phrase problem;
+  LocalizedMessage problem;
 };
 using SyntaxResult = std::optional<SyntaxError>;
 
-// They set `flat` for a valid content. It may lack the texts of values that are written only once.
-SyntaxResult check_properties(std::string_view content, FlatSize& flat);
-SyntaxResult check_yaml(std::string_view content, FlatSize& flat, YamlVisitor* nodes = nullptr);
-SyntaxResult check_json(std::string_view content, FlatSize& flat, bool with_comments = false);  // and trailing commas
-SyntaxResult check_toml(std::string_view content, FlatSize& flat);
-SyntaxResult check_env(std::string_view content, FlatSize& flat);
+// They set `flat_size` for a valid content. It may lack the texts of values that are written only once.
+SyntaxResult check_properties(std::string_view content, FlatSize& flat_size);
+SyntaxResult check_yaml(std::string_view content, FlatSize& flat_size, YamlVisitor* visitor = nullptr);
+SyntaxResult check_json(std::string_view content, FlatSize& flat_size, bool allow_comments = false);  // and trailing commas
+SyntaxResult check_toml(std::string_view content, FlatSize& flat_size);
+SyntaxResult check_env(std::string_view content, FlatSize& flat_size);
 SyntaxResult check_xml(std::string_view content);
 
 // Counted from 1, columns in code points. A line ends with \n, \r\n or \r.
 struct Position {
   std::size_t line = 1, column = 1;
 };
-Position position_of(std::string_view content, std::size_t offset);
+Position offset_to_position(std::string_view content, std::size_t offset);
 
 // All bytes of the character that begins at `offset`; empty at the end.
 std::string_view character_at(std::string_view content, std::size_t offset);
 
 // `duplicate key "port" (first on line 1)`
-Phrase duplicate_key(std::string_view content, std::string_view key, std::size_t first_offset);
+LocalizedMessage duplicate_key_error(std::string_view content, std::string_view key, std::size_t first_offset);
 
 // "deeper than 100 levels of nesting"
-Phrase too_deep();
+LocalizedMessage too_deep_error();
 
 // Offset of the first control character except tab, \n and \r; npos if there is none.
 std::size_t find_control_character(std::string_view content);
-Phrase control_character(char c);
+LocalizedMessage control_character_error(char c);
 
 }  // namespace cc

@@ -54,7 +54,7 @@ TEST(EnvFormat, RefusesWhatReadersWouldGuess) {
 TEST(EnvFormat, WritesEachValueSoThatItIsReadBack) {
   for (const std::string value :
        {"", "plain", " blank ", "#", "a #b", "it's", "\"", "$HOME", "a\\", "a\r\nb", "`", "订单"}) {
-    EXPECT_EQ(variables_in_env("A=" + env_notation(value)), (FlatKeys{{"A", value}}));
+    EXPECT_EQ(variables_in_env("A=" + format_env_value(value)), (FlatKeys{{"A", value}}));
     EXPECT_EQ(variables_in_env(set_value(Format::env, "A= # why\nB=2", "A", value).value()),
               (FlatKeys{{"A", value}, {"B", "2"}}));
   }

@@ -16,7 +16,7 @@ namespace {
 namespace json = boost::json;
 
 // The parser reports keys without their positions: this counts the keys, and finds a rejected one by its number.
-class Keys {
+class JsonCheckHandler {
  public:
   static constexpr std::size_t max_object_size = SIZE_MAX;
   static constexpr std::size_t max_array_size = SIZE_MAX;
@@ -29,15 +29,15 @@ class Keys {
   };
   std::optional<Duplicate> duplicate;
 
-  FlatSize flat;  // of the document, when it is complete
+  FlatSize flat_size;  // of the document, when it is complete
 
   bool on_object_begin(json::error_code&) {
-    open_.emplace_back();
+    open_objects_.emplace_back();
     collections_.emplace_back();
     return true;
   }
   bool on_object_end(std::size_t, json::error_code&) {
-    open_.pop_back();
+    open_objects_.pop_back();
     return end_collection();
   }
   bool on_key_part(json::string_view part, std::size_t, json::error_code&) {
@@ -47,7 +47,7 @@ class Keys {
   bool on_key(json::string_view part, std::size_t, json::error_code& error) {
     key_.append(part.data(), part.size());
     collections_.back().key_size = key_.size();
-    const auto [seen, is_new] = open_.back().try_emplace(std::move(key_), count_);
+    const auto [seen, is_new] = open_objects_.back().try_emplace(std::move(key_), count_);
     key_.clear();
     if (!is_new) {
       duplicate = Duplicate{seen->first, seen->second, count_};
@@ -77,37 +77,37 @@ class Keys {
 
  private:
   struct Collection {
-    FlatSize flat;
-    std::size_t key_size = FlatSize::kIndex;  // of the next value
+    FlatSize flat_size;
+    std::size_t key_size = FlatSize::kIndexLength;  // of the next value
   };
 
   bool add_value(const FlatSize& value) {
     if (collections_.empty()) {
-      flat = value;
+      flat_size = value;
     } else {
-      collections_.back().flat.add(collections_.back().key_size, value);
+      collections_.back().flat_size.add(collections_.back().key_size, value);
     }
     return true;
   }
   bool end_collection() {
-    const FlatSize closed = collections_.back().flat;
+    const FlatSize closed = collections_.back().flat_size;
     collections_.pop_back();
     return add_value(closed);
   }
 
   std::vector<Collection> collections_;                                // the open ones
-  std::vector<std::map<std::string, std::size_t, std::less<>>> open_;  // per object: key → its number
+  std::vector<std::map<std::string, std::size_t, std::less<>>> open_objects_;  // per object: key → its number
   std::string key_;
   std::size_t count_ = 0;
 };
 
 // requires: the content is well-formed up to the end of that key.
-std::size_t offset_of_key(std::string_view content, std::size_t number) {
-  for (std::size_t at = content.find('"'); at != std::string_view::npos; at = content.find('"', at)) {
-    const std::size_t start = at;
-    at = find_end_of_quoted(content, at);
-    if (at == std::string_view::npos) return start;
-    const std::size_t after = content.find_first_not_of(" \t\r\n", at);
+std::size_t find_key_offset(std::string_view content, std::size_t number) {
+  for (std::size_t pos = content.find('"'); pos != std::string_view::npos; pos = content.find('"', pos)) {
+    const std::size_t start = pos;
+    pos = find_quoted_end(content, pos);
+    if (pos == std::string_view::npos) return start;
+    const std::size_t after = content.find_first_not_of(" \t\r\n", pos);
     // The last key reported by the parser may be followed by something other than a colon.
     if (number == 0 && (after == std::string_view::npos || content[after] == ':')) return start;
     if (after != std::string_view::npos && content[after] == ':') --number;
@@ -115,10 +115,10 @@ std::size_t offset_of_key(std::string_view content, std::size_t number) {
   return content.size();
 }
 
-Phrase json_problem(std::string_view content, std::size_t at, const json::error_code& error) {
-  const char found = at < content.size() ? content[at] : '\0';
-  const std::size_t before = content.substr(0, at).find_last_not_of(" \t\r\n");
-  if (error == json::error::too_deep) return too_deep();
+LocalizedMessage describe_json_error(std::string_view content, std::size_t pos, const json::error_code& error) {
+  const char found = pos < content.size() ? content[pos] : '\0';
+  const std::size_t before = content.substr(0, pos).find_last_not_of(" \t\r\n");
+  if (error == json::error::too_deep) return too_deep_error();
   if (error == json::error::incomplete) return errors::JsonIncomplete{};
   if (error == json::error::extra_data) return errors::JsonTextAfterEnd{};
   if (error == json::error::syntax) {
@@ -128,31 +128,31 @@ Phrase json_problem(std::string_view content, std::size_t at, const json::error_
     if (found == '/' || found == '#') return errors::JsonComment{};
     if (found == '\'') return errors::JsonSingleQuotes{};
   }
-  if (error == json::error::syntax) return errors::JsonUnexpectedCharacter{.found = character_at(content, at)};
-  return errors::JsonInvalidToken{.text = error.message(), .found = character_at(content, at)};
+  if (error == json::error::syntax) return errors::JsonUnexpectedCharacter{.found = character_at(content, pos)};
+  return errors::JsonInvalidToken{.text = error.message(), .found = character_at(content, pos)};
 }
 
 }  // namespace
 
-SyntaxResult check_json(std::string_view content, FlatSize& flat, bool with_comments) {
+SyntaxResult check_json(std::string_view content, FlatSize& flat_size, bool allow_comments) {
   if (content.find_first_not_of(" \t\r\n") == std::string_view::npos) {
     return SyntaxError{content.size(), errors::JsonEmpty{}};
   }
   json::parse_options options;
-  options.max_depth = kDeepest;
-  options.allow_comments = with_comments;
-  options.allow_trailing_commas = with_comments;
-  json::basic_parser<Keys> parser(options);
+  options.max_depth = kMaxNestingDepth;
+  options.allow_comments = allow_comments;
+  options.allow_trailing_commas = allow_comments;
+  json::basic_parser<JsonCheckHandler> parser(options);
   json::error_code error;
-  std::size_t at = parser.write_some(false, content.data(), content.size(), error);
+  std::size_t pos = parser.write_some(false, content.data(), content.size(), error);
   if (const auto& duplicate = parser.handler().duplicate) {
-    const std::size_t first = offset_of_key(content, duplicate->first);
-    return SyntaxError{offset_of_key(content, duplicate->second), duplicate_key(content, duplicate->key, first)};
+    const std::size_t first = find_key_offset(content, duplicate->first);
+    return SyntaxError{find_key_offset(content, duplicate->second), duplicate_key_error(content, duplicate->key, first)};
   }
-  if (!error && at < content.size()) error = json::error::extra_data;
-  if (error == json::error::extra_data) at = content.find_first_not_of(" \t\r\n", at);
-  if (error) return SyntaxError{at, json_problem(content, at, error)};
-  flat = parser.handler().flat;
+  if (!error && pos < content.size()) error = json::error::extra_data;
+  if (error == json::error::extra_data) pos = content.find_first_not_of(" \t\r\n", pos);
+  if (error) return SyntaxError{pos, describe_json_error(content, pos, error)};
+  flat_size = parser.handler().flat_size;
   return std::nullopt;
 }
 

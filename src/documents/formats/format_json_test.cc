@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string json(std::string_view content) {
-  return verdict(Format::json, content);
+  return format_check_result(Format::json, content);
 }
 
 TEST(CheckJson, AcceptsEveryKindOfValueAtTheTopLevel) {

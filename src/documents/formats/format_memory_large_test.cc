@@ -48,14 +48,14 @@ namespace {
 constexpr std::size_t kMebibyte = 1024 * 1024;
 
 // Concatenates pieces up to one mebibyte; each is generated from its number.
-std::string pieces(const std::function<std::string(std::size_t)>& piece) {
+std::string chunks(const std::function<std::string(std::size_t)>& chunk) {
   std::string all;
   for (std::size_t i = 0; all.size() < kMebibyte - 64; ++i)
-    all += piece(i);
+    all += chunk(i);
   return all;
 }
-std::string pieces(std::string_view piece) {
-  return repeat(piece, (kMebibyte - 64) / piece.size());
+std::string chunks(std::string_view chunk) {
+  return repeat(chunk, (kMebibyte - 64) / chunk.size());
 }
 
 struct Case {
@@ -67,32 +67,32 @@ struct Case {
 std::vector<Case> cases() {
   const auto number = [](std::size_t i) { return std::to_string(i); };
   return {
-      {Format::yaml, "unclosed on one line", pieces("[")},
-      {Format::yaml, "unclosed, each on a line", pieces("[\n")},
-      {Format::yaml, "unclosed mappings", pieces("{\n")},
-      {Format::yaml, "unclosed, thousands on a line", pieces(repeat("[", 9'999) + "\n")},
-      {Format::yaml, "unclosed behind comments that close", pieces("[ # ]\n")},
-      {Format::yaml, "a long list", "[" + pieces("1,") + "1]"},
-      {Format::yaml, "a long list of lists", "[" + pieces("[],") + "1]"},
-      {Format::yaml, "a long list in a list", "[[" + pieces("1,") + "1]]"},
-      {Format::yaml, "a long list in an item", "- a\n- [" + pieces("1,\n ") + "1]"},
-      {Format::yaml, "a long mapping", "{" + pieces([&](std::size_t i) { return number(i) + ","; }) + "}"},
-      {Format::yaml, "a long mapping of pairs", "{" + pieces([&](std::size_t i) { return number(i) + ": ,"; }) + "}"},
-      {Format::yaml, "tags", pieces("!a ")},
-      {Format::yaml, "anchors", pieces([&](std::size_t i) { return "- &" + number(i) + " x\n"; })},
-      {Format::json, "keys", "{" + pieces([&](std::size_t i) { return "\"" + number(i) + "\":1,"; }) + "\"\":1}"},
-      {Format::toml, "inline tables", "a=[" + pieces("{a=1},") + "]"},
-      {Format::toml, "keys", pieces([&](std::size_t i) { return number(i) + "=1\n"; })},
-      {Format::properties, "keys", pieces([&](std::size_t i) { return number(i) + "=\n"; })},
+      {Format::yaml, "unclosed on one line", chunks("[")},
+      {Format::yaml, "unclosed, each on a line", chunks("[\n")},
+      {Format::yaml, "unclosed mappings", chunks("{\n")},
+      {Format::yaml, "unclosed, thousands on a line", chunks(repeat("[", 9'999) + "\n")},
+      {Format::yaml, "unclosed behind comments that close", chunks("[ # ]\n")},
+      {Format::yaml, "a long list", "[" + chunks("1,") + "1]"},
+      {Format::yaml, "a long list of lists", "[" + chunks("[],") + "1]"},
+      {Format::yaml, "a long list in a list", "[[" + chunks("1,") + "1]]"},
+      {Format::yaml, "a long list in an item", "- a\n- [" + chunks("1,\n ") + "1]"},
+      {Format::yaml, "a long mapping", "{" + chunks([&](std::size_t i) { return number(i) + ","; }) + "}"},
+      {Format::yaml, "a long mapping of pairs", "{" + chunks([&](std::size_t i) { return number(i) + ": ,"; }) + "}"},
+      {Format::yaml, "tags", chunks("!a ")},
+      {Format::yaml, "anchors", chunks([&](std::size_t i) { return "- &" + number(i) + " x\n"; })},
+      {Format::json, "keys", "{" + chunks([&](std::size_t i) { return "\"" + number(i) + "\":1,"; }) + "\"\":1}"},
+      {Format::toml, "inline tables", "a=[" + chunks("{a=1},") + "]"},
+      {Format::toml, "keys", chunks([&](std::size_t i) { return number(i) + "=1\n"; })},
+      {Format::properties, "keys", chunks([&](std::size_t i) { return number(i) + "=\n"; })},
   };
 }
 
 TEST(FormatMemory, IsLimitedForAnyMebibyteOfText) {
-  for (const Case& one : cases()) {
+  for (const Case& test_case : cases()) {
     const std::size_t before = allocated;
     peak = before;
-    static_cast<void>(check_format(one.format, one.content));
-    EXPECT_LE(peak - before, 80 * kMebibyte) << to_string(one.format) << ": " << one.name;
+    static_cast<void>(check_format(test_case.format, test_case.content));
+    EXPECT_LE(peak - before, 80 * kMebibyte) << to_string(test_case.format) << ": " << test_case.name;
     EXPECT_LE(allocated - std::min<std::size_t>(allocated, before), kMebibyte) << "it is given back";
   }
 }

@@ -9,7 +9,7 @@
 namespace cc {
 namespace {
 
-bool ends_line(char c) {
+bool is_line_terminator(char c) {
   return c == '\n' || c == '\r';
 }
 bool is_blank(char c) {
@@ -20,56 +20,56 @@ bool is_blank(char c) {
 // leading blanks.
 class LogicalLine {
  public:
-  LogicalLine(std::string_view content, std::size_t at) : content_(content), at_(at) { join(); }
-  bool done() const { return at_ >= content_.size() || ends_line(content_[at_]); }
-  char peek() const { return content_[at_]; }
-  std::size_t at() const { return at_; }
+  LogicalLine(std::string_view content, std::size_t pos) : content_(content), pos_(pos) { skip_continuations(); }
+  bool done() const { return pos_ >= content_.size() || is_line_terminator(content_[pos_]); }
+  char peek() const { return content_[pos_]; }
+  std::size_t pos() const { return pos_; }
 
   // Skips a backslash together with the character that it escapes, so that the second of two backslashes does not join
   // lines.
   void next() {
     const bool escapes = peek() == '\\';
-    ++at_;
-    if (escapes && !done()) ++at_;
-    join();
+    ++pos_;
+    if (escapes && !done()) ++pos_;
+    skip_continuations();
   }
 
  private:
-  void join() {
-    while (at_ + 1 < content_.size() && content_[at_] == '\\' && ends_line(content_[at_ + 1])) {
-      at_ += content_.substr(at_ + 1).starts_with("\r\n") ? 3 : 2;
-      while (at_ < content_.size() && is_blank(content_[at_]))
-        ++at_;
+  void skip_continuations() {
+    while (pos_ + 1 < content_.size() && content_[pos_] == '\\' && is_line_terminator(content_[pos_ + 1])) {
+      pos_ += content_.substr(pos_ + 1).starts_with("\r\n") ? 3 : 2;
+      while (pos_ < content_.size() && is_blank(content_[pos_]))
+        ++pos_;
     }
   }
 
   std::string_view content_;
-  std::size_t at_;
+  std::size_t pos_;
 };
 
 // `key[]=a,b` is a list, and each item repeats the key. An escape can stand for the bracket.
-void add_property(FlatSize& flat, std::string_view key, std::size_t commas) {
+void add_property(FlatSize& flat_size, std::string_view key, std::size_t commas) {
   const std::uint64_t items = key.ends_with(']') || key.contains('\\') ? commas + 1 : 1;
-  flat.add(key.size() + (items > 1 ? FlatSize::kIndex : 0), {.keys = items, .bytes = items * FlatSize::kPerKey});
+  flat_size.add(key.size() + (items > 1 ? FlatSize::kIndexLength : 0), {.keys = items, .bytes = items * FlatSize::kBytesPerKey});
 }
 
 }  // namespace
 
-SyntaxResult check_properties(std::string_view content, FlatSize& flat) {
-  std::size_t at = 0;
-  while (at < content.size()) {
-    while (at < content.size() && (is_blank(content[at]) || ends_line(content[at])))
-      ++at;
-    if (at == content.size()) break;
-    if (content[at] == '#' || content[at] == '!') {
-      while (at < content.size() && !ends_line(content[at]))
-        ++at;
+SyntaxResult check_properties(std::string_view content, FlatSize& flat_size) {
+  std::size_t pos = 0;
+  while (pos < content.size()) {
+    while (pos < content.size() && (is_blank(content[pos]) || is_line_terminator(content[pos])))
+      ++pos;
+    if (pos == content.size()) break;
+    if (content[pos] == '#' || content[pos] == '!') {
+      while (pos < content.size() && !is_line_terminator(content[pos]))
+        ++pos;
       continue;
     }
-    LogicalLine line(content, at);
+    LogicalLine line(content, pos);
     std::size_t end_of_key = std::string_view::npos, commas = 0;
     while (!line.done()) {
-      const std::size_t start = line.at();
+      const std::size_t start = line.pos();
       const char c = line.peek();
       if (c == '=' || c == ':' || is_blank(c)) end_of_key = std::min(end_of_key, start);
       if (c == ',') ++commas;
@@ -85,8 +85,8 @@ SyntaxResult check_properties(std::string_view content, FlatSize& flat) {
         line.next();
       }
     }
-    add_property(flat, content.substr(at, std::min(end_of_key, line.at()) - at), commas);
-    at = line.at();
+    add_property(flat_size, content.substr(pos, std::min(end_of_key, line.pos()) - pos), commas);
+    pos = line.pos();
   }
   return std::nullopt;
 }

@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string properties(std::string_view content) {
-  return verdict(Format::properties, content);
+  return format_check_result(Format::properties, content);
 }
 std::string malformed(std::size_t line, std::size_t column) {
   return error_at(line, column, errors::PropertiesMalformedEscape{});

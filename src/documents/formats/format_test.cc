@@ -39,72 +39,72 @@ std::string sample(Format format) {
 
 TEST(CheckFormat, AcceptsChineseTextAndCrLfInEveryFormat) {
   for (const Format format : kAll)
-    EXPECT_EQ(verdict(format, sample(format)), "accepted") << to_string(format);
+    EXPECT_EQ(format_check_result(format, sample(format)), "accepted") << to_string(format);
 }
 
 TEST(CheckFormat, AcceptsContentWithAndWithoutAFinalNewline) {
   for (const Format format : kAll) {
     std::string content = sample(format);
     content.resize(content.size() - 2);
-    EXPECT_EQ(verdict(format, content), "accepted") << to_string(format);
+    EXPECT_EQ(format_check_result(format, content), "accepted") << to_string(format);
   }
 }
 
 TEST(CheckFormat, SkipsAByteOrderMarkAtTheStart) {
   for (const Format format : kAll) {
-    EXPECT_EQ(verdict(format, "\xEF\xBB\xBF" + sample(format)), "accepted") << to_string(format);
+    EXPECT_EQ(format_check_result(format, "\xEF\xBB\xBF" + sample(format)), "accepted") << to_string(format);
   }
 }
 
 TEST(CheckFormat, DoesNotCountTheByteOrderMarkAsAColumn) {
-  EXPECT_EQ(verdict(Format::json, "\xEF\xBB\xBF!"), "line 1, column 1: syntax error at \"!\"");
+  EXPECT_EQ(format_check_result(Format::json, "\xEF\xBB\xBF!"), "line 1, column 1: syntax error at \"!\"");
 }
 
 TEST(CheckFormat, RejectsInvalidUtf8InEveryFormatWithTheOffset) {
   for (const Format format : kAll) {
-    EXPECT_EQ(verdict(format, "a\n中\xC4\xE3"), error_at(2, 2, errors::SyntaxNotUtf8{.byte = "C4", .offset = 5}))
+    EXPECT_EQ(format_check_result(format, "a\n中\xC4\xE3"), error_at(2, 2, errors::SyntaxNotUtf8{.byte = "C4", .offset = 5}))
         << to_string(format);
   }
-  EXPECT_EQ(verdict(Format::text, "\xEF\xBB\xBF\xFF"),
+  EXPECT_EQ(format_check_result(Format::text, "\xEF\xBB\xBF\xFF"),
             error_at(1, 1, errors::SyntaxNotUtf8{.byte = "FF", .offset = 3}));
 }
 
 TEST(CheckFormat, AcceptsEmptyContentExceptInJsonAndXml) {
   for (const std::string_view empty : {"", "\xEF\xBB\xBF", " \n\n"}) {
     for (const Format format : {Format::properties, Format::yaml, Format::toml, Format::text}) {
-      EXPECT_EQ(verdict(format, empty), "accepted") << to_string(format);
+      EXPECT_EQ(format_check_result(format, empty), "accepted") << to_string(format);
     }
   }
-  EXPECT_EQ(verdict(Format::json, ""), error_at(1, 1, errors::JsonEmpty{}));
-  EXPECT_EQ(verdict(Format::json, " \n"), error_at(2, 1, errors::JsonEmpty{}));
-  EXPECT_EQ(verdict(Format::xml, ""), "line 1, column 1: no root element");
-  EXPECT_EQ(verdict(Format::xml, " \n"), "line 2, column 1: no root element");
+  EXPECT_EQ(format_check_result(Format::json, ""), error_at(1, 1, errors::JsonEmpty{}));
+  EXPECT_EQ(format_check_result(Format::json, " \n"), error_at(2, 1, errors::JsonEmpty{}));
+  EXPECT_EQ(format_check_result(Format::xml, ""), "line 1, column 1: no root element");
+  EXPECT_EQ(format_check_result(Format::xml, " \n"), "line 2, column 1: no root element");
 }
 
 TEST(CheckFormat, AcceptsAnyUtf8AsText) {
-  EXPECT_EQ(verdict(Format::text, std::string_view("{[<a>\0\x01\x7F \t\r", 11)), "accepted");
+  EXPECT_EQ(format_check_result(Format::text, std::string_view("{[<a>\0\x01\x7F \t\r", 11)), "accepted");
 }
 
 TEST(CheckFormat, ReturnsLineColumnAndReason) {
-  const Result<> checked = check_format(Format::json, "{\n \"a\": 1,\n  \"a\": 2}");
-  ASSERT_FALSE(checked);
-  EXPECT_EQ(checked.error().code, Code::invalid_argument);
-  EXPECT_EQ(checked.error().message, error_at(3, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 2}));
-  EXPECT_EQ(boost::json::parse(checked.error().details),
+  const Result<> result = check_format(Format::json, "{\n \"a\": 1,\n  \"a\": 2}");
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::invalid_argument);
+  EXPECT_EQ(result.error().message, error_at(3, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 2}));
+  EXPECT_EQ(boost::json::parse(result.error().details),
             (boost::json::value{{"line", 3},
                                 {"column", 3},
-                                {"reason", message_for(errors::SyntaxDuplicateKey{.key = "a", .first_line = 2})}}));
+                                {"reason", english_message(errors::SyntaxDuplicateKey{.key = "a", .first_line = 2})}}));
 }
 
 TEST(CheckFormat, TranslatesPositionAndProblem) {
-  const Result<> checked = check_format(Format::yaml, "a: 1\na: 2\n");
-  ASSERT_FALSE(checked);
-  EXPECT_EQ(sentence_of(checked.error(), ErrorLanguage::chinese), "第 2 行第 1 列：重复的键“a”（首次出现在第 1 行）");
+  const Result<> result = check_format(Format::yaml, "a: 1\na: 2\n");
+  ASSERT_FALSE(result);
+  EXPECT_EQ(format_message(result.error(), ErrorLanguage::chinese), "第 2 行第 1 列：重复的键“a”（首次出现在第 1 行）");
 }
 
 TEST(CheckFormat, CountsColumnsInCodePointsAndLinesByAnyLineEnd) {
-  EXPECT_EQ(verdict(Format::json, "[\"中文\", x]"), "line 1, column 8: syntax error at \"x\"");
-  EXPECT_EQ(verdict(Format::json, "[\n\r\n\rx]"), "line 4, column 1: syntax error at \"x\"");
+  EXPECT_EQ(format_check_result(Format::json, "[\"中文\", x]"), "line 1, column 8: syntax error at \"x\"");
+  EXPECT_EQ(format_check_result(Format::json, "[\n\r\n\rx]"), "line 4, column 1: syntax error at \"x\"");
 }
 
 // A mebibyte of nesting, or of text that makes parsers look ahead: the check must not exhaust the stack or take too
@@ -117,14 +117,14 @@ TEST(CheckFormat, HandlesAMebibyteOfHostileRepetition) {
       {Format::xml, {"<a>", "<", "&", "<!--", "<a ", "<a b='", "<?a ?>"}},
       {Format::properties, {"\\", "\\\n", "a=\\u0041\\\n"}},
   };
-  for (const auto& [format, pieces] : hostile) {
-    for (const std::string_view piece : pieces) {
-      const Result<> checked = check_format(format, repeat(piece, 1024 * 1024 / piece.size()));
+  for (const auto& [format, chunks] : hostile) {
+    for (const std::string_view chunk : chunks) {
+      const Result<> result = check_format(format, repeat(chunk, 1024 * 1024 / chunk.size()));
       if (format == Format::json || format == Format::xml) {
-        EXPECT_FALSE(checked) << piece;
+        EXPECT_FALSE(result) << chunk;
       }
-      if (!checked) {
-        EXPECT_TRUE(checked.error().message.starts_with("line ")) << checked.error().message;
+      if (!result) {
+        EXPECT_TRUE(result.error().message.starts_with("line ")) << result.error().message;
       }
     }
   }

@@ -10,14 +10,14 @@
 
 namespace cc {
 
-inline std::string verdict(Format format, std::string_view content) {
-  const Result<> checked = check_format(format, content);
-  return checked ? "accepted" : checked.error().message;
+inline std::string format_check_result(Format format, std::string_view content) {
+  const Result<> result = check_format(format, content);
+  return result ? "accepted" : result.error().message;
 }
 
 // The verdict on a document with this problem.
 inline std::string error_at(std::size_t line, std::size_t column, const ErrorValue& problem) {
-  return message_for(errors::SyntaxError{.line = line, .column = column, .problem = problem});
+  return english_message(errors::SyntaxError{.line = line, .column = column, .problem = problem});
 }
 
 inline std::string repeat(std::string_view text, std::size_t times) {

@@ -11,26 +11,26 @@
 namespace cc {
 namespace {
 
-// The offset after the string that begins at `at`, or the end of the content if it is not closed.
-std::size_t skip_string(std::string_view content, std::size_t at) {
-  const char mark = content[at];
-  const bool escapes = mark == '"';
-  const std::string_view three = mark == '"' ? "\"\"\"" : "'''";
-  const bool is_long = content.substr(at).starts_with(three);
-  for (at += is_long ? 3 : 1; at < content.size();) {
-    if (escapes && content[at] == '\\') {
-      at += 2;
-    } else if (is_long && content.substr(at).starts_with(three)) {
-      at += 3;
-      while (at < content.size() && content[at] == mark)
-        ++at;  // the string may end with up to two quotation marks before the closing three
-      return at;
-    } else if (!is_long && content[at] == mark) {
-      return at + 1;
-    } else if (!is_long && content[at] == '\n') {
-      return at;
+// The offset after the string that begins at `pos`, or the end of the content if it is not closed.
+std::size_t skip_string(std::string_view content, std::size_t pos) {
+  const char quote_char = content[pos];
+  const bool escapes = quote_char == '"';
+  const std::string_view triple_quote = quote_char == '"' ? "\"\"\"" : "'''";
+  const bool is_multiline = content.substr(pos).starts_with(triple_quote);
+  for (pos += is_multiline ? 3 : 1; pos < content.size();) {
+    if (escapes && content[pos] == '\\') {
+      pos += 2;
+    } else if (is_multiline && content.substr(pos).starts_with(triple_quote)) {
+      pos += 3;
+      while (pos < content.size() && content[pos] == quote_char)
+        ++pos;  // the string may end with up to two quotation marks before the closing three
+      return pos;
+    } else if (!is_multiline && content[pos] == quote_char) {
+      return pos + 1;
+    } else if (!is_multiline && content[pos] == '\n') {
+      return pos;
     } else {
-      ++at;
+      ++pos;
     }
   }
   return content.size();
@@ -39,15 +39,15 @@ std::size_t skip_string(std::string_view content, std::size_t at) {
 // For each table named by a header or a dotted key, toml++ searches all tables before it.
 constexpr std::size_t kMaxTables = 20'000;
 
-// Finds the first position that is nested deeper than kDeepest, counting the tables of the header and of dotted keys,
+// Finds the first position that is nested deeper than kMaxNestingDepth, counting the tables of the header and of dotted keys,
 // and brackets. Also reports too many tables. The result is correct for valid documents. After the first syntax error
 // it does not matter, because the parser stops there.
-SyntaxResult measure(std::string_view content) {
-  struct Open {
+SyntaxResult check_toml_limits(std::string_view content) {
+  struct OpenBracket {
     std::size_t levels;  // including those of the dotted key before it
     bool is_array;
   };
-  std::vector<Open> open;
+  std::vector<OpenBracket> open;
   std::size_t tables = 0;
   std::size_t header = 0;  // levels
   std::size_t inside = 0;  // sum of `open`
@@ -55,28 +55,28 @@ SyntaxResult measure(std::string_view content) {
   bool in_header = false;
   bool in_value = false;  // where a dot can be part of a number
   bool at_line_start = true;
-  for (std::size_t at = 0; at < content.size();) {
-    const char c = content[at];
+  for (std::size_t pos = 0; pos < content.size();) {
+    const char c = content[pos];
     if (c == '"' || c == '\'') {
-      at = skip_string(content, at);
+      pos = skip_string(content, pos);
       at_line_start = false;
       continue;
     }
     if (c == '#') {
-      at = std::min(content.find('\n', at), content.size());
+      pos = std::min(content.find('\n', pos), content.size());
       continue;
     }
     if (static_cast<unsigned char>(c) >= 0x80) {
-      return SyntaxError{at, errors::TomlNotAscii{}};
+      return SyntaxError{pos, errors::TomlNotAscii{}};
     }
     // toml++ accepts more than TOML 1.1.
-    if (c == '+' && !in_value) return SyntaxError{at, errors::TomlPlusInKey{}};
-    if (c == 'x' && in_value && content[at - 1] == '0') {
-      const std::size_t end = std::min(content.find_first_not_of("0123456789abcdefABCDEF_", at + 1), content.size());
+    if (c == '+' && !in_value) return SyntaxError{pos, errors::TomlPlusInKey{}};
+    if (c == 'x' && in_value && content[pos - 1] == '0') {
+      const std::size_t end = std::min(content.find_first_not_of("0123456789abcdefABCDEF_", pos + 1), content.size());
       if (end < content.size() && std::string_view(".pP").contains(content[end]))
         return SyntaxError{end, errors::TomlHexadecimalFraction{}};
     }
-    const bool opens_header = c == '[' && open.empty() && (at_line_start || (in_header && content[at - 1] == '['));
+    const bool opens_header = c == '[' && open.empty() && (at_line_start || (in_header && content[pos - 1] == '['));
     if (c == '\n' && open.empty()) {
       if (in_header) header = key;
       in_header = in_value = false;
@@ -106,41 +106,41 @@ SyntaxResult measure(std::string_view content) {
       key = 1;
       in_value = true;
     }
-    if (header + inside + key - 1 > kDeepest) return SyntaxError{at, too_deep()};
+    if (header + inside + key - 1 > kMaxNestingDepth) return SyntaxError{pos, too_deep_error()};
     if (tables > kMaxTables) {
-      return SyntaxError{at, errors::TomlTooManyTables{.limit = kMaxTables}};
+      return SyntaxError{pos, errors::TomlTooManyTables{.limit = kMaxTables}};
     }
     if (c != ' ' && c != '\t' && c != '\n' && c != '\r') at_line_start = false;
-    ++at;
+    ++pos;
   }
   return std::nullopt;
 }
 
-FlatSize flat_size_of_toml(const toml::node& node) {
-  FlatSize flat;
+FlatSize toml_flat_size(const toml::node& node) {
+  FlatSize flat_size;
   if (const toml::table* const table = node.as_table()) {
     for (auto&& [key, value] : *table)
-      flat.add(key.length(), flat_size_of_toml(value));
+      flat_size.add(key.length(), toml_flat_size(value));
   } else if (const toml::array* const array = node.as_array()) {
     for (const toml::node& item : *array)
-      flat.add(FlatSize::kIndex, flat_size_of_toml(item));
+      flat_size.add(FlatSize::kIndexLength, toml_flat_size(item));
   }
-  return flat;
+  return flat_size;
 }
 
 }  // namespace
 
-SyntaxResult check_toml(std::string_view content, FlatSize& flat) {
-  if (SyntaxResult refusal = measure(content)) return refusal;
+SyntaxResult check_toml(std::string_view content, FlatSize& flat_size) {
+  if (SyntaxResult error = check_toml_limits(content)) return error;
   const toml::parse_result parsed = toml::parse(content);
   if (parsed) {
-    flat = flat_size_of_toml(parsed.table());
+    flat_size = toml_flat_size(parsed.table());
     return std::nullopt;
   }
   std::string_view reason = parsed.error().description();
   if (reason.starts_with("Error while parsing ")) reason.remove_prefix(reason.find(": ") + 2);
-  return SyntaxError{offset_of(content, parsed.error().source().begin),
-                     errors::SyntaxByParser{.text = printable(reason)}};
+  return SyntaxError{toml_position_to_offset(content, parsed.error().source().begin),
+                     errors::SyntaxByParser{.text = escape_unprintable(reason)}};
 }
 
 }  // namespace cc

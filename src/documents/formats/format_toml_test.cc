@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string toml(std::string_view content) {
-  return verdict(Format::toml, content);
+  return format_check_result(Format::toml, content);
 }
 
 TEST(CheckToml, AcceptsTheSyntaxOfTheSpecification) {

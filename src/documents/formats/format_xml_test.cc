@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string xml(std::string_view content) {
-  return verdict(Format::xml, content);
+  return format_check_result(Format::xml, content);
 }
 
 std::string unexpected_in_tag(int column, const std::string& found) {
@@ -42,7 +42,7 @@ TEST(CheckXml, RejectsTagsThatDoNotMatch) {
 }
 
 TEST(CheckXml, RequiresExactlyOneRoot) {
-  const Phrase after = errors::XmlContentAfterRoot{};
+  const LocalizedMessage after = errors::XmlContentAfterRoot{};
   EXPECT_EQ(xml("\uFEFF\uFEFF<a/>"), error_at(1, 1, errors::XmlTextBeforeRoot{}));
   EXPECT_EQ(xml("<a/>\n<b/>"), error_at(2, 1, after));
   EXPECT_EQ(xml("<a/>\n中"), error_at(2, 1, after));
@@ -79,7 +79,7 @@ TEST(CheckXml, NeverResolvesEntities) {
 TEST(CheckXml, AcceptsADocumentTypeWithoutDeclarations) {
   EXPECT_EQ(xml("<!DOCTYPE properties SYSTEM \"http://java.sun.com/dtd/properties.dtd\">\n<properties/>"), "accepted");
   EXPECT_EQ(xml("<!DOCTYPE mapper PUBLIC \"-//mybatis.org//DTD Mapper 3.0//EN\" 'mapper>[.dtd'><mapper/>"), "accepted");
-  const Phrase own = errors::XmlInternalSubset{};
+  const LocalizedMessage own = errors::XmlInternalSubset{};
   EXPECT_EQ(xml("<!DOCTYPE a [<!ENTITY x SYSTEM \"file:///etc/passwd\">]><a>&x;</a>"), error_at(1, 13, own));
   EXPECT_EQ(xml("<!DOCTYPE a\n[]><a/>"), error_at(2, 1, own));
   EXPECT_EQ(xml("<a/><!DOCTYPE a>"), error_at(1, 5, errors::XmlContentAfterRoot{}));

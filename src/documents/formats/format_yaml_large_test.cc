@@ -7,11 +7,11 @@ namespace cc {
 namespace {
 
 std::string yaml(std::string_view content) {
-  return verdict(Format::yaml, content);
+  return format_check_result(Format::yaml, content);
 }
 
 TEST(CheckYaml, LimitsItemsInATreeToAboutTwoHundredThousand) {
-  const Phrase refused = errors::YamlTooManyItems{.limit = 200000};
+  const LocalizedMessage refused = errors::YamlTooManyItems{.limit = 200000};
   EXPECT_EQ(yaml("[" + repeat("1,", 200'000) + "]"), "accepted");
   EXPECT_EQ(yaml("- a\n- [" + repeat("1,", 210'000) + "]"), error_at(1, 3, refused));
   EXPECT_EQ(yaml("{a: [" + repeat("1,", 210'000) + "]}"), error_at(1, 1, refused));

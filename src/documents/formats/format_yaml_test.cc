@@ -8,7 +8,7 @@ namespace cc {
 namespace {
 
 std::string yaml(std::string_view content) {
-  return verdict(Format::yaml, content);
+  return format_check_result(Format::yaml, content);
 }
 
 TEST(CheckYaml, AcceptsOrdinaryDocuments) {
@@ -52,7 +52,7 @@ TEST(CheckYaml, AcceptsSeveralDocuments) {
 }
 
 TEST(CheckYaml, RejectsTwoNodesInOneDocument) {
-  const Phrase expected = errors::YamlExpectedDocumentEnd{};
+  const LocalizedMessage expected = errors::YamlExpectedDocumentEnd{};
   EXPECT_EQ(yaml("- a\nb: 1\n"), error_at(2, 1, expected));
   EXPECT_EQ(yaml("[a]\n[b]\n"), error_at(2, 1, expected));
   EXPECT_EQ(yaml("[]---\"a\""), error_at(1, 3, expected));
@@ -127,7 +127,7 @@ TEST(CheckYaml, CountsLevelsThroughAliases) {
 }
 
 TEST(CheckYaml, RejectsTabsAsIndentation) {
-  const Phrase tab = errors::YamlTabIndentation{};
+  const LocalizedMessage tab = errors::YamlTabIndentation{};
   EXPECT_EQ(yaml("a:\n\tb: 1\n"), error_at(2, 2, tab));
   EXPECT_EQ(yaml("a:\n\t- b\n"), "line 2, column 2: illegal block entry");
   EXPECT_EQ(yaml("a:\n  \tb: 1\n"), error_at(2, 4, tab));

@@ -11,9 +11,9 @@ class LineCounter {
   explicit LineCounter(std::string_view text) : text_(text) {}
 
   // Counted from 1. requires: `offset` is not less than in the previous call.
-  std::size_t line_of(std::size_t offset) {
-    for (; at_ < offset && at_ < text_.size(); ++at_) {
-      const bool ends = text_[at_] == '\n' || (text_[at_] == '\r' && !text_.substr(at_ + 1).starts_with('\n'));
+  std::size_t line_at(std::size_t offset) {
+    for (; pos_ < offset && pos_ < text_.size(); ++pos_) {
+      const bool ends = text_[pos_] == '\n' || (text_[pos_] == '\r' && !text_.substr(pos_ + 1).starts_with('\n'));
       if (ends) ++line_;
     }
     return line_;
@@ -21,7 +21,7 @@ class LineCounter {
 
  private:
   std::string_view text_;
-  std::size_t at_ = 0, line_ = 1;
+  std::size_t pos_ = 0, line_ = 1;
 };
 
 }  // namespace cc

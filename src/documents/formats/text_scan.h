@@ -7,36 +7,36 @@
 
 namespace cc {
 
-// The position after the closing quotation mark of the string that begins at `at`; npos if it is not closed.
-inline std::size_t find_end_of_quoted(std::string_view content, std::size_t at) noexcept {
-  const char mark = content[at];
-  for (++at; at < content.size(); ++at) {
-    if (content[at] == '\\' && mark == '"') {
-      ++at;
-    } else if (content[at] == mark) {
-      if (mark == '"' || !content.substr(at).starts_with("''")) return at + 1;
-      ++at;
+// The position after the closing quotation mark of the string that begins at `pos`; npos if it is not closed.
+inline std::size_t find_quoted_end(std::string_view content, std::size_t pos) noexcept {
+  const char quote_char = content[pos];
+  for (++pos; pos < content.size(); ++pos) {
+    if (content[pos] == '\\' && quote_char == '"') {
+      ++pos;
+    } else if (content[pos] == quote_char) {
+      if (quote_char == '"' || !content.substr(pos).starts_with("''")) return pos + 1;
+      ++pos;
     }
   }
   return std::string_view::npos;
 }
 
 // The same, but the end of the content if it is not closed.
-inline std::size_t end_of_quoted(std::string_view content, std::size_t at) noexcept {
-  return std::min(find_end_of_quoted(content, at), content.size());
+inline std::size_t skip_quoted(std::string_view content, std::size_t pos) noexcept {
+  return std::min(find_quoted_end(content, pos), content.size());
 }
 
-inline bool begins_quoted(std::string_view content, std::size_t at) noexcept {
-  return at < content.size() && (content[at] == '"' || content[at] == '\'');
+inline bool is_quote_at(std::string_view content, std::size_t pos) noexcept {
+  return pos < content.size() && (content[pos] == '"' || content[pos] == '\'');
 }
 
 // The position after the anchor and the tag of a YAML node, and after the comments among them.
-inline std::size_t skip_properties(std::string_view content, std::size_t at) noexcept {
-  while (at < content.size() && (content[at] == '&' || content[at] == '!' || content[at] == '#')) {
-    at = std::min(content.find_first_of(content[at] == '#' ? "\r\n" : " \t\r\n", at), content.size());
-    at = std::min(content.find_first_not_of(" \t\r\n", at), content.size());
+inline std::size_t skip_anchor_and_tag(std::string_view content, std::size_t pos) noexcept {
+  while (pos < content.size() && (content[pos] == '&' || content[pos] == '!' || content[pos] == '#')) {
+    pos = std::min(content.find_first_of(content[pos] == '#' ? "\r\n" : " \t\r\n", pos), content.size());
+    pos = std::min(content.find_first_not_of(" \t\r\n", pos), content.size());
   }
-  return at;
+  return pos;
 }
 
 }  // namespace cc

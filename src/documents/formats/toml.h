@@ -38,51 +38,51 @@
 namespace cc {
 
 // Converts a position to an offset in bytes; toml++ counts lines, and columns in code points.
-inline std::size_t offset_of(std::string_view content, const toml::source_position& position) {
-  std::size_t at = 0;
+inline std::size_t toml_position_to_offset(std::string_view content, const toml::source_position& position) {
+  std::size_t pos = 0;
   for (toml::source_index line = 1; line < position.line; ++line) {
-    const std::size_t newline = content.find('\n', at);
+    const std::size_t newline = content.find('\n', pos);
     if (newline == std::string_view::npos) return content.size();
-    at = newline + 1;
+    pos = newline + 1;
   }
-  for (toml::source_index column = 1; column < position.column && at < content.size(); ++column) {
-    ++at;
-    while (at < content.size() && (static_cast<unsigned char>(content[at]) & 0xC0) == 0x80)
-      ++at;
+  for (toml::source_index column = 1; column < position.column && pos < content.size(); ++column) {
+    ++pos;
+    while (pos < content.size() && (static_cast<unsigned char>(content[pos]) & 0xC0) == 0x80)
+      ++pos;
   }
-  return at;
+  return pos;
 }
 
 // The same for many positions, each in constant time.
-class TomlOffsets {
+class TomlOffsetIndex {
  public:
-  explicit TomlOffsets(std::string_view content) : size_(content.size()) {
-    for (std::size_t at = 0; at < content.size(); ++at) {
-      if ((static_cast<unsigned char>(content[at]) & 0xC0) != 0x80) characters_.push_back(at);
-      if (content[at] == '\n') lines_.push_back(characters_.size());
+  explicit TomlOffsetIndex(std::string_view content) : size_(content.size()) {
+    for (std::size_t pos = 0; pos < content.size(); ++pos) {
+      if ((static_cast<unsigned char>(content[pos]) & 0xC0) != 0x80) char_offsets_.push_back(pos);
+      if (content[pos] == '\n') line_starts_.push_back(char_offsets_.size());
     }
   }
 
-  std::size_t of(const toml::source_position& position) const {
-    if (position.line == 0 || position.line > lines_.size()) return size_;
-    const std::size_t character = lines_[position.line - 1] + std::max<std::size_t>(position.column, 1) - 1;
-    return character < characters_.size() ? characters_[character] : size_;
+  std::size_t to_offset(const toml::source_position& position) const {
+    if (position.line == 0 || position.line > line_starts_.size()) return size_;
+    const std::size_t character = line_starts_[position.line - 1] + std::max<std::size_t>(position.column, 1) - 1;
+    return character < char_offsets_.size() ? char_offsets_[character] : size_;
   }
 
  private:
   std::size_t size_;
-  std::vector<std::size_t> characters_;  // the offset of each
-  std::vector<std::size_t> lines_{0};    // the index of the first character of each
+  std::vector<std::size_t> char_offsets_;  // the offset of each
+  std::vector<std::size_t> line_starts_{0};    // the index of the first character of each
 };
 
 // The members of a table in the order of the text; toml++ sorts them by name.
-inline std::vector<std::pair<const toml::key*, const toml::node*>> members_in_order(const toml::table& table) {
+inline std::vector<std::pair<const toml::key*, const toml::node*>> members_in_source_order(const toml::table& table) {
   std::vector<std::pair<const toml::key*, const toml::node*>> members;
   for (auto&& [key, value] : table)
     members.emplace_back(&key, &value);
   std::ranges::sort(members, {}, [](const auto& member) {
-    const toml::source_position& at = member.first->source().begin;
-    return std::pair(at.line, at.column);
+    const toml::source_position& pos = member.first->source().begin;
+    return std::pair(pos.line, pos.column);
   });
   return members;
 }

@@ -12,54 +12,54 @@
 namespace cc {
 
 // yaml-cpp treats a question mark in an unquoted string between brackets as the start of a key: [http://host/a?b=1].
-// The question mark is replaced by this character, which YAML forbids; scalar_text() restores it.
-inline constexpr char kQuestionMark = '\x01';
+// The question mark is replaced by this character, which YAML forbids; restore_scalar_text() restores it.
+inline constexpr char kQuestionMarkPlaceholder = '\x01';
 
-// A filler character; scalar_text() removes it.
-inline constexpr char kNothing = '\x02';
+// A filler character; restore_scalar_text() removes it.
+inline constexpr char kFillerChar = '\x02';
 
 // Whether the question mark is part of a string. At the beginning of a line, an item or a tag it is not.
-bool is_in_text(std::string_view content, std::size_t question_mark);
+bool is_question_mark_in_scalar(std::string_view content, std::size_t offset);
 
 // Replaces each single \r by a line end: in YAML it ends a line, but yaml-cpp treats it as a blank.
-void end_lines(std::string& piece, char after) noexcept;  // `after`: the character after the piece, or 0
+void replace_lone_carriage_returns(std::string& chunk, char next_char) noexcept;  // `next_char`: the character after the piece, or 0
 
 // yaml-cpp rejects a surrogate pair of escapes, \ud83d\ude00, which is valid JSON and accepted by most readers. Returns
 // the character of the pair at the start of the text; nullopt if there is none.
-inline constexpr std::size_t kHalves = 12;  // bytes of both escapes
-std::optional<char32_t> character_of_halves(std::string_view text);
+inline constexpr std::size_t kSurrogatePairLength = 12;  // bytes of both escapes
+std::optional<char32_t> decode_surrogate_pair(std::string_view text);
 
-// Joins the pairs in `piece`, which begins at that offset of the content; its length does not change.
-void join_halves(std::string& piece, std::string_view content, std::size_t offset);
+// Joins the pairs in `chunk`, which begins at that offset of the content; its length does not change.
+void join_surrogate_pairs(std::string& chunk, std::string_view content, std::size_t offset);
 
 // yaml-cpp takes the column of an anchor or a tag for the indentation around the block text that follows, and then
 // rejects the text, unless there is a tab before it:
 //   - &build |
 //     make
 // Returns the offsets of the blanks that a tab may have to replace: a line in the middle of a text can look the same.
-std::vector<std::size_t> blanks_before_block_texts(std::string_view content);
+std::vector<std::size_t> find_spaces_before_block_scalars(std::string_view content);
 
-// Selects those of the blanks that are before a node, not inside a text. `blanks` must outlive it.
-class BlanksBeforeNodes : public YamlVisitor {
+// Selects those of the blanks that are before a node, not inside a text. `space_offsets` must outlive it.
+class SpaceBeforeNodeFilter : public YamlVisitor {
  public:
-  explicit BlanksBeforeNodes(const std::vector<std::size_t>& blanks) : blanks_(blanks) {}
-  const std::vector<std::size_t>& found() const { return found_; }
+  explicit SpaceBeforeNodeFilter(const std::vector<std::size_t>& space_offsets) : space_offsets_(space_offsets) {}
+  const std::vector<std::size_t>& matches() const { return matches_; }
 
-  void document(std::size_t) override {}
-  void anchor(std::string_view, std::size_t) override {}
-  void node(const YamlNode& node) override;
-  void end() override {}
+  void on_document(std::size_t) override {}
+  void on_anchor(std::string_view, std::size_t) override {}
+  void on_node(const YamlNode& node) override;
+  void on_collection_end() override {}
 
  private:
-  const std::vector<std::size_t>& blanks_;
-  std::vector<std::size_t> found_;
+  const std::vector<std::size_t>& space_offsets_;
+  std::vector<std::size_t> matches_;
 };
 
 // Returns the content prepared for the parser; offsets do not change. requires: no byte order mark
-std::string for_yaml_parser(std::string_view content);
+std::string preprocess_yaml(std::string_view content);
 
 // Returns the real text of a scalar from the parser. yaml-cpp decodes the escapes \N and \_ to one byte each, which
 // is invalid UTF-8.
-std::string scalar_text(std::string text);
+std::string restore_scalar_text(std::string text);
 
 }  // namespace cc

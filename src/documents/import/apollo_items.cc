@@ -28,44 +28,44 @@ void append_comment(std::string& out, std::string_view comment) {
 
 }  // namespace
 
-std::string properties_of_apollo(const std::vector<ApolloItem>& items) {
+std::string apollo_items_to_properties(const std::vector<ApolloItem>& items) {
   std::string out;
   for (const auto& [key, value, comment] : items) {
     if (key.empty() || !trim(comment).empty()) append_comment(out, comment);
-    if (!key.empty()) out += property_line(key, value);
+    if (!key.empty()) out += format_property_line(key, value);
   }
   return out;
 }
 
-std::vector<ApolloItem> with_comments_of(const std::vector<ApolloItem>& edited,
+std::vector<ApolloItem> merge_apollo_comments(const std::vector<ApolloItem>& edited,
                                          const std::vector<ApolloItem>& released) {
   std::map<std::string, std::vector<ApolloItem>> blocks;  // each released item, after the lines above it
-  for (const ApolloItem& each : released)
-    blocks[each.key] = {each};
+  for (const ApolloItem& item : released)
+    blocks[item.key] = {item};
   std::vector<ApolloItem> lines;
-  for (const ApolloItem& each : edited) {
-    if (each.key.empty()) {
-      lines.push_back(each);
-    } else if (const auto block = blocks.find(each.key); block != blocks.end()) {
-      block->second.back().comment = each.comment;
+  for (const ApolloItem& item : edited) {
+    if (item.key.empty()) {
+      lines.push_back(item);
+    } else if (const auto block = blocks.find(item.key); block != blocks.end()) {
+      block->second.back().comment = item.comment;
       block->second.insert(block->second.begin(), lines.begin(), lines.end());
       lines.clear();
     }
   }
   std::vector<ApolloItem> out;
-  for (const ApolloItem& each : released)
-    out.insert(out.end(), blocks[each.key].begin(), blocks[each.key].end());
+  for (const ApolloItem& item : released)
+    out.insert(out.end(), blocks[item.key].begin(), blocks[item.key].end());
   out.insert(out.end(), lines.begin(), lines.end());
   return out;
 }
 
-std::optional<std::vector<ApolloItem>> read_apollo_items(std::string_view json) {
-  boost::system::error_code broken;
-  const boost::json::value parsed = boost::json::parse(json, broken);
-  if (broken || !parsed.is_array()) return std::nullopt;
+std::optional<std::vector<ApolloItem>> parse_apollo_items(std::string_view json) {
+  boost::system::error_code error;
+  const boost::json::value parsed = boost::json::parse(json, error);
+  if (error || !parsed.is_array()) return std::nullopt;
   std::multimap<std::int64_t, ApolloItem> numbered;
-  for (const boost::json::value& each : parsed.get_array()) {
-    const boost::json::object* const item = each.if_object();
+  for (const boost::json::value& element : parsed.get_array()) {
+    const boost::json::object* const item = element.if_object();
     const boost::json::value* const line = item != nullptr ? item->if_contains("lineNum") : nullptr;
     if (line == nullptr || !line->is_int64() || !item->contains("key")) return std::nullopt;
     numbered.emplace(line->get_int64(), ApolloItem{.key = text_member(*item, "key"),
@@ -78,10 +78,10 @@ std::optional<std::vector<ApolloItem>> read_apollo_items(std::string_view json) 
   return items;
 }
 
-std::string content_of_apollo_export(std::string_view file_name, std::string content) {
-  const auto items = read_apollo_items(content);
+std::string convert_apollo_export(std::string_view file_name, std::string content) {
+  const auto items = parse_apollo_items(content);
   if (!items) return content;
-  if (file_name.ends_with(".properties")) return properties_of_apollo(*items);
+  if (file_name.ends_with(".properties")) return apollo_items_to_properties(*items);
   const auto text = std::ranges::find(*items, "content", &ApolloItem::key);
   return text == items->end() ? content : text->value;
 }

@@ -18,20 +18,20 @@ struct ApolloItem {
 };
 
 // A file in the format of java.util.Properties: the items in their order, each after its comment.
-std::string properties_of_apollo(const std::vector<ApolloItem>& items);
+std::string apollo_items_to_properties(const std::vector<ApolloItem>& items);
 
 // The keys and values of a release in their order, which applications can rely on, with the comments of the `edited`
 // items. These can have other keys and another order.
-std::vector<ApolloItem> with_comments_of(const std::vector<ApolloItem>& edited,
+std::vector<ApolloItem> merge_apollo_comments(const std::vector<ApolloItem>& edited,
                                          const std::vector<ApolloItem>& released);
 
 // Parses [{"key":"a","value":"1","comment":"","lineNum":1}, …], sorted by lineNum. nullopt if the text does not have
 // this form.
-std::optional<std::vector<ApolloItem>> read_apollo_items(std::string_view json);
+std::optional<std::vector<ApolloItem>> parse_apollo_items(std::string_view json);
 
 // Converts a file exported by Apollo's portal to the content of a config. Namespaces of properties are built from their
 // items; a namespace of another format has a single item, `content`. A file without items comes from Apollo 1 and is
 // returned unchanged.
-std::string content_of_apollo_export(std::string_view file_name, std::string content);
+std::string convert_apollo_export(std::string_view file_name, std::string content);
 
 }  // namespace cc

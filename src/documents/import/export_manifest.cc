@@ -16,13 +16,13 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::string_view kConfigs = "configs", kFrom = "from";
+constexpr std::string_view kConfigsMember = "configs", kFromMember = "from";
 
-std::unexpected<Error> invalid_manifest(const ErrorValue& cause) {
+std::unexpected<Error> invalid_manifest_error(const ErrorValue& cause) {
   return fail(errors::ExportManifestInvalid{.file = kManifestFile, .cause = cause});
 }
 
-std::string json_text(std::string_view text) {
+std::string quote_json_string(std::string_view text) {
   return json::serialize(json::string(text));
 }
 
@@ -33,7 +33,7 @@ std::string string_member(const json::object& object, std::string_view name) {
 
 Result<SourceRelease> read_source_release(const json::value& value) {
   const json::object* const object = value.if_object();
-  if (object == nullptr || !std::ranges::all_of(*object, [](const auto& each) { return each.value().is_string(); }))
+  if (object == nullptr || !std::ranges::all_of(*object, [](const auto& member) { return member.value().is_string(); }))
     return fail(errors::ManifestReleaseInvalid{});
   SourceRelease release{.author = string_member(*object, "author"),
                         .comment = string_member(*object, "comment"),
@@ -45,25 +45,25 @@ Result<SourceRelease> read_source_release(const json::value& value) {
   return release;
 }
 
-Result<> read_source_history(const json::object& object, ManifestEntry& into) {
+Result<> read_source_history(const json::object& object, ManifestEntry& entry) {
   if (const json::value* const release = object.if_contains("release")) {
-    TRY(into.release, read_source_release(*release));
+    TRY(entry.release, read_source_release(*release));
   }
   const json::value* const earlier = object.if_contains("earlier");
   if (earlier == nullptr) return {};
   if (!earlier->is_array()) return fail(errors::ManifestReleaseInvalid{});
-  for (const json::value& each : earlier->get_array()) {
-    TRY(SourceRelease release, read_source_release(each));
+  for (const json::value& element : earlier->get_array()) {
+    TRY(SourceRelease release, read_source_release(element));
     // Also limits the memory that a short text can take.
-    if (!each.get_object().contains("content")) return fail(errors::ManifestReleaseInvalid{});
-    into.earlier.push_back(std::move(release));
+    if (!element.get_object().contains("content")) return fail(errors::ManifestReleaseInvalid{});
+    entry.earlier_releases.push_back(std::move(release));
   }
   return {};
 }
 
 json::object source_release_json(const SourceRelease& release) {
   json::object object{{"author", release.author}, {"comment", release.comment}, {"content", release.content}};
-  if (release.time != Wall{}) object["time"] = format_time(release.time);
+  if (release.time != Timestamp{}) object["time"] = format_time(release.time);
   if (!release.encrypted_data_key.empty()) object["encrypted_data_key"] = release.encrypted_data_key;
   return object;
 }
@@ -74,9 +74,9 @@ std::string write_source_history(const ManifestEntry& config) {
   if (config.release != SourceRelease{})
     out = R"(, "release": )" + json::serialize(source_release_json(config.release));
   json::array earlier;
-  earlier.reserve(config.earlier.size());
-  for (const SourceRelease& each : config.earlier)
-    earlier.push_back(source_release_json(each));
+  earlier.reserve(config.earlier_releases.size());
+  for (const SourceRelease& release : config.earlier_releases)
+    earlier.push_back(source_release_json(release));
   return earlier.empty() ? out : out + R"(, "earlier": )" + json::serialize(earlier);
 }
 
@@ -89,38 +89,38 @@ Result<ManifestEntry> read_manifest_entry(const json::value& value) {
   const json::value* const revision = member("revision");
   if (format == nullptr || !format->is_string()) return fail(errors::ManifestFormatNotText{});
   if (secret != nullptr && !secret->is_bool()) return fail(errors::ManifestMemberNotBoolean{.member = "secret"});
-  ManifestEntry listed{.secret = secret != nullptr && secret->get_bool()};
+  ManifestEntry entry{.secret = secret != nullptr && secret->get_bool()};
   if (object != nullptr) {
-    listed.md5 = string_member(*object, "md5");
-    listed.proposed = string_member(*object, "proposed");
-    TRYV(read_source_history(*object, listed));
-    listed.declared_type = string_member(*object, "declared_type");
-    listed.encrypted_data_key = string_member(*object, "encrypted_data_key");
-    TRYV(check_declared(listed.declared_type, listed.encrypted_data_key));
+    entry.md5 = string_member(*object, "md5");
+    entry.proposed_md5 = string_member(*object, "proposed");
+    TRYV(read_source_history(*object, entry));
+    entry.declared_type = string_member(*object, "declared_type");
+    entry.encrypted_data_key = string_member(*object, "encrypted_data_key");
+    TRYV(validate_nacos_metadata(entry.declared_type, entry.encrypted_data_key));
   }
   if (const json::value* const removed = member("removed"); removed != nullptr) {
     if (!removed->is_bool()) return fail(errors::ManifestMemberNotBoolean{.member = "removed"});
-    listed.removed = removed->get_bool();
+    entry.removed = removed->get_bool();
   }
-  TRY(listed.format, parse_format(format->get_string()));
+  TRY(entry.format, parse_format(format->get_string()));
   if (revision != nullptr) {
     boost::system::error_code error;
-    listed.revision = revision->to_number<Revision>(error);
+    entry.revision = revision->to_number<Revision>(error);
     if (error) return fail(errors::ManifestRevisionNotNumber{});
   }
-  return listed;
+  return entry;
 }
 
-std::string write_listed(const ManifestEntry& config) {
-  std::string format = json_text(to_string(config.format));
+std::string serialize_manifest_entry(const ManifestEntry& config) {
+  std::string format = quote_json_string(to_string(config.format));
   if (config == ManifestEntry{.format = config.format}) return format;
   const auto if_set = [](std::string_view name, const std::string& text) {
-    return text.empty() ? "" : fmt::format(R"(, "{}": {})", name, json_text(text));
+    return text.empty() ? "" : fmt::format(R"(, "{}": {})", name, quote_json_string(text));
   };
   return fmt::format(R"({{"format": {}{}{}{}{}{}{}{}{}}})", format, config.secret ? R"(, "secret": true)" : "",
                      config.revision != 0 ? fmt::format(R"(, "revision": {})", config.revision) : "",
                      if_set("md5", config.md5), config.removed ? R"(, "removed": true)" : "",
-                     if_set("proposed", config.proposed), if_set("declared_type", config.declared_type),
+                     if_set("proposed", config.proposed_md5), if_set("declared_type", config.declared_type),
                      if_set("encrypted_data_key", config.encrypted_data_key), write_source_history(config));
 }
 
@@ -131,7 +131,7 @@ const ManifestEntry* ExportManifest::find(std::string_view name) const {
   return found == configs.end() ? nullptr : &found->second;
 }
 
-bool is_hidden(std::string_view name) {
+bool is_hidden_path(std::string_view name) {
   return name.starts_with('.') || name.find("/.") != std::string_view::npos;
 }
 
@@ -151,85 +151,85 @@ bool is_system_file(std::string_view name) {
                                                        "System Volume Information"};
   return std::ranges::any_of(split(name, '/'), [&](std::string_view segment) {
     return segment.starts_with("._") ||
-           std::ranges::any_of(kNames, [&](std::string_view known) { return equal_ignoring_case(segment, known); });
+           std::ranges::any_of(kNames, [&](std::string_view known) { return equals_ignore_case(segment, known); });
   });
 }
 
-std::vector<std::string> remove_system_files(std::vector<ZipEntry>& tree, const ExportManifest& listing) {
-  std::vector<std::string> taken;
-  std::erase_if(tree, [&](ZipEntry& each) {
-    if (!is_system_file(each.name) || listing.find(each.name) != nullptr) return false;
-    taken.push_back(std::move(each.name));
+std::vector<std::string> remove_system_files(std::vector<ZipEntry>& files, const ExportManifest& manifest) {
+  std::vector<std::string> removed;
+  std::erase_if(files, [&](ZipEntry& file) {
+    if (!is_system_file(file.name) || manifest.find(file.name) != nullptr) return false;
+    removed.push_back(std::move(file.name));
     return true;
   });
-  return taken;
+  return removed;
 }
 
-ExportManifest prefix_manifest(std::string_view folder, ExportManifest listing) {
+ExportManifest prefix_manifest(std::string_view directory, ExportManifest manifest) {
   ExportManifest out;
-  const std::string end = fmt::format("/{}", folder);
-  if (listing.origin.place.ends_with(end)) {
-    out.origin = std::move(listing.origin);
-    out.origin.place.resize(out.origin.place.size() - end.size());
+  const std::string end = fmt::format("/{}", directory);
+  if (manifest.origin.scope.ends_with(end)) {
+    out.origin = std::move(manifest.origin);
+    out.origin.scope.resize(out.origin.scope.size() - end.size());
   }
-  for (auto& [name, config] : listing.configs)
-    out.configs.emplace(fmt::format("{}/{}", folder, name), config);
+  for (auto& [name, config] : manifest.configs)
+    out.configs.emplace(fmt::format("{}/{}", directory, name), config);
   return out;
 }
 
-ExportManifest manifest_of_folder(std::string_view folder, const ExportManifest& listing) {
+ExportManifest slice_manifest(std::string_view directory, const ExportManifest& manifest) {
   ExportManifest out;
-  if (!listing.origin.cluster_id.empty()) {
-    out.origin = {.cluster_id = listing.origin.cluster_id, .place = fmt::format("{}/{}", listing.origin.place, folder)};
+  if (!manifest.origin.cluster_id.empty()) {
+    out.origin = {.cluster_id = manifest.origin.cluster_id, .scope = fmt::format("{}/{}", manifest.origin.scope, directory)};
   }
-  const std::string start = fmt::format("{}/", folder);
-  for (auto at = listing.configs.lower_bound(start); at != listing.configs.end() && at->first.starts_with(start); ++at)
-    out.configs.emplace(at->first.substr(start.size()), at->second);
+  const std::string start = fmt::format("{}/", directory);
+  for (auto it = manifest.configs.lower_bound(start); it != manifest.configs.end() && it->first.starts_with(start); ++it)
+    out.configs.emplace(it->first.substr(start.size()), it->second);
   return out;
 }
 
-std::string write_manifest(const ExportManifest& listing) {
+std::string serialize_manifest(const ExportManifest& manifest) {
   std::string out = "{\n";
-  if (!listing.origin.cluster_id.empty()) {
-    out += fmt::format("  \"{}\": {{\"cluster_id\": {}, \"place\": {}}},\n", kFrom,
-                       json_text(listing.origin.cluster_id), json_text(listing.origin.place));
+  if (!manifest.origin.cluster_id.empty()) {
+    out += fmt::format("  \"{}\": {{\"cluster_id\": {}, \"place\": {}}},\n", kFromMember,
+                       quote_json_string(manifest.origin.cluster_id), quote_json_string(manifest.origin.scope));
   }
-  out += fmt::format("  \"{}\": {{", kConfigs);
-  std::string_view between = "\n";
-  for (const auto& [name, config] : listing.configs) {
-    out += fmt::format("{}    {}: {}", between, json_text(name), write_listed(config));
-    between = ",\n";
+  out += fmt::format("  \"{}\": {{", kConfigsMember);
+  std::string_view separator = "\n";
+  for (const auto& [name, config] : manifest.configs) {
+    out += fmt::format("{}    {}: {}", separator, quote_json_string(name), serialize_manifest_entry(config));
+    separator = ",\n";
   }
   return out + "\n  }\n}\n";
 }
 
-Result<ExportManifest> read_manifest(std::string_view text) {
+Result<ExportManifest> parse_manifest(std::string_view text) {
   boost::system::error_code error;
   const json::value root = json::parse(text, error);
-  if (error) return invalid_manifest(error.message());
+  if (error) return invalid_manifest_error(error.message());
   const json::object* const object = root.if_object();
-  const json::value* const member = object != nullptr ? object->if_contains(kConfigs) : nullptr;
+  const json::value* const member = object != nullptr ? object->if_contains(kConfigsMember) : nullptr;
   const json::object* const configs = member != nullptr ? member->if_object() : nullptr;
-  if (configs == nullptr) return invalid_manifest(errors::ManifestMemberMissing{.member = kConfigs});
-  ExportManifest listing;
-  if (const json::value* const from = object->if_contains(kFrom); from != nullptr && from->is_object()) {
-    listing.origin = {.cluster_id = string_member(from->get_object(), "cluster_id"),
-                      .place = string_member(from->get_object(), "place")};
+  if (configs == nullptr) return invalid_manifest_error(errors::ManifestMemberMissing{.member = kConfigsMember});
+  ExportManifest manifest;
+  if (const json::value* const from = object->if_contains(kFromMember); from != nullptr && from->is_object()) {
+    manifest.origin = {.cluster_id = string_member(from->get_object(), "cluster_id"),
+                      .scope = string_member(from->get_object(), "place")};
   }
   for (const auto& [name, value] : *configs) {
-    auto listed = read_manifest_entry(value);
-    if (!listed) return invalid_manifest(listed.error());
-    listing.configs.emplace(to_nfc(name), *std::move(listed));
+    auto entry = read_manifest_entry(value);
+    if (!entry) return invalid_manifest_error(entry.error());
+    manifest.configs.emplace(to_nfc(name), *std::move(entry));
   }
-  return listing;
+  return manifest;
 }
 
-Result<ExportManifest> extract_manifest(std::vector<ZipEntry>& tree) {
-  const auto at = std::ranges::find(tree, kManifestFile, &ZipEntry::name);
-  if (at == tree.end()) return ExportManifest{};
-  const std::string text = std::move(at->content);
-  tree.erase(at);
-  return read_manifest(text);
+Result<ExportManifest> extract_manifest(std::vector<ZipEntry>& files) {
+  const auto it = std::ranges::find(files, kManifestFile, &ZipEntry::name);
+  if (it == files.end()) return ExportManifest{};
+  const std::string text = std::move(it->content);
+  files.erase(it);
+  return parse_manifest(text);
 }
 
 }  // namespace cc

@@ -22,7 +22,7 @@ constexpr std::string_view kProposedDeletion = "deleted";
 // A release in another product.
 struct SourceRelease {
   std::string author{};
-  Wall time{};  // 0: unknown
+  Timestamp time{};  // 0: unknown
   std::string comment{};
   std::string content{}, encrypted_data_key{};  // only of an earlier release
   bool operator==(const SourceRelease&) const = default;
@@ -35,23 +35,23 @@ struct ManifestEntry {
   std::string md5 = {};   // MD5 of the exported content; empty if unknown
   bool removed = false;   // the file was removed, and the config must be deleted
   // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletion; empty: none
-  std::string proposed = {};
+  std::string proposed_md5 = {};
   std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
   // Only in a migration: the release that has the content of the file, and those before it, oldest first.
   SourceRelease release = {};
-  std::vector<SourceRelease> earlier = {};
+  std::vector<SourceRelease> earlier_releases = {};
   bool operator==(const ManifestEntry&) const = default;
 };
 
 // The origin of the revisions. They are only valid for that cluster and place.
-struct Origin {
+struct ExportOrigin {
   std::string cluster_id;  // id of the cluster; empty if the manifest has no revisions
-  std::string place;       // "dev", "dev/shop" or "dev/shop/default": the exported part
-  bool operator==(const Origin&) const = default;
+  std::string scope;       // "dev", "dev/shop" or "dev/shop/default": the exported part
+  bool operator==(const ExportOrigin&) const = default;
 };
 
 struct ExportManifest {
-  Origin origin;
+  ExportOrigin origin;
   std::map<std::string, ManifestEntry, std::less<>> configs;  // by name in the tree
   bool empty() const { return configs.empty() && origin.cluster_id.empty(); }
   const ManifestEntry* find(std::string_view name) const;
@@ -59,25 +59,25 @@ struct ExportManifest {
 };
 
 // Whether a segment of the name begins with a dot.
-bool is_hidden(std::string_view name);
+bool is_hidden_path(std::string_view name);
 // Whether it is a file of an operating system: .DS_Store, __MACOSX/…, ._name, Thumbs.db, desktop.ini.
 bool is_system_file(std::string_view name);
 // Removes these files from a tree, except the ones in the manifest, and returns their names.
-std::vector<std::string> remove_system_files(std::vector<ZipEntry>& tree, const ExportManifest& listing);
+std::vector<std::string> remove_system_files(std::vector<ZipEntry>& files, const ExportManifest& manifest);
 
-// prefix_manifest() returns the manifest for a larger tree that contains this tree in `folder`. The other function
-// returns the manifest for the part of a tree in `folder`. Both adapt the place of the origin.
-ExportManifest prefix_manifest(std::string_view folder, ExportManifest listing);
-ExportManifest manifest_of_folder(std::string_view folder, const ExportManifest& listing);
+// prefix_manifest() returns the manifest for a larger tree that contains this tree in `directory`. The other function
+// returns the manifest for the part of a tree in `directory`. Both adapt the place of the origin.
+ExportManifest prefix_manifest(std::string_view directory, ExportManifest manifest);
+ExportManifest slice_manifest(std::string_view directory, const ExportManifest& manifest);
 
 // {"from": {"cluster_id": "…", "place": "dev/shop"},
 //  "configs": {"default/.env": "text", "default/a.json": {"format": "json", "secret": true, "revision": 7, "md5":
 //  "…"}}}
-std::string write_manifest(const ExportManifest& listing);
+std::string serialize_manifest(const ExportManifest& manifest);
 // invalid_argument, with the file's name, if the text is not a manifest.
-Result<ExportManifest> read_manifest(std::string_view text);
+Result<ExportManifest> parse_manifest(std::string_view text);
 
 // Removes the manifest from a tree and returns it; empty if there is none.
-Result<ExportManifest> extract_manifest(std::vector<ZipEntry>& tree);
+Result<ExportManifest> extract_manifest(std::vector<ZipEntry>& files);
 
 }  // namespace cc

@@ -7,22 +7,22 @@
 
 namespace cc {
 
-NacosPlacement place_nacos_config(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
+NacosPlacement compute_nacos_placement(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
                                   std::string_view data_id) {
-  const ConfigKey read = mappings.key_of_nacos({}, group, data_id);
-  ConfigKey key{.environment = target.environment,
-                .application = target.application.empty() ? read.application : target.application,
-                .cluster = target.cluster.empty() ? read.cluster : target.cluster,
-                .name = read.name};
-  std::optional<Error> problem;
-  if (!check_mapped_name(MappingKind::nacos_group, group) || !check_mapped_name(MappingKind::nacos_data_id, data_id)) {
-    problem = errors::NacosExportNameInvalid{.group = printable(group), .data_id = printable(data_id)};
-  } else if (key.cluster != read.cluster) {
-    problem = errors::NacosExportClusterNotRead{.cluster = key.cluster};
-  } else if (key.application != read.application) {
-    problem = errors::NacosExportGroupNotMapped{.group = group, .application = key.application};
+  const ConfigAddress mapped = mappings.resolve_nacos_address({}, group, data_id);
+  ConfigAddress address{.environment = target.environment,
+                .application = target.application.empty() ? mapped.application : target.application,
+                .cluster = target.cluster.empty() ? mapped.cluster : target.cluster,
+                .name = mapped.name};
+  std::optional<Error> error;
+  if (!validate_external_name(MappingKind::nacos_group, group) || !validate_external_name(MappingKind::nacos_data_id, data_id)) {
+    error = errors::NacosExportNameInvalid{.group = escape_unprintable(group), .data_id = escape_unprintable(data_id)};
+  } else if (address.cluster != mapped.cluster) {
+    error = errors::NacosExportClusterNotRead{.cluster = address.cluster};
+  } else if (address.application != mapped.application) {
+    error = errors::NacosExportGroupNotMapped{.group = group, .application = address.application};
   }
-  return {.key = std::move(key), .problem = std::move(problem)};
+  return {.address = std::move(address), .error = std::move(error)};
 }
 
 }  // namespace cc

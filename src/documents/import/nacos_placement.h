@@ -12,14 +12,14 @@
 namespace cc {
 
 struct NacosPlacement {
-  ConfigKey key;
-  // Empty if a client of the target environment reads `key`. Otherwise it says why none does, and what to
+  ConfigAddress address;
+  // Empty if a client of the target environment reads `address`. Otherwise it says why none does, and what to
   // do. It is equal for all configs with the same problem.
-  std::optional<Error> problem;
+  std::optional<Error> error;
 };
 
 // The application and the cluster of `target`, if it has them, take precedence over the mappings.
-NacosPlacement place_nacos_config(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
+NacosPlacement compute_nacos_placement(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
                                   std::string_view data_id);
 
 }  // namespace cc

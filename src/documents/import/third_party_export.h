@@ -20,7 +20,7 @@ struct ImportTarget {
   std::string environment, application, cluster;
   std::string shared_application = "application";  // readable by all applications; empty if there is none
   // Returns the mappings of the cluster. Only called for configs of Nacos, because it may send a request.
-  std::function<Result<NameMappings>()> mappings = [] { return NameMappings(); };
+  std::function<Result<NameMappings>()> load_mappings = [] { return NameMappings(); };
 };
 
 // Renames the files, removes those that only hold metadata, and lists the formats given by the metadata. Returns the
@@ -30,18 +30,18 @@ struct ImportTarget {
 //   that. Apollo: of several environments, the one with the target's name is used, and likewise of several
 //   applications;
 //           invalid_argument if there is none. Public namespaces go to the shared application if the target has none.
-Result<std::string> convert_third_party_export(std::vector<ZipEntry>& tree, ExportManifest& listing,
+Result<std::string> convert_third_party_export(std::vector<ZipEntry>& files, ExportManifest& manifest,
                                                const ImportTarget& target);
 
 // Of an export of Apollo: the application that owns each public namespace, by its file name ("TEST.common.properties").
-std::map<std::string, std::string> owners_of_public_namespaces(const std::vector<ZipEntry>& tree);
+std::map<std::string, std::string> find_public_namespace_owners(const std::vector<ZipEntry>& files);
 
 // Whether the tree has the metadata file of a Nacos export. If so, removes it, and lists its formats by GROUP/dataId.
-bool extract_nacos_metadata(std::vector<ZipEntry>& tree, ExportManifest& listing);
+bool extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manifest);
 
 // The format of a config whose type in Nacos is `type`. Nacos also reports `text` if the user chose no type or an
 // unsupported one, such as `yml`. In that case the file name decides, if the content is valid in that format.
-Format format_of_nacos(const std::string& type, std::string_view name, std::string_view content);
+Format detect_nacos_format(const std::string& type, std::string_view name, std::string_view content);
 // Whether Nacos stores the content of this config encrypted.
 bool is_encrypted_in_nacos(std::string_view data_id);
 

@@ -11,10 +11,10 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-std::vector<std::string> names_of(const std::vector<ZipEntry>& tree) {
+std::vector<std::string> file_names(const std::vector<ZipEntry>& files) {
   std::vector<std::string> names;
-  for (const ZipEntry& each : tree)
-    names.push_back(each.name);
+  for (const ZipEntry& file : files)
+    names.push_back(file.name);
   return names;
 }
 
@@ -26,19 +26,19 @@ const std::vector<ZipEntry> kNacos = {
      "- {dataId: cipher-aes-pay.properties, group: DEFAULT_GROUP, type: properties}\n"}};
 
 ImportTarget mapped(ImportTarget target, const std::vector<Mapping>& mappings) {
-  target.mappings = [mappings] { return NameMappings(mappings); };
+  target.load_mappings = [mappings] { return NameMappings(mappings); };
   return target;
 }
 const Mapping kToShop{MappingKind::nacos_group, "DEFAULT_GROUP", "shop"};
 
 TEST(ThirdPartyExport, MapsNacosGroupsToApplicationsWithFormats) {
-  auto tree = kNacos;
-  ExportManifest listing;
-  EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "", ""}).value(), "Nacos");
-  EXPECT_THAT(names_of(tree),
+  auto files = kNacos;
+  ExportManifest manifest;
+  EXPECT_EQ(convert_third_party_export(files, manifest, {"dev", "", ""}).value(), "Nacos");
+  EXPECT_THAT(file_names(files),
               ElementsAre("DEFAULT_GROUP/default/order-service", "DEFAULT_GROUP/default/cipher-aes-pay.properties"));
-  EXPECT_EQ(*listing.find(tree[0].name), (ManifestEntry{.format = Format::yaml, .declared_type = "yaml"}));
-  EXPECT_EQ(*listing.find(tree[1].name),
+  EXPECT_EQ(*manifest.find(files[0].name), (ManifestEntry{.format = Format::yaml, .declared_type = "yaml"}));
+  EXPECT_EQ(*manifest.find(files[1].name),
             (ManifestEntry{.format = Format::properties, .secret = true, .declared_type = "properties"}));
 }
 
@@ -46,12 +46,12 @@ TEST(ThirdPartyExport, PutsConfigsOfNacosWhereClientsReadThem) {
   for (const auto& [target, name] : {std::pair(ImportTarget{"dev", "", ""}, "shop/default/a.yaml"),
                                      std::pair(ImportTarget{"dev", "shop", ""}, "default/a.yaml"),
                                      std::pair(ImportTarget{"dev", "shop", "default"}, "a.yaml")}) {
-    auto tree = kNacos;
-    ExportManifest listing;
+    auto files = kNacos;
+    ExportManifest manifest;
     ASSERT_TRUE(convert_third_party_export(
-        tree, listing, mapped(target, {kToShop, {MappingKind::nacos_data_id, "order-service", "a.yaml"}})));
-    EXPECT_EQ(tree[0].name, name);
-    EXPECT_NE(listing.find(name), nullptr);
+        files, manifest, mapped(target, {kToShop, {MappingKind::nacos_data_id, "order-service", "a.yaml"}})));
+    EXPECT_EQ(files[0].name, name);
+    EXPECT_NE(manifest.find(name), nullptr);
   }
 }
 
@@ -62,27 +62,27 @@ TEST(ThirdPartyExport, RefusesConfigsOfNacosThatNoClientWouldFind) {
                   HasReason("nacos_export_group_not_mapped", {{"group", "DEFAULT_GROUP"}, {"application", "shop"}})),
         std::pair(mapped({"dev", "shop", "north"}, {kToShop}), HasReason("nacos_export_cluster_not_read")),
         std::pair(mapped({"dev", "", ""}, {collision}), HasReason("nacos_export_name_collision"))}) {
-    auto tree = kNacos;
-    ExportManifest listing;
-    const auto refused = convert_third_party_export(tree, listing, target);
+    auto files = kNacos;
+    ExportManifest manifest;
+    const auto refused = convert_third_party_export(files, manifest, target);
     ASSERT_FALSE(refused) << testing::DescribeMatcher<Error>(expected);
     EXPECT_THAT(refused.error(), expected);
   }
 }
 
 TEST(ThirdPartyExport, ListsOnlyApplicationsForNacos1) {
-  std::vector<ZipEntry> tree = {{"G/a.yaml", "a: 1\n"}, {".meta.yml", "G.a~yaml.app=shop\r\n"}};
-  ExportManifest listing;
-  EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "", ""}).value(), "Nacos");
-  EXPECT_THAT(names_of(tree), ElementsAre("G/default/a.yaml"));
+  std::vector<ZipEntry> files = {{"G/a.yaml", "a: 1\n"}, {".meta.yml", "G.a~yaml.app=shop\r\n"}};
+  ExportManifest manifest;
+  EXPECT_EQ(convert_third_party_export(files, manifest, {"dev", "", ""}).value(), "Nacos");
+  EXPECT_THAT(file_names(files), ElementsAre("G/default/a.yaml"));
 }
 
 TEST(ThirdPartyExport, IgnoresSimilarTrees) {
   for (const char* content : {"metadata: 1\n", "metadata: [1]\n", "a: 1\n", "{", "metadata:\n- {dataId: x}\n"}) {
-    std::vector<ZipEntry> tree = {{"G/a.yaml", "a: 1\n"}, {".metadata.yml", content}};
-    ExportManifest listing;
-    EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "shop", ""}).value(), "") << content;
-    EXPECT_EQ(tree.size(), 2u);
+    std::vector<ZipEntry> files = {{"G/a.yaml", "a: 1\n"}, {".metadata.yml", content}};
+    ExportManifest manifest;
+    EXPECT_EQ(convert_third_party_export(files, manifest, {"dev", "shop", ""}).value(), "") << content;
+    EXPECT_EQ(files.size(), 2u);
   }
 }
 
@@ -94,28 +94,28 @@ const std::vector<ZipEntry> kApollo = {{"apollo/shop/app.metadata", "{}"},
                                        {"apollo/shop/PRO/shop+beijing+routes.yml", "a: 1\n"}};
 
 TEST(ThirdPartyExport, SelectsTheImportedEnvironmentOfApollo) {
-  auto tree = kApollo;
-  ExportManifest listing;
-  EXPECT_EQ(convert_third_party_export(tree, listing, {"pro", "", ""}).value(), "Apollo");
-  EXPECT_THAT(names_of(tree), ElementsAre("shop/default/application.properties", "shop/beijing/routes.yml"));
-  EXPECT_EQ(tree[0].content, "a = pro\n");
-  EXPECT_EQ(listing.find(tree[0].name)->declared_type, kApolloNamespace);
+  auto files = kApollo;
+  ExportManifest manifest;
+  EXPECT_EQ(convert_third_party_export(files, manifest, {"pro", "", ""}).value(), "Apollo");
+  EXPECT_THAT(file_names(files), ElementsAre("shop/default/application.properties", "shop/beijing/routes.yml"));
+  EXPECT_EQ(files[0].content, "a = pro\n");
+  EXPECT_EQ(manifest.find(files[0].name)->declared_type, kApolloDeclaredType);
 
-  tree = kApollo;
-  listing = {};
-  EXPECT_TRUE(convert_third_party_export(tree, listing, {"dev", "orders", ""})) << "there is only one application";
-  EXPECT_THAT(names_of(tree), ElementsAre("default/application.properties"));
+  files = kApollo;
+  manifest = {};
+  EXPECT_TRUE(convert_third_party_export(files, manifest, {"dev", "orders", ""})) << "there is only one application";
+  EXPECT_THAT(file_names(files), ElementsAre("default/application.properties"));
 
-  tree = kApollo;
-  listing = {};
-  const auto refused = convert_third_party_export(tree, listing, {"staging", "shop", ""});
+  files = kApollo;
+  manifest = {};
+  const auto refused = convert_third_party_export(files, manifest, {"staging", "shop", ""});
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("DEV, PRO"));
 }
 
 // The format of the portal of Apollo 2.5.2.
 TEST(ThirdPartyExport, ReadsItemsAndPublicNamespacesOfApollo2) {
-  std::vector<ZipEntry> tree = {
+  std::vector<ZipEntry> files = {
       {"shop+TEST.common.appnamespace.metadata",
        R"({"name":"TEST.common","appId":"shop","format":"properties","isPublic":true})"},
       {"shop+rules.yaml.appnamespace.metadata",
@@ -124,30 +124,30 @@ TEST(ThirdPartyExport, ReadsItemsAndPublicNamespacesOfApollo2) {
       {"apollo/shop/PRO/shop+default+rules.yaml", R"([{"key":"content","value":"a: 1\n","lineNum":1}])"},
       {"apollo/shop/PRO/shop+north+TEST.common.properties", "[]"},
       {"apollo/shop/PRO/shop+north+rules.yaml", ""}};
-  ExportManifest listing;
-  ASSERT_EQ(convert_third_party_export(tree, listing, {"pro", "", ""}).value(), "Apollo");
-  EXPECT_THAT(names_of(tree), ElementsAre("application/default/TEST.common.properties", "shop/default/rules.yaml"));
-  EXPECT_EQ(tree[0].content, "currency=EUR\n");
-  EXPECT_EQ(tree[1].content, "a: 1\n");
+  ExportManifest manifest;
+  ASSERT_EQ(convert_third_party_export(files, manifest, {"pro", "", ""}).value(), "Apollo");
+  EXPECT_THAT(file_names(files), ElementsAre("application/default/TEST.common.properties", "shop/default/rules.yaml"));
+  EXPECT_EQ(files[0].content, "currency=EUR\n");
+  EXPECT_EQ(files[1].content, "a: 1\n");
 }
 
 TEST(ThirdPartyExport, HasNoOwnerForASingleClusterOfApollo) {
-  std::vector<ZipEntry> tree = {{"shop/PRO/shop+default+a.json", R"([{"key":"content","value":"{}","lineNum":1}])"}};
-  ExportManifest listing;
-  ASSERT_EQ(convert_third_party_export(tree, listing, {"pro", "shop", ""}).value(), "Apollo");
-  EXPECT_THAT(names_of(tree), ElementsAre("default/a.json"));
+  std::vector<ZipEntry> files = {{"shop/PRO/shop+default+a.json", R"([{"key":"content","value":"{}","lineNum":1}])"}};
+  ExportManifest manifest;
+  ASSERT_EQ(convert_third_party_export(files, manifest, {"pro", "shop", ""}).value(), "Apollo");
+  EXPECT_THAT(file_names(files), ElementsAre("default/a.json"));
 }
 
 TEST(ThirdPartyExport, KeepsOurOwnExportsAndTreesWithSimilarNames) {
-  auto tree = kApollo;
-  ExportManifest ours{.origin = {.cluster_id = "01ma", .place = "dev"}, .configs = {}};
-  EXPECT_EQ(convert_third_party_export(tree, ours, {"dev", "shop", ""}).value(), "");
-  EXPECT_EQ(names_of(tree), names_of(kApollo));
+  auto files = kApollo;
+  ExportManifest ours{.origin = {.cluster_id = "01ma", .scope = "dev"}, .configs = {}};
+  EXPECT_EQ(convert_third_party_export(files, ours, {"dev", "shop", ""}).value(), "");
+  EXPECT_EQ(file_names(files), file_names(kApollo));
 
-  tree = {{"a/b/a+c+d", "x"}, {"a/b/e.txt", "y"}};
+  files = {{"a/b/a+c+d", "x"}, {"a/b/e.txt", "y"}};
   ExportManifest none;
-  EXPECT_EQ(convert_third_party_export(tree, none, {"dev", "shop", ""}).value(), "");
-  EXPECT_THAT(names_of(tree), ElementsAre("a/b/a+c+d", "a/b/e.txt"));
+  EXPECT_EQ(convert_third_party_export(files, none, {"dev", "shop", ""}).value(), "");
+  EXPECT_THAT(file_names(files), ElementsAre("a/b/a+c+d", "a/b/e.txt"));
 }
 
 }  // namespace

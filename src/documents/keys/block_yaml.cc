@@ -14,34 +14,34 @@
 namespace cc {
 namespace {
 
-constexpr std::string_view kYamlBlanks = " \t";
+constexpr std::string_view kYamlSpaces = " \t";
 
 bool ends_word(std::string_view text, std::size_t at) {
-  return at >= text.size() || kYamlBlanks.contains(text[at]);
+  return at >= text.size() || kYamlSpaces.contains(text[at]);
 }
 
 // The text before a comment, without trailing blanks.
-std::string_view without_comment(std::string_view text) {
+std::string_view strip_comment(std::string_view text) {
   for (std::size_t at = text.find('#'); at != std::string_view::npos; at = text.find('#', at + 1)) {
-    if (at == 0 || kYamlBlanks.contains(text[at - 1])) {
+    if (at == 0 || kYamlSpaces.contains(text[at - 1])) {
       text = text.substr(0, at);
       break;
     }
   }
-  return text.substr(0, text.find_last_not_of(kYamlBlanks) + 1);
+  return text.substr(0, text.find_last_not_of(kYamlSpaces) + 1);
 }
 
 // Whether an unquoted key is a string, not a number, true or null.
 bool is_text_key(std::string_view key) {
-  constexpr std::size_t kLongestWord = 5;  // length of "false"
-  const char first = lower(key.front());
-  return (key.size() > kLongestWord && first >= 'a' && first <= 'z') || plain_node(key)->kind == TreeKind::text;
+  constexpr std::size_t kMaxWord = 5;  // length of "false"
+  const char first = to_ascii_lower(key.front());
+  return (key.size() > kMaxWord && first >= 'a' && first <= 'z') || resolve_plain_scalar(key)->kind == TreeKind::text;
 }
 
-class BlockYaml {
+class BlockYamlScanner {
  public:
   // `visit` may be null: then the reader only checks whether it supports the content.
-  BlockYaml(std::string_view content, const std::function<void(const KeyPosition&)>* visit)
+  BlockYamlScanner(std::string_view content, const std::function<void(const KeyPosition&)>* visit)
       : content_(content), visit_(visit) {}
 
   bool read() {
@@ -70,71 +70,71 @@ class BlockYaml {
     std::string_view rest = text.substr(indent);
     if (rest.empty() || (skipped_ && indent > *skipped_)) return true;
     if (rest.front() == '#') return true;
-    if (rest.front() == '\t') return rest.find_first_not_of(kYamlBlanks) == std::string_view::npos;
+    if (rest.front() == '\t') return rest.find_first_not_of(kYamlSpaces) == std::string_view::npos;
     skipped_.reset();
     if (indent == 0 && (rest.starts_with("---") || rest.starts_with("...")) && ends_word(rest, 3)) {
       open_.clear();
-      return without_comment(rest.substr(3)).empty();
+      return strip_comment(rest.substr(3)).empty();
     }
     std::size_t column = indent;
-    std::optional<std::size_t> around;  // column of an item: deeper lines belong to its text
+    std::optional<std::size_t> parent_column;  // column of an item: deeper lines belong to its text
     while (rest.front() == '-' && ends_word(rest, 1)) {
-      item(column);
-      around = column;
-      const std::size_t next = rest.find_first_not_of(kYamlBlanks, 1);
+      on_item(column);
+      parent_column = column;
+      const std::size_t next = rest.find_first_not_of(kYamlSpaces, 1);
       if (next == std::string_view::npos || rest[next] == '#') return false;
       if (rest.substr(0, next).contains('\t')) return false;
       rest.remove_prefix(next);
       column += next;
     }
-    return read_key(rest, column, around);
+    return read_key(rest, column, parent_column);
   }
 
-  bool read_key(std::string_view rest, std::size_t column, std::optional<std::size_t> around) {
+  bool read_key(std::string_view rest, std::size_t column, std::optional<std::size_t> parent_column) {
     constexpr std::string_view kNotPlain = "?{&*!%@`";
     if ((rest.front() == '?' || rest.front() == ':') && ends_word(rest, 1)) return false;
     std::string_view name;
     std::size_t colon = 0;
     const bool is_quoted = rest.front() == '"' || rest.front() == '\'';
     if (is_quoted) {
-      const std::size_t end = find_end_of_quoted(rest, 0);
+      const std::size_t end = find_quoted_end(rest, 0);
       if (end == std::string_view::npos) return false;
       name = rest.substr(1, end - 2);
-      colon = rest.find_first_not_of(kYamlBlanks, end);
-      if (colon == std::string_view::npos || rest[colon] != ':') return read_value(rest, around);
+      colon = rest.find_first_not_of(kYamlSpaces, end);
+      if (colon == std::string_view::npos || rest[colon] != ':') return read_value(rest, parent_column);
       if (name.contains('\\') || name.contains('\'')) return false;
     } else {
-      const std::string_view plain = without_comment(rest);
+      const std::string_view plain = strip_comment(rest);
       colon = plain.find(':');
       while (colon != std::string_view::npos && !ends_word(plain, colon + 1))
         colon = plain.find(':', colon + 1);
-      if (colon == std::string_view::npos) return read_value(rest, around);
+      if (colon == std::string_view::npos) return read_value(rest, parent_column);
       if (kNotPlain.contains(rest.front()) || rest.front() == '[') return false;
-      name = plain.substr(0, plain.substr(0, colon).find_last_not_of(kYamlBlanks) + 1);
+      name = plain.substr(0, plain.substr(0, colon).find_last_not_of(kYamlSpaces) + 1);
       if (name.empty()) return false;
     }
-    key(name, is_quoted, column);
-    const std::size_t value = rest.find_first_not_of(kYamlBlanks, colon + 1);
+    on_key(name, is_quoted, column);
+    const std::size_t value = rest.find_first_not_of(kYamlSpaces, colon + 1);
     return value == std::string_view::npos || read_value(rest.substr(value), column);
   }
 
-  // Lines deeper than `around` continue the value. nullopt if the value is on a separate line, and its end is
+  // Lines deeper than `parent_column` continue the value. nullopt if the value is on a separate line, and its end is
   // unknown.
-  bool read_value(std::string_view value, std::optional<std::size_t> around) {
-    if (!around) return false;
+  bool read_value(std::string_view value, std::optional<std::size_t> parent_column) {
+    if (!parent_column) return false;
     while (!value.empty() && (value.front() == '&' || value.front() == '!')) {
-      const std::size_t end = std::min(value.find_first_of(kYamlBlanks), value.size());
-      value.remove_prefix(std::min(value.find_first_not_of(kYamlBlanks, end), value.size()));
+      const std::size_t end = std::min(value.find_first_of(kYamlSpaces), value.size());
+      value.remove_prefix(std::min(value.find_first_not_of(kYamlSpaces, end), value.size()));
     }
     if (value.empty() || value.front() == '#') return true;
     if (value.front() == '"' || value.front() == '\'') {
-      const std::size_t end = find_end_of_quoted(value, 0);
-      return end != std::string_view::npos && without_comment(value.substr(end)).empty();
+      const std::size_t end = find_quoted_end(value, 0);
+      return end != std::string_view::npos && strip_comment(value.substr(end)).empty();
     }
-    value = without_comment(value);
+    value = strip_comment(value);
     if (value.front() == '{') return value == "{}";
     if (value.front() == '[') return read_list(value);
-    skipped_ = around;
+    skipped_ = parent_column;
     return true;
   }
 
@@ -147,14 +147,14 @@ class BlockYaml {
     if (open_.empty()) return false;
     const std::size_t length = open_.back().value;
     std::size_t index = 0;
-    for (const std::string_view each : split(list, ',')) {
-      if (trim(each).empty()) return false;
-      tell(length, fmt::format("[{}]", index++));
+    for (const std::string_view element : split(list, ',')) {
+      if (trim(element).empty()) return false;
+      emit_key(length, fmt::format("[{}]", index++));
     }
     return true;
   }
 
-  void close_behind(std::size_t column) {
+  void close_deeper_levels(std::size_t column) {
     while (!open_.empty() && open_.back().column > column)
       open_.pop_back();
   }
@@ -163,29 +163,29 @@ class BlockYaml {
     open_.push_back({.is_map = is_map, .column = column, .length = length});
   }
   // A list may begin in the same column as the key that it belongs to.
-  void item(std::size_t column) {
-    close_behind(column);
+  void on_item(std::size_t column) {
+    close_deeper_levels(column);
     if (open_.empty() || open_.back().is_map || open_.back().column != column) open(false, column);
     Level& list = open_.back();
-    list.value = tell(list.length, visit_ != nullptr ? fmt::format("[{}]", list.index++) : std::string());
+    list.value = emit_key(list.length, visit_ != nullptr ? fmt::format("[{}]", list.index++) : std::string());
   }
-  void key(std::string_view name, bool is_quoted, std::size_t column) {
-    close_behind(column);
+  void on_key(std::string_view name, bool is_quoted, std::size_t column) {
+    close_deeper_levels(column);
     if (!open_.empty() && !open_.back().is_map && open_.back().column == column) open_.pop_back();
     if (open_.empty() || open_.back().column != column) open(true, column);
     Level& map = open_.back();
     if (visit_ == nullptr) return;
     const bool is_text = is_quoted || is_text_key(name);
-    map.value = tell(map.length, is_text ? std::string(name) : fmt::format("[{}]", name));
+    map.value = emit_key(map.length, is_text ? std::string(name) : fmt::format("[{}]", name));
   }
 
   // Reports a key, and returns the length of its path.
-  std::size_t tell(std::size_t length, const std::string& name) {
+  std::size_t emit_key(std::size_t length, const std::string& name) {
     if (visit_ == nullptr) return 0;
     path_.resize(length);
     if (!path_.empty() && !name.starts_with('[')) path_ += '.';
     path_ += name;
-    (*visit_)({.path = path_, .own = length, .line = line_});
+    (*visit_)({.path = path_, .segment_offset = length, .line = line_});
     return path_.size();
   }
 
@@ -199,8 +199,8 @@ class BlockYaml {
 
 }  // namespace
 
-bool each_block_yaml_key(std::string_view content, const std::function<void(const KeyPosition&)>& visit) {
-  return BlockYaml(content, nullptr).read() && BlockYaml(content, &visit).read();
+bool for_each_block_yaml_key(std::string_view content, const std::function<void(const KeyPosition&)>& visit) {
+  return BlockYamlScanner(content, nullptr).read() && BlockYamlScanner(content, &visit).read();
 }
 
 }  // namespace cc

@@ -12,36 +12,36 @@ namespace {
 
 using testing::ElementsAre;
 
-std::vector<std::string> keys_of_block(std::string_view content) {
+std::vector<std::string> scan_block_keys(std::string_view content) {
   std::vector<std::string> out;
-  const bool read = each_block_yaml_key(
-      content, [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}:{}", key.line, key.own, key.path)); });
+  const bool read = for_each_block_yaml_key(
+      content, [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}:{}", key.line, key.segment_offset, key.path)); });
   return read ? out : std::vector<std::string>{"needs a parser"};
 }
 
 // Reads the keys with a parser: flow mappings are not supported by the line reader.
 std::vector<std::string> keys_by_parser(const std::string& content) {
   std::vector<std::string> out;
-  each_key(Format::yaml, content + "\n---\nlast: {one: 1}\n",
-           [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}:{}", key.line, key.own, key.path)); });
+  for_each_key(Format::yaml, content + "\n---\nlast: {one: 1}\n",
+           [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}:{}", key.line, key.segment_offset, key.path)); });
   out.resize(out.size() - std::min<std::size_t>(out.size(), 2));
   return out;
 }
 
 TEST(BlockYaml, ParsesCommonDocuments) {
   EXPECT_THAT(
-      keys_of_block(
+      scan_block_keys(
           "# x\nserver:\n  port: 80 # y\n  'h.x':\n  - a: 1\n    b: \"x: y\"\n  - [a, b]\ntext: |\n  no: key\n80: x\n"),
       ElementsAre("2:0:server", "3:6:server.port", "4:6:server.h.x", "5:10:server.h.x[0]", "5:13:server.h.x[0].a",
                   "6:13:server.h.x[0].b", "7:10:server.h.x[1]", "7:13:server.h.x[1][0]", "7:13:server.h.x[1][1]",
                   "8:0:text", "10:0:[80]"));
-  EXPECT_THAT(keys_of_block("a: {b: 1}\n"), ElementsAre("needs a parser"));
+  EXPECT_THAT(scan_block_keys("a: {b: 1}\n"), ElementsAre("needs a parser"));
 }
 
 // Combines lines in random order. If they are valid YAML, the line reader must return the same keys as a parser, or
 // refuse the content.
 TEST(BlockYaml, AgreesWithTheFullParserOrRejects) {
-  const std::vector<std::string> pieces = {"a: 1",
+  const std::vector<std::string> chunks = {"a: 1",
                                            "b:",
                                            "c: text with words",
                                            "- x",
@@ -97,11 +97,11 @@ TEST(BlockYaml, AgreesWithTheFullParserOrRejects) {
     std::size_t indent = 0;
     for (std::size_t line = 0; line < 2 + pick(6); ++line) {
       indent = pick(3) == 0 ? 2 * pick(4) : pick(2) == 0 ? indent + 2 : indent;
-      content += std::string(indent, ' ') + pieces[pick(pieces.size())] + (pick(20) == 0 ? "\r\n" : "\n");
+      content += std::string(indent, ' ') + chunks[pick(chunks.size())] + (pick(20) == 0 ? "\r\n" : "\n");
     }
     if (!check_format(Format::yaml, content)) continue;
     ++compared;
-    const auto read = keys_of_block(content);
+    const auto read = scan_block_keys(content);
     if (read == std::vector<std::string>{"needs a parser"}) continue;
     ++by_block;
     ASSERT_EQ(read, keys_by_parser(content)) << content;

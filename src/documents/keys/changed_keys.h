@@ -18,7 +18,7 @@ namespace cc {
 // So a removed row can have the same key as another row.
 struct ChangedKey {
   enum class Kind {
-    value,  // `before` and `after` are as shown_value() writes them
+    value,  // `before` and `after` are as format_display_value() writes them
     item,   // a new or removed list item, document or line, as a whole: "{id: cart, path: /cart}"
     moved,  // an item, a document, a line or a key has another place; `before` and `after` name the places
   };
@@ -28,7 +28,7 @@ struct ChangedKey {
   std::string key{};
   std::optional<std::string> before{}, after{};  // nullopt if the key does not exist
   Kind kind = Kind::value;
-  FlatKeys parts{};         // of an item or a document: its values, with their flat keys. Judge secrets by these
+  FlatKeys item_values{};         // of an item or a document: its values, with their flat keys. Judge secrets by these
   std::string item_name{};  // what identifies the list item or document around a value, such as its id. It is a value
   std::size_t line = 0;     // only in XML and text, from 1
 };
@@ -38,19 +38,19 @@ struct ChangedKey {
 // their order. Empty if the contents differ at most in layout, comments of keyed formats, or the order of keys.
 //
 // With a `mask`, it stands for each value that looks like a password, for rows that go to the log of a pipeline.
-// `naming` is for the contents of two environments. With it, two lines that have one key are also one row if they
+// `normalize_name` is for the contents of two environments. With it, two lines that have one key are also one row if they
 // differ in more than the value, for example in a comment.
 //
-// Returns nullopt if `until` passes. Takes near-linear time. requires: both are empty or pass check_format()
-std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::string_view before, Format new_format,
-                                                    std::string_view after, const Deadline& until = {},
-                                                    std::string_view mask = {}, const Pairing::Naming& naming = {});
+// Returns nullopt if `deadline` passes. Takes near-linear time. requires: both are empty or pass check_format()
+std::optional<std::vector<ChangedKey>> diff_keys(Format old_format, std::string_view before, Format new_format,
+                                                    std::string_view after, const Deadline& deadline = {},
+                                                    std::string_view mask = {}, const KeyMatching::NameNormalizer& normalize_name = {});
 
-// Whether changed_keys() has no row for two values.
+// Whether diff_keys() has no row for two values.
 bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after);
 // A value so that its type shows: null, [], {}, and quotes around a text that looks like another type, such as "7".
-std::string shown_value(Format format, const FlatKey& value);
+std::string format_display_value(Format format, const FlatKey& value);
 // "" for the first document, which has the index 0, then " (document 2)".
-std::string document_suffix(std::size_t document);
+std::string document_suffix(std::size_t document_index);
 
 }  // namespace cc

@@ -23,7 +23,7 @@ using RowTexts = std::vector<std::string>;
 RowTexts row_texts(std::string_view before, std::string_view after, Format format = Format::yaml,
                    std::string_view mask = {}) {
   RowTexts texts;
-  const auto rows = changed_keys(format, before, format, after, {}, mask);
+  const auto rows = diff_keys(format, before, format, after, {}, mask);
   for (const ChangedKey& row : *rows)
     texts.push_back(fmt::format("{}: {} > {}", row.key, row.before.value_or("-"), row.after.value_or("-")));
   return texts;
@@ -33,7 +33,7 @@ TEST(ChangedKeysTest, ShowAnotherType) {
   EXPECT_EQ(row_texts(R"({"a": "7", "b": "", "c": null, "d": "false", "e": {}})",
                       R"({"a": 7, "b": [], "c": {}, "d": false})", Format::json),
             (RowTexts{R"(a: "7" > 7)", R"(b: "" > [])", "c: null > {}", R"(d: "false" > false)", "e: {} > -"}));
-  EXPECT_TRUE(changed_keys(Format::properties, "a=7", Format::yaml, "a: 7")->empty());
+  EXPECT_TRUE(diff_keys(Format::properties, "a=7", Format::yaml, "a: 7")->empty());
 }
 
 TEST(ChangedKeysTest, ShowAnotherNotation) {
@@ -45,7 +45,7 @@ TEST(ChangedKeysTest, ShowAnotherNotation) {
             RowTexts{"a: 0.10000000000000000001 > 0.1"});
   EXPECT_EQ(row_texts("a = 2030-01-02\nb = 07:30:00", "a = '2030-01-02'\nb = '07:30:00'", Format::toml),
             (RowTexts{R"(a: 2030-01-02 > "2030-01-02")", R"(b: 07:30:00 > "07:30:00")"}));
-  EXPECT_EQ(changed_keys(Format::properties, "a=1.10", Format::yaml, "a: 1.10")->at(0).after, "1.1");
+  EXPECT_EQ(diff_keys(Format::properties, "a=1.10", Format::yaml, "a: 1.10")->at(0).after, "1.1");
 }
 
 TEST(ChangedKeysTest, ShowAnotherTag) {
@@ -121,7 +121,7 @@ TEST(ChangedKeysTest, PairItemsByIdentityOrSimilarity) {
 }
 
 TEST(ChangedKeysTest, HaveOneRowForAMove) {
-  EXPECT_EQ(changed_keys(Format::yaml, "l: [a, b, c]", Format::yaml, "l: [c, a, b]")->at(0).item_name, "c");
+  EXPECT_EQ(diff_keys(Format::yaml, "l: [a, b, c]", Format::yaml, "l: [c, a, b]")->at(0).item_name, "c");
   EXPECT_EQ(row_texts("l: [a, b, c, d]", "l: [d, a, b, c]"), RowTexts{"l[0]: l[3] > l[0]"});
   EXPECT_EQ(row_texts("a: 1\n---\nb: 1\n---\nc: 1\n", "c: 1\n---\na: 1\n---\nb: 1\n"),
             RowTexts{"(document 1): (document 3) > (document 1)"});
@@ -162,7 +162,7 @@ TEST(ChangedKeysTest, MaskPasswordsAndNothingElse) {
                            "file: |\n  pool: 1\n  password: {}\n"}) {
     const std::string after = fmt::format(fmt::runtime(text), "hunter2");
     for (const std::string& before : {std::string(), fmt::format(fmt::runtime(text), "hunter1")}) {
-      const auto rows = changed_keys(Format::yaml, before, Format::yaml, after, {}, "***");
+      const auto rows = diff_keys(Format::yaml, before, Format::yaml, after, {}, "***");
       EXPECT_FALSE(rows->empty()) << after;
       for (const ChangedKey& row : *rows)
         EXPECT_FALSE((row.before.value_or("") + row.after.value_or("") + row.item_name).contains("hunter")) << after;
@@ -176,21 +176,21 @@ TEST(ChangedKeysTest, ReadAMergeKeyWithItsTag) {
 
 TEST(ChangedKeysTest, EndAtTheDeadline) {
   const SystemClock clock;
-  EXPECT_FALSE(changed_keys(Format::yaml, "a: 1", Format::yaml, "a: 2", Deadline(clock, Mono::min())));
+  EXPECT_FALSE(diff_keys(Format::yaml, "a: 1", Format::yaml, "a: 2", Deadline(clock, SteadyTime::min())));
 }
 
 TEST(PairingTest, DoesNotIdentifyItemsByIgnoredValues) {
   const auto before = flatten(Format::yaml, "l: [{path: /a, url: x}, {path: /b, url: y}]");
   const auto after = flatten(Format::yaml, "l: [{path: /c, url: x}, {path: /a, url: y}]");
-  const Pairing pairing(*before, *after, [](const FlatKey& one) { return one.key.ends_with("url"); });
-  EXPECT_EQ(pairing.other_key(Pairing::before, 0, "l[0].url"), "l[1].url");
-  EXPECT_EQ(pairing.other_key(Pairing::before, 0, "l[1].url"), std::nullopt);
+  const KeyMatching pairing(*before, *after, [](const FlatKey& entry) { return entry.key.ends_with("url"); });
+  EXPECT_EQ(pairing.counterpart_key(KeyMatching::before, 0, "l[0].url"), "l[1].url");
+  EXPECT_EQ(pairing.counterpart_key(KeyMatching::before, 0, "l[1].url"), std::nullopt);
 }
 
 TEST(SameLinesTest, StayWithTheirKeys) {
   using Lines = std::vector<std::size_t>;
   const auto same = [](Format format, std::string_view a, std::string_view b) {
-    return same_lines(format, a, format, b);
+    return map_unchanged_lines(format, a, format, b);
   };
   EXPECT_EQ(same(Format::yaml, "a:\n  on: true", "b:\n  on: true\na:\n  on: false"), (Lines{0, 3, 0}));
   EXPECT_EQ(same(Format::yaml, "- id: a\n  n: 1", "- id: b\n  n: 1\n- id: a\n  n: 1"), (Lines{0, 3, 4}));
@@ -207,7 +207,7 @@ TEST(SameLinesTest, DoNotMoveToAnEqualLineOfAnotherItemOrText) {
   for (const auto& [format, notation] : notations) {
     const auto item = [&](const char* name, bool on) { return fmt::format(fmt::runtime(notation), name, on); };
     const auto all = [&](const std::string& items) { return format == Format::xml ? "<r>" + items + "</r>" : items; };
-    EXPECT_EQ(same_lines(format, all(item("pay", true)), format, all(item("search", true) + item("pay", false))).at(2),
+    EXPECT_EQ(map_unchanged_lines(format, all(item("pay", true)), format, all(item("search", true) + item("pay", false))).at(2),
               0u)
         << notation;
   }
@@ -230,15 +230,15 @@ class SampleMaker {
   std::size_t below(std::size_t end) { return random_() % end; }
 
   Sample map(int depth) {
-    Sample made;
+    Sample result;
     for (std::size_t i = below(3) + 1; i > 0; --i)
-      made.members[name()] = any(depth - 1);
-    return made;
+      result.members[name()] = any(depth - 1);
+    return result;
   }
 
   void change(Sample& sample, bool is_root) {
     auto& items = sample.items;
-    const auto place = [&](std::size_t end) { return items.begin() + static_cast<std::ptrdiff_t>(below(end)); };
+    const auto position = [&](std::size_t end) { return items.begin() + static_cast<std::ptrdiff_t>(below(end)); };
     if (!is_root && below(12) == 0) sample = any(2);
     for (auto& [name, member] : sample.members)
       change(member, false);
@@ -246,9 +246,9 @@ class SampleMaker {
       change(item, is_root);
     if (!sample.members.empty() && below(8) == 0) sample.members[name()] = any(1);
     if (sample.members.size() > 1 && below(8) == 0) sample.members.erase(sample.members.begin());
-    if (!items.empty() && below(3) == 0) items.insert(place(items.size() + 1), is_root ? map(2) : any(1));
-    if (items.size() > 1 && below(3) == 0) items.erase(place(items.size()));
-    if (items.size() > 1 && below(3) == 0) std::iter_swap(place(items.size()), place(items.size()));
+    if (!items.empty() && below(3) == 0) items.insert(position(items.size() + 1), is_root ? map(2) : any(1));
+    if (items.size() > 1 && below(3) == 0) items.erase(position(items.size()));
+    if (items.size() > 1 && below(3) == 0) std::iter_swap(position(items.size()), position(items.size()));
   }
 
  private:
@@ -290,13 +290,13 @@ std::string sample_text(const Sample& sample, Format format, const std::string& 
 
 std::string sample_content(const Sample& documents, Format format) {
   std::vector<std::string> texts;
-  for (const Sample& each : documents.items)
-    texts.push_back(sample_text(each, format));
+  for (const Sample& entry : documents.items)
+    texts.push_back(sample_text(entry, format));
   return fmt::format("{}", fmt::join(texts, format == Format::yaml ? "\n---\n" : "#---\n"));
 }
 
 // The key of a row as a path below the list of documents: "a (document 2)" is "[1].a".
-std::string path_of_row(const std::string& key) {
+std::string row_path(const std::string& key) {
   const std::size_t at = key.find("(document ");
   if (at == std::string::npos) return "[0]." + key;
   return fmt::format("[{}]{}", std::stoul(key.substr(at + 10)) - 1, at == 0 ? "" : "." + key.substr(0, at - 1));
@@ -312,7 +312,7 @@ Sample& sample_at(Sample& sample, const std::string& path) {
   return sample_at(sample.items[index], path.substr(end));
 }
 
-Sample shown_sample(const std::string& text) {
+Sample parse_displayed_sample(const std::string& text) {
   if (!text.starts_with('{') || text == "{}") return {.value = text};
   Sample sample;
   for (std::size_t at = 1; at < text.size();) {
@@ -329,33 +329,33 @@ class RowApplier {
  public:
   explicit RowApplier(const std::vector<ChangedKey>& rows) {
     for (const ChangedKey& row : rows)
-      (row.after ? new_ : removed_).emplace(std::pair(path_of_row(row.key), row.kind), &row);
+      (row.after ? new_ : removed_).emplace(std::pair(row_path(row.key), row.kind), &row);
   }
 
   bool has_used_all() const { return new_.empty() && removed_.empty(); }
 
   // `from` and `to`: the paths of the sample in the old and in the new document.
   Sample apply(const Sample& old, const std::string& from, const std::string& to) {
-    Sample made;
-    if (!old.value.empty() && take(removed_, from, Kind::value) == nullptr) made.value = old.value;
+    Sample result;
+    if (!old.value.empty() && take(removed_, from, Kind::value) == nullptr) result.value = old.value;
     if (const ChangedKey* const row = take(new_, to, Kind::value)) {
-      EXPECT_EQ(row->before.value_or(""), made.value);
+      EXPECT_EQ(row->before.value_or(""), result.value);
       EXPECT_NE(row->before, row->after);
-      made.value = *row->after;
+      result.value = *row->after;
     }
     std::map<std::string, Sample> members = old.members;
-    for (const auto& [place, row] : new_) {
-      const std::string& path = place.first;
+    for (const auto& [position, row] : new_) {
+      const std::string& path = position.first;
       if (path.starts_with(to + "."))
         members[path.substr(to.size() + 1, path.find_first_of(".[", to.size() + 1) - to.size() - 1)];
     }
     for (const auto& [name, member] : members)
-      if (Sample each = apply(member, from + "." + name, to + "." + name); each != Sample())
-        made.members[name] = std::move(each);
-    made.items = apply_to_list(old.items, from, to);
-    if ((made.value == "[]" && !made.items.empty()) || (made.value == "{}" && !made.members.empty()))
-      made.value.clear();
-    return made;
+      if (Sample entry = apply(member, from + "." + name, to + "." + name); entry != Sample())
+        result.members[name] = std::move(entry);
+    result.items = apply_to_list(old.items, from, to);
+    if ((result.value == "[]" && !result.items.empty()) || (result.value == "{}" && !result.members.empty()))
+      result.value.clear();
+    return result;
   }
 
  private:
@@ -372,25 +372,25 @@ class RowApplier {
     std::map<std::size_t, std::size_t> moved;  // the old index for the new one
     for (std::size_t j = 0; j < 10; ++j) {
       if (const ChangedKey* const row = take(new_, at(to, j), Kind::moved))
-        moved[j] = std::stoul(path_of_row(*row->before).substr(from.size() + 1));
+        moved[j] = std::stoul(row_path(*row->before).substr(from.size() + 1));
     }
     std::vector<std::size_t> staying;
     for (std::size_t i = old.size(); i-- > 0;) {
       if (const ChangedKey* const row = take(removed_, at(from, i), Kind::item)) {
-        EXPECT_TRUE(shown_sample(*row->before) == old[i]) << *row->before;
-      } else if (std::ranges::none_of(moved, [&](const auto& each) { return each.second == i; })) {
+        EXPECT_TRUE(parse_displayed_sample(*row->before) == old[i]) << *row->before;
+      } else if (std::ranges::none_of(moved, [&](const auto& entry) { return entry.second == i; })) {
         staying.push_back(i);
       }
     }
-    std::vector<Sample> made;
+    std::vector<Sample> result;
     for (std::size_t j = 0;; ++j) {
       if (const ChangedKey* const row = take(new_, at(to, j), Kind::item)) {
-        made.push_back(shown_sample(*row->after));
+        result.push_back(parse_displayed_sample(*row->after));
         continue;
       }
       if (moved.contains(j)) staying.push_back(moved[j]);
-      if (staying.empty()) return made;
-      made.push_back(apply(old.at(staying.back()), at(from, staying.back()), at(to, j)));
+      if (staying.empty()) return result;
+      result.push_back(apply(old.at(staying.back()), at(from, staying.back()), at(to, j)));
       staying.pop_back();
     }
   }
@@ -398,7 +398,7 @@ class RowApplier {
   Rows new_, removed_;
 };
 
-void check_rows_of_keys(unsigned seed, Format format) {
+void check_key_rows(unsigned seed, Format format) {
   SampleMaker maker(seed, format);
   const bool has_documents = format == Format::yaml || format == Format::properties;
   Sample before;
@@ -410,13 +410,13 @@ void check_rows_of_keys(unsigned seed, Format format) {
       maker.change(member, false);
   }();
   const std::string old_text = sample_content(before, format), new_text = sample_content(after, format);
-  const auto rows = changed_keys(format, old_text, format, new_text);
+  const auto rows = diff_keys(format, old_text, format, new_text);
   RowApplier applier(*rows);
   EXPECT_TRUE(applier.apply(before, "", "") == after && applier.has_used_all())
       << fmt::format("{}\n\n{}\n\n{}", old_text, new_text, fmt::join(row_texts(old_text, new_text, format), "\n"));
 }
 
-void check_rows_of_lines(unsigned seed, Format format) {
+void check_line_rows(unsigned seed, Format format) {
   SampleMaker maker(seed, format);
   const bool is_xml = format == Format::xml;
   const auto any_line = [&] {
@@ -432,9 +432,9 @@ void check_rows_of_lines(unsigned seed, Format format) {
   }
   before.emplace_back("</r>");
   after.emplace_back("</r>");
-  const auto rows = changed_keys(format, fmt::format("{}", fmt::join(before, "\n")), format,
+  const auto rows = diff_keys(format, fmt::format("{}", fmt::join(before, "\n")), format,
                                  fmt::format("{}", fmt::join(after, "\n")));
-  const auto line_of = [&](const ChangedKey& row) {
+  const auto row_line = [&](const ChangedKey& row) {
     return before.begin() + static_cast<std::ptrdiff_t>(row.line) - 1;
   };
   const std::vector<std::string> old = before;
@@ -445,10 +445,10 @@ void check_rows_of_lines(unsigned seed, Format format) {
     if (!row.after || row.kind == ChangedKey::Kind::moved) before[old_index(row)].clear();
   std::erase(before, "");
   for (const ChangedKey& row : *rows) {
-    if (!row.before) before.insert(line_of(row), *row.after);
-    if (row.kind == ChangedKey::Kind::moved) before.insert(line_of(row), old[old_index(row)]);
+    if (!row.before) before.insert(row_line(row), *row.after);
+    if (row.kind == ChangedKey::Kind::moved) before.insert(row_line(row), old[old_index(row)]);
     if (row.kind == ChangedKey::Kind::value)
-      line_of(row)->replace(line_of(row)->find(*row.before), row.before->size(), *row.after);
+      row_line(row)->replace(row_line(row)->find(*row.before), row.before->size(), *row.after);
   }
   EXPECT_EQ(before, after) << seed;
 }
@@ -457,7 +457,7 @@ TEST(ChangedKeysTest, TurnTheOldDocumentIntoTheNewOneInTenThousandCases) {
   const Format formats[] = {Format::yaml, Format::json, Format::toml, Format::properties, Format::xml, Format::text};
   for (unsigned seed = 0; seed < 10'000 && !HasFailure(); ++seed) {
     const Format format = formats[seed % 6];
-    has_flat_keys(format) ? check_rows_of_keys(seed, format) : check_rows_of_lines(seed, format);
+    can_flatten(format) ? check_key_rows(seed, format) : check_line_rows(seed, format);
   }
 }
 

@@ -6,9 +6,9 @@
 namespace cc {
 
 // The time is at most proportional to the product of both lengths.
-bool matches_pattern(std::string_view pattern, std::string_view key) noexcept;
+bool matches_address_pattern(std::string_view pattern, std::string_view address) noexcept;
 
 // The common prefix of all keys that match the pattern.
-std::string_view literal_beginning(std::string_view pattern) noexcept;
+std::string_view literal_prefix(std::string_view pattern) noexcept;
 
 }  // namespace cc

@@ -23,83 +23,83 @@
 namespace cc {
 namespace {
 
-using KeysOfDocuments = std::vector<std::map<std::string, std::string>>;
+using DocumentKeyMaps = std::vector<std::map<std::string, std::string>>;
 
-Result<KeysOfDocuments> keys_of_documents(Format format, std::string_view content) {
+Result<DocumentKeyMaps> flatten_to_maps(Format format, std::string_view content) {
   TRY(const FlatDocuments documents, flatten(format, content));
-  KeysOfDocuments out;
+  DocumentKeyMaps out;
   for (const FlatDocument& document : documents) {
     auto& keys = out.emplace_back();
-    for (const FlatKey& one : document.keys)
-      keys.emplace(one.key, one.value);
+    for (const FlatKey& entry : document.keys)
+      keys.emplace(entry.key, entry.value);
   }
   return out;
 }
 
 // Visits the key itself or, for a list, its items.
 template <class Visit>
-void each_part(const std::map<std::string, std::string>& keys, const std::string& key, const Visit& visit) {
+void for_each_key_or_item(const std::map<std::string, std::string>& keys, const std::string& key, const Visit& visit) {
   if (const auto itself = keys.find(key); itself != keys.end()) visit(*itself);
   const std::string items = key + "[";
-  for (auto at = keys.lower_bound(items); at != keys.end() && at->first.starts_with(items); ++at) {
-    if (find_list_index(at->first, key.size()) == key.size()) visit(*at);
+  for (auto it = keys.lower_bound(items); it != keys.end() && it->first.starts_with(items); ++it) {
+    if (find_list_index(it->first, key.size()) == key.size()) visit(*it);
   }
 }
 
-Result<KeysOfDocuments> wanted_keys(Format format, std::string_view into, std::string_view from,
-                                    std::span<const CopiedKey> copied) {
-  TRY(KeysOfDocuments wanted, keys_of_documents(format, into));
-  TRY(const KeysOfDocuments given, keys_of_documents(format, from));
-  for (const CopiedKey& one : copied) {
-    if (one.document >= wanted.size()) wanted.resize(one.document + 1);
-    auto& keys = wanted[one.document];
+Result<DocumentKeyMaps> compute_expected_keys(Format format, std::string_view target, std::string_view source,
+                                    std::span<const KeyCopy> copies) {
+  TRY(DocumentKeyMaps expected, flatten_to_maps(format, target));
+  TRY(const DocumentKeyMaps source_keys, flatten_to_maps(format, source));
+  for (const KeyCopy& copy : copies) {
+    if (copy.target_document >= expected.size()) expected.resize(copy.target_document + 1);
+    auto& keys = expected[copy.target_document];
     std::vector<std::string> old;
-    each_part(keys, one.key, [&](const auto& part) { old.push_back(part.first); });
-    for (const std::string& each : old)
-      keys.erase(each);
-    if (!one.from || one.from_document >= given.size()) continue;
-    each_part(given[one.from_document], *one.from, [&](const auto& part) {
-      keys.insert_or_assign(one.key + part.first.substr(one.from->size()), part.second);
+    for_each_key_or_item(keys, copy.target_key, [&](const auto& part) { old.push_back(part.first); });
+    for (const std::string& old_key : old)
+      keys.erase(old_key);
+    if (!copy.source_key || copy.source_document >= source_keys.size()) continue;
+    for_each_key_or_item(source_keys[copy.source_document], *copy.source_key, [&](const auto& part) {
+      keys.insert_or_assign(copy.target_key + part.first.substr(copy.source_key->size()), part.second);
     });
   }
-  return wanted;
+  return expected;
 }
 
-std::unexpected<Error> cannot_be_changed(std::string_view key) {
+std::unexpected<Error> key_not_copyable_error(std::string_view key) {
   return fail(errors::KeyNotCopyable{.key = key});
 }
 
 // Refuses changes that would also change another key, because of an anchor or a merge key.
-Result<> check_keys(Format format, const std::string& text, KeysOfDocuments wanted) {
+Result<> verify_keys(Format format, const std::string& text, DocumentKeyMaps expected) {
   if (auto valid = check_format(format, text); !valid)
     return fail(std::move(valid).error().with_context(errors::InvalidWithCopiedKeys{}));
-  TRY(KeysOfDocuments now, keys_of_documents(format, text));
-  std::erase_if(now, [](const auto& keys) { return keys.empty(); });
-  std::erase_if(wanted, [](const auto& keys) { return keys.empty(); });
-  if (now == wanted) return {};
+  TRY(DocumentKeyMaps current, flatten_to_maps(format, text));
+  std::erase_if(current, [](const auto& keys) { return keys.empty(); });
+  std::erase_if(expected, [](const auto& keys) { return keys.empty(); });
+  if (current == expected) return {};
   std::string first;
-  for (std::size_t i = 0; first.empty() && i < std::min(now.size(), wanted.size()); ++i) {
-    for (const auto& [key, value] : now[i])
-      if (const auto same = wanted[i].find(key); first.empty() && (same == wanted[i].end() || same->second != value))
+  for (std::size_t i = 0; first.empty() && i < std::min(current.size(), expected.size()); ++i) {
+    for (const auto& [key, value] : current[i])
+      if (const auto same = expected[i].find(key); first.empty() && (same == expected[i].end() || same->second != value))
         first = key;
-    for (const auto& [key, value] : wanted[i])
-      if (first.empty() && !now[i].contains(key)) first = key;
+    for (const auto& [key, value] : expected[i])
+      if (first.empty() && !current[i].contains(key)) first = key;
   }
-  return cannot_be_changed(first);
+  return key_not_copyable_error(first);
 }
 
-std::string with_edits(std::string_view content, const std::vector<TextEdit>& edits) {
+std::string apply_edits(std::string_view content, const std::vector<TextEdit>& edits) {
   // Sorted by position; at the same position, insertions come first.
   std::multimap<std::pair<std::size_t, bool>, const TextEdit*> sorted;
   for (const TextEdit& edit : edits)
     sorted.emplace(std::pair(edit.offset, edit.size != 0), &edit);
   const bool ends_lines_with_cr = content.contains("\r\n");
   std::string out;
-  std::size_t from = 0;
+  std::size_t pos = 0;
   for (const auto& [unused, edit] : sorted) {
-    if (edit->offset < from) continue;  // the caller parses and checks the result
-    out += content.substr(from, edit->offset - from);
-    from = edit->offset + edit->size;
+    if (edit->offset < pos) continue;  // the caller parses and checks the result
+    out += content.substr(pos, edit->offset - pos);
+    pos = edit->offset + edit->size;
     if (!edit->text.contains('\n')) {
       out += edit->text;
       continue;
@@ -110,179 +110,179 @@ std::string with_edits(std::string_view content, const std::vector<TextEdit>& ed
       out += c;
     }
   }
-  return out.append(content.substr(from));
+  return out.append(content.substr(pos));
 }
 
 // Numbers and booleans are written without quotes, everything else with quotes.
-std::string written_out(std::string_view value) {
-  const TreePtr plain = plain_node(value);
+std::string format_literal(std::string_view value) {
+  const TreePtr plain = resolve_plain_scalar(value);
   return plain->kind == TreeKind::value && plain->text == value ? std::string(value)
                                                                 : boost::json::serialize(boost::json::string(value));
 }
 
 // Replaces aliases by their values, because the target text does not have their anchors.
-OutlinedText without_aliases(const KeyEditor& editor, Format format, std::string_view content,
-                             std::span<const CopiedKey> copied) {
-  OutlinedText text{std::string(content), editor.outline(content)};
+IndexedDocument expand_aliases(const KeyEditor& editor, Format format, std::string_view content,
+                             std::span<const KeyCopy> copies) {
+  IndexedDocument text{std::string(content), editor.locate_keys(content)};
   if (format != Format::yaml) return text;
   std::vector<TextEdit> edits;
-  const auto values = keys_of_documents(format, content);
-  for (const CopiedKey& one : copied) {
-    const std::size_t at = one.from ? text.find(one.from_document, *one.from) : KeyText::kNone;
-    if (at == KeyText::kNone || !text.keys[at].value || !text.raw(*text.keys[at].value).starts_with('*')) continue;
-    const TextSpan span = *text.keys[at].value;
-    const auto value = (*values)[one.from_document].find(*one.from);
-    if (value != (*values)[one.from_document].end())
-      edits.push_back({span.offset, span.size, written_out(value->second)});
+  const auto values = flatten_to_maps(format, content);
+  for (const KeyCopy& copy : copies) {
+    const std::size_t index = copy.source_key ? text.find(copy.source_document, *copy.source_key) : KeyLocation::kNone;
+    if (index == KeyLocation::kNone || !text.keys[index].value || !text.slice(*text.keys[index].value).starts_with('*')) continue;
+    const TextSpan span = *text.keys[index].value;
+    const auto value = (*values)[copy.source_document].find(*copy.source_key);
+    if (value != (*values)[copy.source_document].end())
+      edits.push_back({span.offset, span.size, format_literal(value->second)});
   }
   if (edits.empty()) return text;
-  std::string changed = with_edits(content, edits);
-  std::vector<KeyText> keys = editor.outline(changed);
+  std::string changed = apply_edits(content, edits);
+  std::vector<KeyLocation> keys = editor.locate_keys(changed);
   return {std::move(changed), std::move(keys)};
 }
 
-Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::string_view into, std::string_view from,
-                                 std::span<const CopiedKey> copied, const Deadline& until) {
-  const OutlinedText source = without_aliases(editor, format, from, copied);
-  const auto find_source = [&](const CopiedKey& one) -> const KeyText* {
-    const std::size_t at = source.find(one.from_document, *one.from);
-    return at == KeyText::kNone ? nullptr : &source.keys[at];
+Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::string_view target, std::string_view source_text,
+                                 std::span<const KeyCopy> copies, const Deadline& deadline) {
+  const IndexedDocument source = expand_aliases(editor, format, source_text, copies);
+  const auto find_source = [&](const KeyCopy& copy) -> const KeyLocation* {
+    const std::size_t index = source.find(copy.source_document, *copy.source_key);
+    return index == KeyLocation::kNone ? nullptr : &source.keys[index];
   };
 
   // First replaces all values at once. Then adds and removes keys one by one, because each such change moves the
   // other keys.
   std::vector<TextEdit> edits;
-  std::vector<const CopiedKey*> others;
-  const OutlinedText text{std::string(into), editor.outline(into)};
-  for (const CopiedKey& one : copied) {
-    const std::size_t at = text.find(one.document, one.key);
-    if (at == KeyText::kNone || !one.from) {
-      others.push_back(&one);
+  std::vector<const KeyCopy*> others;
+  const IndexedDocument text{std::string(target), editor.locate_keys(target)};
+  for (const KeyCopy& copy : copies) {
+    const std::size_t index = text.find(copy.target_document, copy.target_key);
+    if (index == KeyLocation::kNone || !copy.source_key) {
+      others.push_back(&copy);
       continue;
     }
-    const KeyText* const with = find_source(one);
-    auto edit = with == nullptr ? std::nullopt : editor.replace(text, text.keys[at], source, *with);
-    if (!edit) return cannot_be_changed(one.key);
+    const KeyLocation* const source_key = find_source(copy);
+    auto edit = source_key == nullptr ? std::nullopt : editor.replace(text, text.keys[index], source, *source_key);
+    if (!edit) return key_not_copyable_error(copy.target_key);
     edits.push_back(*std::move(edit));
   }
-  std::string content = with_edits(into, edits);
-  for (const CopiedKey* one : others) {
-    if (until.passed()) return fail(errors::CopyingKeysTimedOut{});
-    const OutlinedText now{content, editor.outline(content)};
-    const std::size_t at = now.find(one->document, one->key);
+  std::string content = apply_edits(target, edits);
+  for (const KeyCopy* copy : others) {
+    if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
+    const IndexedDocument current{content, editor.locate_keys(content)};
+    const std::size_t index = current.find(copy->target_document, copy->target_key);
     std::optional<TextEdit> edit;
-    if (!one->from) {
-      if (at == KeyText::kNone) continue;
-      edit = editor.remove(now, now.keys[at]);
-    } else if (const KeyText* const with = find_source(*one)) {
-      edit = editor.add(now, one->document, one->key, source, *with);
+    if (!copy->source_key) {
+      if (index == KeyLocation::kNone) continue;
+      edit = editor.remove(current, current.keys[index]);
+    } else if (const KeyLocation* const source_key = find_source(*copy)) {
+      edit = editor.add(current, copy->target_document, copy->target_key, source, *source_key);
     } else {
       continue;  // an alias repeats it; the caller checks that it does so in the result too
     }
-    if (!edit) return cannot_be_changed(one->key);
-    content = with_edits(content, {*std::move(edit)});
+    if (!edit) return key_not_copyable_error(copy->target_key);
+    content = apply_edits(content, {*std::move(edit)});
   }
   return content;
 }
 
 // A document in which the key "v" has this value.
-std::string document_with(Format format, const std::string& notation) {
-  if (format == Format::json) return fmt::format("{{\"v\": {}}}", notation);
-  return fmt::format("v{} {}\n", format == Format::toml ? " =" : ":", notation);
+std::string make_single_key_document(Format format, const std::string& literal) {
+  if (format == Format::json) return fmt::format("{{\"v\": {}}}", literal);
+  return fmt::format("v{} {}\n", format == Format::toml ? " =" : ":", literal);
 }
 
 // The notation of a new value for a key that had the value `old`.
-Result<std::string> notation_of(Format format, const std::string& key, std::string_view old, std::string_view value) {
-  const TreePtr wanted = plain_node(value);
-  const bool is_number = plain_node(old)->kind == TreeKind::value && wanted->kind == TreeKind::value;
-  for (std::string& notation : value_notations(format, old, value)) {
-    const std::string document = document_with(format, notation);
+Result<std::string> choose_literal(Format format, const std::string& key, std::string_view old, std::string_view value) {
+  const TreePtr expected = resolve_plain_scalar(value);
+  const bool is_number = resolve_plain_scalar(old)->kind == TreeKind::value && expected->kind == TreeKind::value;
+  for (std::string& literal : candidate_literals(format, old, value)) {
+    const std::string document = make_single_key_document(format, literal);
     if (!check_format(format, document)) continue;
-    const auto read = keys_of_documents(format, document);
-    if (!read || read->size() != 1 || read->front().size() != 1 || read->front().begin()->first != "v") continue;
-    const std::string& is = read->front().begin()->second;
-    if (is == value || (is_number && is == wanted->text)) return std::move(notation);
+    const auto parsed = flatten_to_maps(format, document);
+    if (!parsed || parsed->size() != 1 || parsed->front().size() != 1 || parsed->front().begin()->first != "v") continue;
+    const std::string& actual = parsed->front().begin()->second;
+    if (actual == value || (is_number && actual == expected->text)) return std::move(literal);
   }
-  return cannot_be_changed(key);
+  return key_not_copyable_error(key);
 }
 
-Result<std::string> notation_of_list(const OutlinedText& text, std::size_t list, std::string_view value) {
+Result<std::string> format_list_literal(const IndexedDocument& text, std::size_t list, std::string_view value) {
   bool has_numbers = true;
-  for (const KeyText& item : text.keys) {
+  for (const KeyLocation& item : text.keys) {
     if (item.parent != list) continue;
-    if (item.kind != KeyText::Kind::scalar) {
+    if (item.kind != KeyLocation::Kind::scalar) {
       return fail(errors::KeyIsListOfMaps{.key = text.keys[list].key});
     }
-    has_numbers = has_numbers && item.value && plain_node(text.raw(*item.value))->kind == TreeKind::value;
+    has_numbers = has_numbers && item.value && resolve_plain_scalar(text.slice(*item.value))->kind == TreeKind::value;
   }
   std::vector<std::string> items;
   for (const std::string_view item : split(value, ','))
-    items.push_back(has_numbers ? written_out(trim(item)) : boost::json::serialize(boost::json::string(trim(item))));
+    items.push_back(has_numbers ? format_literal(trim(item)) : boost::json::serialize(boost::json::string(trim(item))));
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 
-std::string properties_with(const KeysOfDocuments& documents, std::size_t document, const std::string& key,
+std::string make_property_lines(const DocumentKeyMaps& documents, std::size_t document, const std::string& key,
                             std::string_view value) {
   const bool is_list = document < documents.size() && !documents[document].contains(key);
-  if (!is_list) return property_line(key, value);
+  if (!is_list) return format_property_line(key, value);
   std::string lines;
   std::size_t index = 0;
   for (const std::string_view item : split(value, ','))
-    lines += property_line(fmt::format("{}[{}]", key, index++), trim(item));
+    lines += format_property_line(fmt::format("{}[{}]", key, index++), trim(item));
   return lines;
 }
 
 }  // namespace
 
-Result<std::string> copy_keys(Format format, std::string_view into, std::string_view from,
-                              std::span<const CopiedKey> keys, const Deadline& until) {
-  if (keys.empty()) return std::string(into);
-  const std::string_view mark = into.starts_with(kByteOrderMark) ? kByteOrderMark : "";
-  into.remove_prefix(mark.size());
-  if (from.starts_with(kByteOrderMark)) from.remove_prefix(kByteOrderMark.size());
-  TRY(KeysOfDocuments wanted, wanted_keys(format, into, from, keys));
+Result<std::string> copy_keys(Format format, std::string_view target, std::string_view source,
+                              std::span<const KeyCopy> keys, const Deadline& deadline) {
+  if (keys.empty()) return std::string(target);
+  const std::string_view bom = target.starts_with(kByteOrderMark) ? kByteOrderMark : "";
+  target.remove_prefix(bom.size());
+  if (source.starts_with(kByteOrderMark)) source.remove_prefix(kByteOrderMark.size());
+  TRY(DocumentKeyMaps expected, compute_expected_keys(format, target, source, keys));
   std::string changed;
   if (format == Format::properties) {
-    changed = with_edits(into, copy_property_lines(into, from, keys));
+    changed = apply_edits(target, copy_property_lines(target, source, keys));
   } else if (format == Format::env) {
-    changed = with_edits(into, copy_env_lines(into, from, keys));
+    changed = apply_edits(target, copy_env_lines(target, source, keys));
   } else {
-    TRY(changed, copy_in_tree(editor_of(format), format, into, from, keys, until));
+    TRY(changed, copy_in_tree(get_key_editor(format), format, target, source, keys, deadline));
   }
-  TRYV(check_keys(format, changed, std::move(wanted)));
-  return std::string(mark) + changed;
+  TRYV(verify_keys(format, changed, std::move(expected)));
+  return std::string(bom) + changed;
 }
 
 Result<std::string> remove_key(Format format, std::string_view content, const std::string& key) {
-  if (!has_flat_keys(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
-  TRY(const KeysOfDocuments documents, keys_of_documents(format, content));
-  std::vector<CopiedKey> removed;
+  if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
+  TRY(const DocumentKeyMaps documents, flatten_to_maps(format, content));
+  std::vector<KeyCopy> removed;
   for (std::size_t document = 0; document < documents.size(); ++document) {
     bool has_key = false;
-    each_part(documents[document], key, [&](const auto&) { has_key = true; });
-    if (has_key) removed.push_back({.document = document, .key = key, .from_document = 0, .from = std::nullopt});
+    for_each_key_or_item(documents[document], key, [&](const auto&) { has_key = true; });
+    if (has_key) removed.push_back({.target_document = document, .target_key = key, .source_document = 0, .source_key = std::nullopt});
   }
   if (removed.empty()) return fail(errors::KeyNotInDocument{.key = key});
-  auto changed = removed.size() == 1 ? copy_keys(format, content, content, removed) : cannot_be_changed(key);
+  auto changed = removed.size() == 1 ? copy_keys(format, content, content, removed) : key_not_copyable_error(key);
   if (!changed) return fail(errors::KeyNotChangeableAlone{.key = key});
   return changed;
 }
 
-RepeatedKeys repeated_keys(Format format, std::string_view content) {
+AliasedKeys find_aliased_keys(Format format, std::string_view content) {
   if (format != Format::yaml || !content.contains('&') || !content.contains('*')) return {};
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   const FlatDocuments documents = flatten_with_lines(format, content).value_or(FlatDocuments());
-  const OutlinedText text{std::string(content), editor_of(format).outline(content)};
-  RepeatedKeys repeated;
+  const IndexedDocument text{std::string(content), get_key_editor(format).locate_keys(content)};
+  AliasedKeys repeated;
   for (std::size_t document = 0; document < documents.size(); ++document) {
     std::map<std::pair<std::size_t, std::string_view>, std::string_view> written;  // keys, by line and value
     for (std::size_t i = 0; i < documents[document].keys.size(); ++i) {
-      const FlatKey& one = documents[document].keys[i];
-      const auto [first, is_new] = written.try_emplace({documents[document].lines[i], one.value}, one.key);
+      const FlatKey& entry = documents[document].keys[i];
+      const auto [first, is_new] = written.try_emplace({documents[document].lines[i], entry.value}, entry.key);
       if (is_new) continue;
-      const std::size_t at = text.find(document, one.key);
-      if (at == KeyText::kNone || (text.keys[at].value && text.raw(*text.keys[at].value).starts_with('*')))
-        repeated.emplace(std::pair(document, one.key), first->second);
+      const std::size_t index = text.find(document, entry.key);
+      if (index == KeyLocation::kNone || (text.keys[index].value && text.slice(*text.keys[index].value).starts_with('*')))
+        repeated.emplace(std::pair(document, entry.key), first->second);
     }
   }
   return repeated;
@@ -292,37 +292,37 @@ Result<std::string> set_key(Format format, std::string_view content, std::size_t
                             std::string_view value) {
   const std::string_view text = content.starts_with(kByteOrderMark) ? content.substr(kByteOrderMark.size()) : content;
   if (format == Format::properties) {
-    TRY(const KeysOfDocuments documents, keys_of_documents(format, text));
-    const CopiedKey copied{.document = document, .key = key, .from = key};
-    return copy_keys(format, content, properties_with(documents, document, key, value), {&copied, 1});
+    TRY(const DocumentKeyMaps documents, flatten_to_maps(format, text));
+    const KeyCopy copies{.target_document = document, .target_key = key, .source_key = key};
+    return copy_keys(format, content, make_property_lines(documents, document, key, value), {&copies, 1});
   }
   if (format == Format::env) {
-    if (!is_env_name(key)) return cannot_be_changed(key);
-    const CopiedKey copied{.document = document, .key = key, .from = key};
-    return copy_keys(format, content, key + "=" + env_notation(value), {&copied, 1});
+    if (!is_valid_env_name(key)) return key_not_copyable_error(key);
+    const KeyCopy copies{.target_document = document, .target_key = key, .source_key = key};
+    return copy_keys(format, content, key + "=" + format_env_value(value), {&copies, 1});
   }
-  const OutlinedText outlined{std::string(text), editor_of(format).outline(text)};
-  const std::size_t at = outlined.find(document, key);
-  if (at == KeyText::kNone) return cannot_be_changed(key);
-  const KeyText& old = outlined.keys[at];
-  std::string notation;
-  if (old.kind == KeyText::Kind::list) {
-    TRY(notation, notation_of_list(outlined, at, value));
+  const IndexedDocument outlined{std::string(text), get_key_editor(format).locate_keys(text)};
+  const std::size_t index = outlined.find(document, key);
+  if (index == KeyLocation::kNone) return key_not_copyable_error(key);
+  const KeyLocation& old = outlined.keys[index];
+  std::string literal;
+  if (old.kind == KeyLocation::Kind::list) {
+    TRY(literal, format_list_literal(outlined, index, value));
   } else {
-    TRY(notation, notation_of(format, key, old.value ? outlined.raw(*old.value) : "", value));
+    TRY(literal, choose_literal(format, key, old.value ? outlined.slice(*old.value) : "", value));
   }
-  const std::string from = document_with(format, old.tag + notation);
-  std::vector<CopiedKey> copied{{.document = document, .key = key, .from = "v"}};
-  TRY(const std::string changed, copy_in_tree(editor_of(format), format, text, from, copied, {}));
-  for (const auto& [repeat, original] : repeated_keys(format, text))
+  const std::string source = make_single_key_document(format, old.tag + literal);
+  std::vector<KeyCopy> copies{{.target_document = document, .target_key = key, .source_key = "v"}};
+  TRY(const std::string changed, copy_in_tree(get_key_editor(format), format, text, source, copies, {}));
+  for (const auto& [repeat, original] : find_aliased_keys(format, text))
     if (repeat.first == document && original == key)
-      copied.push_back({.document = document, .key = repeat.second, .from = "v"});
-  TRY(KeysOfDocuments wanted, wanted_keys(format, text, from, copied));
-  TRYV(check_keys(format, changed, std::move(wanted)));
+      copies.push_back({.target_document = document, .target_key = repeat.second, .source_key = "v"});
+  TRY(DocumentKeyMaps expected, compute_expected_keys(format, text, source, copies));
+  TRYV(verify_keys(format, changed, std::move(expected)));
   return std::string(content.substr(0, content.size() - text.size())) + changed;
 }
 
-Result<std::string> set_text_of_key(Format format, std::string_view content, std::size_t document,
+Result<std::string> set_key_multiline(Format format, std::string_view content, std::size_t document,
                                     const std::string& key, const std::string& value) {
   if (std::string_view lines = value; format == Format::yaml && lines.ends_with('\n')) {
     lines.remove_suffix(1);
@@ -330,10 +330,10 @@ Result<std::string> set_text_of_key(Format format, std::string_view content, std
     for (const std::string_view line : split(lines, '\n'))
       block.append("  ").append(line).push_back('\n');
     // A block cannot have each text, such as one that begins with a blank.
-    const auto read = check_format(format, block) ? flatten(format, block) : Result<FlatDocuments>();
-    const CopiedKey copied{.document = document, .key = key, .from = "v"};
-    if (read && !read->empty() && read->front().keys == FlatKeys{{"v", value}}) {
-      if (auto changed = copy_keys(format, content, block, {&copied, 1})) return changed;
+    const auto parsed = check_format(format, block) ? flatten(format, block) : Result<FlatDocuments>();
+    const KeyCopy copies{.target_document = document, .target_key = key, .source_key = "v"};
+    if (parsed && !parsed->empty() && parsed->front().keys == FlatKeys{{"v", value}}) {
+      if (auto changed = copy_keys(format, content, block, {&copies, 1})) return changed;
     }
   }
   return set_key(format, content, document, key, value);

@@ -10,16 +10,16 @@ namespace cc {
 namespace {
 
 // `keys` have the same name in both texts; one that begins with '-' is removed.
-std::string copy(Format format, std::string_view into, std::string_view from, const std::vector<std::string>& keys) {
-  std::vector<CopiedKey> copied;
+std::string copy(Format format, std::string_view target, std::string_view from, const std::vector<std::string>& keys) {
+  std::vector<KeyCopy> copied;
   for (const std::string& key : keys) {
     if (key.starts_with('-')) {
-      copied.push_back({.key = key.substr(1), .from = {}});
+      copied.push_back({.target_key = key.substr(1), .source_key = {}});
     } else {
-      copied.push_back({.key = key, .from = key});
+      copied.push_back({.target_key = key, .source_key = key});
     }
   }
-  const auto changed = copy_keys(format, into, from, copied);
+  const auto changed = copy_keys(format, target, from, copied);
   return changed ? *changed : "error: " + changed.error().message;
 }
 

@@ -14,12 +14,12 @@ namespace cc {
 
 struct DocumentTree {
   std::vector<TreePtr> documents;  // without empty documents of YAML
-  bool only_texts = false;         // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
+  bool is_untyped = false;         // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
 };
-// Returns no documents for text and xml. `read_plain` is for YAML. requires: `content` passes check_format()
-DocumentTree read_tree(Format format, std::string_view content, const PlainReader& read_plain = plain_node);
+// Returns no documents for text and xml. `resolve_scalar` is for YAML. requires: `content` passes check_format()
+DocumentTree parse_document_tree(Format format, std::string_view content, const ScalarResolver& resolve_scalar = resolve_plain_scalar);
 
 // The offset in `content` at which a node of its tree begins.
-std::size_t offset_of(Format format, std::string_view content, std::uint64_t place);
+std::size_t node_offset(Format format, std::string_view content, std::uint64_t node_position);
 
 }  // namespace cc

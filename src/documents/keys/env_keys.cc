@@ -6,26 +6,26 @@
 
 namespace cc {
 
-KeyNames keys_from_env(std::span<const DocumentOfFormat> documents) {
+KeyNames find_env_format_keys(std::span<const FlatDocumentRef> documents) {
   KeyNames found;
-  if (std::ranges::count(documents, Format::env, &DocumentOfFormat::format) == 0) return found;
+  if (std::ranges::count(documents, Format::env, &FlatDocumentRef::format) == 0) return found;
   std::set<std::string_view> seen;
   for (const auto& [format, document] : documents) {
-    for (const FlatKey& one : document->keys)
-      if (seen.insert(one.key).second && format == Format::env) found.insert(one.key);
+    for (const FlatKey& entry : document->keys)
+      if (seen.insert(entry.key).second && format == Format::env) found.insert(entry.key);
   }
   return found;
 }
 
-FlatKeys with_escaped_placeholders(FlatKeys keys, const KeyNames& literal) {
-  for (FlatKey& one : keys) {
-    if (!literal.contains(one.key)) continue;
+FlatKeys escape_placeholders(FlatKeys keys, const KeyNames& literal_keys) {
+  for (FlatKey& entry : keys) {
+    if (!literal_keys.contains(entry.key)) continue;
     std::string escaped;
-    for (std::string_view rest = one.value; !rest.empty(); rest.remove_prefix(1)) {
+    for (std::string_view rest = entry.value; !rest.empty(); rest.remove_prefix(1)) {
       if (rest.starts_with("${")) escaped += '\\';
       escaped += rest.front();
     }
-    one.value = std::move(escaped);
+    entry.value = std::move(escaped);
   }
   return keys;
 }

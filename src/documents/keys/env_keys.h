@@ -11,16 +11,16 @@
 
 namespace cc {
 
-struct DocumentOfFormat {
+struct FlatDocumentRef {
   Format format = Format::yaml;
   const FlatDocument* document = nullptr;
 };
 using KeyNames = std::set<std::string, std::less<>>;
 
 // The keys whose values come from that format. The first of `documents` wins.
-KeyNames keys_from_env(std::span<const DocumentOfFormat> documents);
+KeyNames find_env_format_keys(std::span<const FlatDocumentRef> documents);
 
-// For resolve_placeholders(): it then leaves the values of `literal` as they were, also where other values use them.
-FlatKeys with_escaped_placeholders(FlatKeys keys, const KeyNames& literal);
+// For resolve_placeholders(): it then leaves the values of `literal_keys` as they were, also where other values use them.
+FlatKeys escape_placeholders(FlatKeys keys, const KeyNames& literal_keys);
 
 }  // namespace cc

@@ -14,7 +14,7 @@ namespace cc {
 // the same rows for them. Nothing if there is no such section, if the format is neither YAML nor properties, or if a
 // content uses a notation in which sections cannot be found without a parser.
 // requires: both pass check_format()
-std::optional<std::array<std::string, 2>> without_equal_sections(Format format, std::string_view left,
+std::optional<std::array<std::string, 2>> remove_equal_sections(Format format, std::string_view left,
                                                                  std::string_view right);
 
 }  // namespace cc

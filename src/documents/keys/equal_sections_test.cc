@@ -14,25 +14,25 @@ namespace {
 
 std::string rows_as_text(Format format, std::string_view left, std::string_view right) {
   std::string text;
-  const auto rows = changed_keys(format, left, format, right, {}, "***");
+  const auto rows = diff_keys(format, left, format, right, {}, "***");
   for (const ChangedKey& row : rows.value())
     text += fmt::format("{} {} {} {}\n", row.key, row.before.value_or("-"), row.after.value_or("-"), row.item_name);
   return text;
 }
 
 // Returns how many of the random pairs were made shorter.
-int expect_same_rows(Format format, const std::vector<std::string>& pieces) {
+int expect_same_rows(Format format, const std::vector<std::string>& chunks) {
   std::mt19937 random(1);
   int shortened = 0;
   for (int round = 0; round < 2500; ++round) {
     std::array<std::string, 2> contents;
     for (int i = 0; i < 6; ++i) {
-      const std::string& piece = pieces[random() % pieces.size()];
-      contents[0] += piece;
-      contents[1] += random() % 4 == 0 ? pieces[random() % pieces.size()] : piece;
+      const std::string& chunk = chunks[random() % chunks.size()];
+      contents[0] += chunk;
+      contents[1] += random() % 4 == 0 ? chunks[random() % chunks.size()] : chunk;
     }
     if (!check_format(format, contents[0]) || !check_format(format, contents[1])) continue;
-    const auto shorter = without_equal_sections(format, contents[0], contents[1]);
+    const auto shorter = remove_equal_sections(format, contents[0], contents[1]);
     if (!shorter) continue;
     ++shortened;
     EXPECT_EQ(rows_as_text(format, shorter->front(), shorter->back()), rows_as_text(format, contents[0], contents[1]))
@@ -45,13 +45,13 @@ int expect_same_rows(Format format, const std::vector<std::string>& pieces) {
 
 TEST(EqualSections, AreLeftOut) {
   const std::string same = "first:\n  a: 1\npool:\n  hosts: [a, 'b']\n  url: ${URL}\n";
-  EXPECT_EQ(without_equal_sections(Format::yaml, same + "port: 1\n", same + "port: 2\n").value().back(), "port: 2\n");
+  EXPECT_EQ(remove_equal_sections(Format::yaml, same + "port: 1\n", same + "port: 2\n").value().back(), "port: 2\n");
 }
 
 TEST(EqualSections, AreNotSoughtInsideQuotesAndBrackets) {
   for (const std::string_view open : {"x: \"a", "x: 'it''s", "x: \"a\\\"", "x: [a,", "x: !tag {", "x: [a \"b, \" ]"}) {
     const std::string begin = fmt::format("first:\n  {}\npool:\n  a: 1\n", open);
-    EXPECT_FALSE(without_equal_sections(Format::yaml, begin + "end: 1\n", begin + "end: 2\n")) << open;
+    EXPECT_FALSE(remove_equal_sections(Format::yaml, begin + "end: 1\n", begin + "end: 2\n")) << open;
   }
 }
 

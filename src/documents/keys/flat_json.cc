@@ -30,34 +30,34 @@ class JsonTreeBuilder {
   bool on_key_part(Text part, std::size_t, Error&) { return append(part); }
   bool on_key(Text part, std::size_t, Error&) {
     append(part);
-    open_.back().key = text_node(std::exchange(text_, {}), pass_token());
+    open_.back().key = make_text_node(std::exchange(text_, {}), consume_token());
     return true;
   }
   bool on_string_part(Text part, std::size_t, Error&) { return append(part); }
   bool on_string(Text part, std::size_t, Error&) {
     append(part);
-    return add(text_node(std::exchange(text_, {}), pass_token()));
+    return add(make_text_node(std::exchange(text_, {}), consume_token()));
   }
   bool on_number_part(Text part, Error&) { return append(part); }
   bool on_int64(std::int64_t, Text part, Error&) { return on_number(part); }
   bool on_uint64(std::uint64_t, Text part, Error&) { return on_number(part); }
   bool on_double(double, Text part, Error&) { return on_number(part); }
-  bool on_bool(bool value, Error&) { return add(value_node(value ? "true" : "false", pass_token())); }
-  bool on_null(Error&) { return add(null_node(pass_token())); }
+  bool on_bool(bool value, Error&) { return add(make_value_node(value ? "true" : "false", consume_token())); }
+  bool on_null(Error&) { return add(make_null_node(consume_token())); }
   bool on_comment_part(Text, Error&) { return true; }
   bool on_comment(Text, Error&) { return true; }
 
  private:
-  struct Open {
+  struct OpenCollection {
     TreeNode node;
     TreePtr key{};
   };
 
   // The parser reports tokens in the order of the text, but without positions.
-  std::uint64_t pass_token() {
+  std::uint64_t consume_token() {
     if (content.empty()) return 0;
-    const std::size_t begin = find_json_token(content, at_);
-    at_ = end_of_json_token(content, begin);
+    const std::size_t begin = find_json_token(content, pos_);
+    pos_ = skip_json_token(content, begin);
     return begin;
   }
   bool append(Text part) {
@@ -66,16 +66,16 @@ class JsonTreeBuilder {
   }
   bool on_number(Text part) {
     append(part);
-    return add(plain_node(std::exchange(text_, {}), pass_token()));
+    return add(resolve_plain_scalar(std::exchange(text_, {}), consume_token()));
   }
   bool begin(TreeKind kind) {
-    open_.push_back({.node = {.kind = kind, .place = pass_token()}});
+    open_.push_back({.node = {.kind = kind, .position = consume_token()}});
     return true;
   }
   bool end() {
     TreeNode closed = std::move(open_.back().node);
     open_.pop_back();
-    pass_token();
+    consume_token();
     return add(std::make_shared<const TreeNode>(std::move(closed)));
   }
   bool add(TreePtr node) {
@@ -87,18 +87,18 @@ class JsonTreeBuilder {
     return true;
   }
 
-  std::vector<Open> open_;
+  std::vector<OpenCollection> open_;
   std::string text_;
-  std::size_t at_ = 0;
+  std::size_t pos_ = 0;
 };
 
 }  // namespace
 
-TreePtr json_tree(std::string_view content, bool with_places) {
+TreePtr parse_json_tree(std::string_view content, bool with_positions) {
   boost::json::parse_options options;
   options.max_depth = SIZE_MAX;
   boost::json::basic_parser<JsonTreeBuilder> parser(options);
-  if (with_places) parser.handler().content = content;
+  if (with_positions) parser.handler().content = content;
   boost::json::error_code error;
   parser.write_some(false, content.data(), content.size(), error);
   return std::move(parser.handler().root);

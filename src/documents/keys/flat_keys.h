@@ -42,9 +42,9 @@ struct FlatDocument {
   FlatKeys keys;
   // The expressions of spring.config.activate.on-profile: the document applies only if one of them is true, such as
   // "dev" or "!dev & (eu | us)". Empty for always. Also those of `spring.profiles`, its name before Spring Boot 2.4.
-  std::vector<std::string> on_profile{};
-  bool never = false;                // it requires a cloud platform, which the server does not know
-  bool has_old_profile_key = false;  // `spring.profiles`
+  std::vector<std::string> profile_expressions{};
+  bool requires_cloud_platform = false;                // it requires a cloud platform, which the server does not know
+  bool has_legacy_profile_key = false;  // `spring.profiles`
   // The keys that add other configs: spring.profiles.include, spring.profiles.group.* and spring.config.import.
   FlatKeys directives{};
   // Only from flatten_with_lines(): for each of `keys` the line of its value, from 1. Only \n ends a line.
@@ -54,29 +54,29 @@ struct FlatDocument {
 using FlatDocuments = std::vector<FlatDocument>;
 
 // Maximum size of all keys and values of a config in bytes. Repeated aliases and long keys can exceed it.
-constexpr std::size_t kLargestFlatKeys = 32u << 20;
+constexpr std::size_t kMaxFlattenedBytes = 32u << 20;
 
-constexpr bool has_flat_keys(Format format) noexcept {
+constexpr bool can_flatten(Format format) noexcept {
   return format != Format::xml && format != Format::text;
 }
 // Whether the format is a list of names and values, and all values are texts.
-constexpr bool has_only_texts(Format format) noexcept {
+constexpr bool is_untyped_format(Format format) noexcept {
   return format == Format::properties || format == Format::env;
 }
-// Returns exhausted if the keys are larger than kLargestFlatKeys. requires: `content` passes check_format()
+// Returns exhausted if the keys are larger than kMaxFlattenedBytes. requires: `content` passes check_format()
 Result<FlatDocuments> flatten(Format format, std::string_view content);
 // The same with FlatDocument::lines. A value that an alias of YAML repeats has the line of its anchor.
 Result<FlatDocuments> flatten_with_lines(Format format, std::string_view content);
 
 // Whether this is `spring.profiles`, or an item of that list.
-bool is_old_profile_key(std::string_view key);
-// Returns invalid_argument if one of `on_profile` is not a valid expression.
+bool is_legacy_profile_key(std::string_view key);
+// Returns invalid_argument if one of `profile_expressions` is not a valid expression.
 Result<> check_profile_expressions(const FlatDocument& document);
 // `profiles`: the active profiles; {"default"} if the application sets none.
-bool applies(const FlatDocument& document, std::span<const std::string> profiles);
-// applies() for protocols other than Spring's: `spring.profiles` is a key like any other.
-bool is_merged(const FlatDocument& document, std::span<const std::string> profiles);
-// Adds the keys of the documents for which is_merged() is true. The value added last wins; a key keeps its position.
-void merge(FlatKeys& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles);
+bool matches_profiles(const FlatDocument& document, std::span<const std::string> profiles);
+// matches_profiles() for protocols other than Spring's: `spring.profiles` is a key like any other.
+bool should_merge(const FlatDocument& document, std::span<const std::string> profiles);
+// Adds the keys of the documents for which should_merge() is true. The value added last wins; a key keeps its position.
+void merge_keys(FlatKeys& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles);
 
 }  // namespace cc

@@ -16,13 +16,13 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-FlatKeys keys_of(Format format, std::string_view content) {
+FlatKeys flattened_keys(Format format, std::string_view content) {
   const auto documents = flatten(format, content).value();
   return documents.empty() ? FlatKeys{} : documents.front().keys;
 }
 
-std::string value_of(std::string_view yaml_value) {
-  return keys_of(Format::yaml, "a: " + std::string(yaml_value) + "\n").at(0).value;
+std::string flattened_value(std::string_view yaml_value) {
+  return flattened_keys(Format::yaml, "a: " + std::string(yaml_value) + "\n").at(0).value;
 }
 
 std::vector<std::string> keys_with_lines(Format format, std::string_view content) {
@@ -54,10 +54,10 @@ TEST(FlatKeysTest, MatchThoseOfSpringBoot) {
   const auto cases = boost::json::parse(text.str()).as_array();
   ASSERT_GT(cases.size(), 100U);
   std::size_t refused = 0;
-  for (const auto& one : cases) {
-    if (one.get_object().contains("ours")) continue;  // the reason for a different result
-    const std::string content(one.at("content").as_string());
-    const Format format = parse_format(one.at("format").as_string()).value();
+  for (const auto& entry : cases) {
+    if (entry.get_object().contains("ours")) continue;  // the reason for a different result
+    const std::string content(entry.at("content").as_string());
+    const Format format = parse_format(entry.at("format").as_string()).value();
     // Spring Boot accepts more than check_format(): common parsers disagree on such content, or reject it.
     if (!check_format(format, content)) {
       ++refused;
@@ -70,52 +70,52 @@ TEST(FlatKeysTest, MatchThoseOfSpringBoot) {
         keys.emplace(key, value);
       documents.emplace_back(std::move(keys));
     }
-    EXPECT_EQ(documents, one.at("documents").as_array()) << content;
+    EXPECT_EQ(documents, entry.at("documents").as_array()) << content;
   }
   EXPECT_LT(refused, cases.size() / 10);
 }
 
 TEST(FlatKeysTest, KeepTheOrderOfTheDocument) {
   const FlatKeys expected{{"z", "1"}, {"b.y", "2"}, {"b.a[0]", "x"}, {"b.a[1].c", "3"}, {"a", ""}};
-  EXPECT_EQ(keys_of(Format::yaml, "z: 1\nb:\n  y: 2\n  a: [x, {c: 3}]\na: []\n"), expected);
-  EXPECT_EQ(keys_of(Format::json, R"({"z":1,"b":{"y":2,"a":["x",{"c":3}]},"a":[]})"), expected);
-  EXPECT_EQ(keys_of(Format::toml, "z = 1\nb.y = 2\nb.a = ['x', {c = 3}]\na = []\n"), expected);
-  EXPECT_EQ(keys_of(Format::properties, "z=1\nb.y=2\nb.a[0]=x\nb.a[1].c=3\na=\n"), expected);
+  EXPECT_EQ(flattened_keys(Format::yaml, "z: 1\nb:\n  y: 2\n  a: [x, {c: 3}]\na: []\n"), expected);
+  EXPECT_EQ(flattened_keys(Format::json, R"({"z":1,"b":{"y":2,"a":["x",{"c":3}]},"a":[]})"), expected);
+  EXPECT_EQ(flattened_keys(Format::toml, "z = 1\nb.y = 2\nb.a = ['x', {c = 3}]\na = []\n"), expected);
+  EXPECT_EQ(flattened_keys(Format::properties, "z=1\nb.y=2\nb.a[0]=x\nb.a[1].c=3\na=\n"), expected);
 }
 
 TEST(FlatKeysTest, FormatNumbersLikeJava) {
-  EXPECT_EQ(value_of("1e3"), "1000.0");
-  EXPECT_EQ(value_of("1.50"), "1.5");
-  EXPECT_EQ(value_of("12345678.5"), "1.23456785E7");
-  EXPECT_EQ(value_of("0.0001"), "1.0E-4");
-  EXPECT_EQ(value_of("0xFFFFFFFFFFFFFFFFFFFF"), "1208925819614629174706175");
-  EXPECT_EQ(value_of("1.0e+400"), "Infinity");
-  EXPECT_EQ(value_of("12:30:45"), "45045");
-  EXPECT_EQ(value_of("2026-12-18"), "2026-12-18");
-  EXPECT_EQ(keys_of(Format::toml, "a = 1e3\nb = 2026-12-18T10:11:12Z\nc = 0x1F\n"),
+  EXPECT_EQ(flattened_value("1e3"), "1000.0");
+  EXPECT_EQ(flattened_value("1.50"), "1.5");
+  EXPECT_EQ(flattened_value("12345678.5"), "1.23456785E7");
+  EXPECT_EQ(flattened_value("0.0001"), "1.0E-4");
+  EXPECT_EQ(flattened_value("0xFFFFFFFFFFFFFFFFFFFF"), "1208925819614629174706175");
+  EXPECT_EQ(flattened_value("1.0e+400"), "Infinity");
+  EXPECT_EQ(flattened_value("12:30:45"), "45045");
+  EXPECT_EQ(flattened_value("2026-12-18"), "2026-12-18");
+  EXPECT_EQ(flattened_keys(Format::toml, "a = 1e3\nb = 2026-12-18T10:11:12Z\nc = 0x1F\n"),
             (FlatKeys{{"a", "1000.0"}, {"b", "2026-12-18T10:11:12Z"}, {"c", "31"}}));
-  EXPECT_EQ(keys_of(Format::json, "{\"a\":1e3,\"b\":12345678901234567890,\"c\":null,\"d\":true}"),
+  EXPECT_EQ(flattened_keys(Format::json, "{\"a\":1e3,\"b\":12345678901234567890,\"c\":null,\"d\":true}"),
             (FlatKeys{{"a", "1000.0"}, {"b", "12345678901234567890"}, {"c", ""}, {"d", "true"}}));
 }
 
 TEST(FlatKeysTest, OmitAnEmptyMapButKeepItsPositionInAList) {
-  EXPECT_EQ(keys_of(Format::yaml, "m: {}\nl: [x, {}, y]\n"), (FlatKeys{{"l[0]", "x"}, {"l[1]", ""}, {"l[2]", "y"}}));
+  EXPECT_EQ(flattened_keys(Format::yaml, "m: {}\nl: [x, {}, y]\n"), (FlatKeys{{"l[0]", "x"}, {"l[1]", ""}, {"l[2]", "y"}}));
 }
 
 TEST(FlatKeysTest, ContainBlockTextsAfterAnAnchorOrATag) {
-  EXPECT_EQ(keys_of(Format::yaml, "l:\n- &a |\n  make\n   it\n- !!str |-\n  - &b |\n  x\n- *a\n"),
+  EXPECT_EQ(flattened_keys(Format::yaml, "l:\n- &a |\n  make\n   it\n- !!str |-\n  - &b |\n  x\n- *a\n"),
             (FlatKeys{{"l[0]", "make\n it\n"}, {"l[1]", "- &b |\nx"}, {"l[2]", "make\n it\n"}}));
 }
 
 TEST(FlatKeysTest, ReadPropertiesAsUtf8WithEscapes) {
-  EXPECT_EQ(keys_of(Format::properties, "a=你好\nb=\\u4f60\\ud83d\\ude00\nc\\:d = x \ne=1\\\n   2\n"),
+  EXPECT_EQ(flattened_keys(Format::properties, "a=你好\nb=\\u4f60\\ud83d\\ude00\nc\\:d = x \ne=1\\\n   2\n"),
             (FlatKeys{{"a", "你好"}, {"b", "你😀"}, {"c:d", "x "}, {"e", "12"}}));
 }
 
 TEST(FlatKeysTest, AreEmptyForTextAndXml) {
   EXPECT_THAT(flatten(Format::text, "a=1").value(), IsEmpty());
   EXPECT_THAT(flatten(Format::xml, "<a/>").value(), IsEmpty());
-  EXPECT_FALSE(has_flat_keys(Format::xml));
+  EXPECT_FALSE(can_flatten(Format::xml));
 }
 
 TEST(FlatKeysTest, RejectDocumentsThatWouldExhaustTheMemory) {
@@ -155,7 +155,7 @@ TEST(FlatKeysTest, SelectDocumentsByProfile) {
   const auto holds = [](std::string_view expression, std::vector<std::string> profiles) {
     const auto documents =
         flatten(Format::yaml, "spring.config.activate.on-profile: \"" + std::string(expression) + "\"\n").value();
-    return applies(documents.at(0), profiles);
+    return matches_profiles(documents.at(0), profiles);
   };
   EXPECT_TRUE(holds("dev", {"dev"}));
   EXPECT_FALSE(holds("dev", {"default"}));
@@ -167,7 +167,7 @@ TEST(FlatKeysTest, SelectDocumentsByProfile) {
   for (const std::string_view broken : {"a & b | a", "(a", "a)", "&a", "a !b"})
     EXPECT_FALSE(holds(broken, {"a", "b"})) << broken;
   EXPECT_TRUE(holds("", {"a"})) << "an empty value is no condition";
-  EXPECT_TRUE(applies(FlatDocument{}, {}));
+  EXPECT_TRUE(matches_profiles(FlatDocument{}, {}));
 }
 
 TEST(FlatKeysTest, KeepTheFirstPositionAndTheLastValueWhenMerged) {
@@ -178,9 +178,9 @@ TEST(FlatKeysTest, KeepTheFirstPositionAndTheLastValueWhenMerged) {
   ASSERT_EQ(documents.size(), 4U);
   const std::vector<std::string> none{"default"}, dev{"dev"};
   FlatKeys keys;
-  merge(keys, documents, none);
+  merge_keys(keys, documents, none);
   EXPECT_THAT(keys, ElementsAre(FlatKey{"a", "3"}, FlatKey{"b", "1"}, FlatKey{"c", "3"}));
-  merge(keys, documents, dev);
+  merge_keys(keys, documents, dev);
   EXPECT_THAT(keys, ElementsAre(FlatKey{"a", "3"}, FlatKey{"b", "2"}, FlatKey{"c", "3"},
                                 FlatKey{"spring.config.activate.on-profile", "dev"}));
 }

@@ -15,17 +15,17 @@ bool is_space(char c) {
   return c == ' ' || c == '\t' || c == '\f';
 }
 
-class PropertiesReader {
+class PropertiesParser {
  public:
-  PropertiesReader(std::string_view content, std::vector<std::size_t>* offsets)
+  PropertiesParser(std::string_view content, std::vector<std::size_t>* offsets)
       : content_(content), offsets_(offsets) {}
 
   std::vector<FlatKeys> read() {
-    while (at_ < content_.size()) {
-      const bool at_line_start = at_ == 0 || is_line_end(content_[at_ - 1]);
-      if (is_space(content_[at_]) || is_line_end(content_[at_])) {
-        ++at_;
-      } else if (content_[at_] == '#' || content_[at_] == '!') {
+    while (pos_ < content_.size()) {
+      const bool at_line_start = pos_ == 0 || is_line_end(content_[pos_ - 1]);
+      if (is_space(content_[pos_]) || is_line_end(content_[pos_])) {
+        ++pos_;
+      } else if (content_[pos_] == '#' || content_[pos_] == '!') {
         read_comment(at_line_start);
       } else {
         last_comment_ = '\0';
@@ -39,12 +39,12 @@ class PropertiesReader {
  private:
   // `#---` separates documents if it is alone on its line, without a comment before or after it.
   void read_comment(bool at_line_start) {
-    const char mark = content_[at_];
-    const std::size_t end = std::min(content_.find_first_of("\r\n", at_), content_.size());
-    const std::string_view line = content_.substr(at_ + 1, end - at_ - 1);
-    const bool divides = at_line_start && last_comment_ != mark && line.starts_with("---") &&
+    const char mark = content_[pos_];
+    const std::size_t end = std::min(content_.find_first_of("\r\n", pos_), content_.size());
+    const std::string_view line = content_.substr(pos_ + 1, end - pos_ - 1);
+    const bool is_separator = at_line_start && last_comment_ != mark && line.starts_with("---") &&
                          std::ranges::all_of(line.substr(3), is_space);
-    if (divides) {
+    if (is_separator) {
       if (!document_.empty()) documents_.push_back(std::exchange(document_, {}));
     } else {
       if (document_.empty() && !documents_.empty()) {
@@ -53,16 +53,16 @@ class PropertiesReader {
       }
       last_comment_ = mark;
     }
-    at_ = end;
+    pos_ = end;
   }
 
   void read_entry() {
-    entry_ = at_;
+    entry_ = pos_;
     std::string key;
-    while (!at_end() && (escaped_here() || (!is_space(content_[at_]) && content_[at_] != '=' && content_[at_] != ':')))
+    while (!at_end() && (at_escape() || (!is_space(content_[pos_]) && content_[pos_] != '=' && content_[pos_] != ':')))
       append_character(key);
     skip_spaces();
-    if (!at_end() && (content_[at_] == '=' || content_[at_] == ':')) ++at_;
+    if (!at_end() && (content_[pos_] == '=' || content_[pos_] == ':')) ++pos_;
     if (!key.ends_with("[]")) {
       put(std::move(key), read_value(false));
       return;
@@ -71,15 +71,15 @@ class PropertiesReader {
     std::size_t index = 0;
     do {
       list_keys_size_ += key.size();  // each item repeats the key
-      put(key + "[" + std::to_string(index++) + "]", read_value(list_keys_size_ <= kLargestFlatKeys));
-      if (!at_end()) ++at_;  // the comma
+      put(key + "[" + std::to_string(index++) + "]", read_value(list_keys_size_ <= kMaxFlattenedBytes));
+      if (!at_end()) ++pos_;  // the comma
     } while (!at_end());
   }
 
-  std::string read_value(bool of_list) {
+  std::string read_value(bool is_list_item) {
     skip_spaces();
     std::string value;
-    while (!at_end() && !(of_list && content_[at_] == ','))
+    while (!at_end() && !(is_list_item && content_[pos_] == ','))
       append_character(value);
     return value;
   }
@@ -93,28 +93,28 @@ class PropertiesReader {
   // Whether the logical line ends here. Skips a backslash at the end of a line, and the leading blanks of the next
   // line.
   bool at_end() {
-    while (at_ + 1 < content_.size() && content_[at_] == '\\' && is_line_end(content_[at_ + 1])) {
-      at_ += content_.substr(at_ + 1).starts_with("\r\n") ? 3 : 2;
-      while (at_ < content_.size() && is_space(content_[at_]))
-        ++at_;
+    while (pos_ + 1 < content_.size() && content_[pos_] == '\\' && is_line_end(content_[pos_ + 1])) {
+      pos_ += content_.substr(pos_ + 1).starts_with("\r\n") ? 3 : 2;
+      while (pos_ < content_.size() && is_space(content_[pos_]))
+        ++pos_;
     }
-    return at_ >= content_.size() || is_line_end(content_[at_]);
+    return pos_ >= content_.size() || is_line_end(content_[pos_]);
   }
-  bool escaped_here() const { return content_[at_] == '\\'; }
+  bool at_escape() const { return content_[pos_] == '\\'; }
   void skip_spaces() {
-    while (!at_end() && is_space(content_[at_]))
-      ++at_;
+    while (!at_end() && is_space(content_[pos_]))
+      ++pos_;
   }
 
   // requires: !at_end()
   void append_character(std::string& out) {
-    char c = content_[at_++];
+    char c = content_[pos_++];
     if (c != '\\') {
       out.push_back(c);
       return;
     }
-    if (at_ >= content_.size()) return;
-    c = content_[at_++];
+    if (pos_ >= content_.size()) return;
+    c = content_[pos_++];
     constexpr std::string_view kEscapes = "tnrf", kMeanings = "\t\n\r\f";
     if (c == 'u') {
       append_utf16(out);
@@ -130,22 +130,22 @@ class PropertiesReader {
     constexpr std::uint32_t kReplacement = 0xFFFD;
     std::uint32_t c = read_hex();
     const bool is_first = c >= 0xD800 && c < 0xDC00;
-    if (is_first && content_.substr(at_).starts_with("\\u")) {
-      const std::size_t before = at_;
-      at_ += 2;
+    if (is_first && content_.substr(pos_).starts_with("\\u")) {
+      const std::size_t before = pos_;
+      pos_ += 2;
       if (const std::uint32_t second = read_hex(); second >= 0xDC00 && second < 0xE000) {
         append_utf8(out, 0x10000 + ((c - 0xD800) << 10) + (second - 0xDC00));
         return;
       }
-      at_ = before;
+      pos_ = before;
     }
     append_utf8(out, c >= 0xD800 && c < 0xE000 ? kReplacement : c);
   }
 
   std::uint32_t read_hex() {
     std::uint32_t value = 0;
-    for (int digit = 0; digit < 4 && !at_end(); ++digit, ++at_) {
-      const char c = content_[at_];
+    for (int digit = 0; digit < 4 && !at_end(); ++digit, ++pos_) {
+      const char c = content_[pos_];
       value = value * 16 + static_cast<std::uint32_t>(c <= '9' ? c - '0' : (c | 0x20) - 'a' + 10);
     }
     return value;
@@ -153,7 +153,7 @@ class PropertiesReader {
 
   std::string_view content_;
   std::vector<std::size_t>* offsets_;  // may be null
-  std::size_t at_ = 0, entry_ = 0;
+  std::size_t pos_ = 0, entry_ = 0;
   std::size_t list_keys_size_ = 0;
   char last_comment_ = '\0';  // first character of the last line, if it was a comment
   FlatKeys document_;
@@ -162,8 +162,8 @@ class PropertiesReader {
 
 }  // namespace
 
-std::vector<FlatKeys> flat_properties(std::string_view content, std::vector<std::size_t>* offsets) {
-  return PropertiesReader(content, offsets).read();
+std::vector<FlatKeys> parse_properties(std::string_view content, std::vector<std::size_t>* offsets) {
+  return PropertiesParser(content, offsets).read();
 }
 
 }  // namespace cc

@@ -23,11 +23,11 @@ bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
 }
 
-std::string_view without_sign(std::string_view text) {
+std::string_view strip_sign(std::string_view text) {
   return text.starts_with('-') || text.starts_with('+') ? text.substr(1) : text;
 }
 
-std::string without_underscores(std::string_view text) {
+std::string strip_underscores(std::string_view text) {
   std::string out(text);
   std::erase(out, '_');
   return out;
@@ -43,7 +43,7 @@ bool is_base_60(std::string_view text) {
 }
 
 bool is_int(std::string_view text) {
-  text = without_sign(text);
+  text = strip_sign(text);
   if (text.starts_with("0b"))
     return text.size() > 2 && consists_of(text.substr(2), "01_") && !consists_of(text.substr(2), "_");
   if (text.starts_with("0x"))
@@ -58,13 +58,13 @@ bool is_int(std::string_view text) {
 
 bool is_exponent(std::string_view text) {  // "e10", "E-3"
   if (!text.starts_with('e') && !text.starts_with('E')) return false;
-  text = without_sign(text.substr(1));
+  text = strip_sign(text.substr(1));
   return !text.empty() && consists_of(text, kDecimal);
 }
 
 bool is_float(std::string_view text) {
   if (text == ".nan" || text == ".NaN" || text == ".NAN") return true;
-  text = without_sign(text);
+  text = strip_sign(text);
   if (text == ".inf" || text == ".Inf" || text == ".INF") return true;
   const auto past = [](std::string_view from, std::size_t at) {
     return std::min(from.find_first_not_of("0123456789_", at), from.size());
@@ -94,7 +94,7 @@ std::string to_decimal(std::string_view digits, unsigned base) {
   std::vector<std::uint32_t> parts{0};  // base 10^9, least significant first
   constexpr std::uint64_t kPart = 1'000'000'000;
   for (const char c : digits) {
-    std::uint64_t carry = static_cast<std::uint64_t>(std::string_view("0123456789abcdef").find(lower(c)));
+    std::uint64_t carry = static_cast<std::uint64_t>(std::string_view("0123456789abcdef").find(to_ascii_lower(c)));
     for (std::uint32_t& part : parts) {
       carry += std::uint64_t{part} * base;
       part = static_cast<std::uint32_t>(carry % kPart);
@@ -131,7 +131,7 @@ double to_double(std::string_view text) {
 }
 
 // A text for Spring Boot, but a date, a time, a number or a switch for other readers.
-bool has_type_for_others(std::string_view text) {
+bool is_ambiguous_scalar(std::string_view text) {
   std::string shape(text.substr(0, 11));
   std::ranges::replace_if(shape, [](char c) { return kDecimal.contains(c); }, '0');
   return shape == "0000-00-00" || shape == "0000-00-00T" || shape == "0000-00-00 " || shape == "00:00:00" ||
@@ -141,7 +141,7 @@ bool has_type_for_others(std::string_view text) {
 
 }  // namespace
 
-std::string java_double(double value) {
+std::string format_java_double(double value) {
   if (std::isnan(value)) return "NaN";
   if (std::isinf(value)) return value < 0 ? "-Infinity" : "Infinity";
   if (value == 0) return std::signbit(value) ? "-0.0" : "0.0";
@@ -160,16 +160,16 @@ std::string java_double(double value) {
   if (!out.contains('.')) out += ".0";
   std::string_view exponent = text.substr(at + 1);
   out += exponent.starts_with('-') ? "E-" : "E";
-  exponent = without_sign(exponent);
+  exponent = strip_sign(exponent);
   while (exponent.size() > 1 && exponent.starts_with('0'))
     exponent.remove_prefix(1);
   return out.append(exponent);
 }
 
-std::optional<std::string> yaml_int(std::string_view text) {
+std::optional<std::string> normalize_yaml_int(std::string_view text) {
   if (!is_int(text)) return std::nullopt;
-  const std::string plain = without_underscores(text);
-  std::string_view digits = without_sign(plain);
+  const std::string plain = strip_underscores(text);
+  std::string_view digits = strip_sign(plain);
   std::string out;
   if (digits.contains(':')) {
     out = from_base_60(digits);
@@ -185,52 +185,52 @@ std::optional<std::string> yaml_int(std::string_view text) {
   return out;
 }
 
-std::optional<std::string> yaml_float(std::string_view text) {
+std::optional<std::string> normalize_yaml_float(std::string_view text) {
   if (!is_float(text) && !is_int(text)) return std::nullopt;
   const double sign = text.starts_with('-') ? -1 : 1;
-  const std::string plain = without_underscores(without_sign(text));
-  if (equal_ignoring_case(plain, ".inf")) return java_double(sign * std::numeric_limits<double>::infinity());
-  if (equal_ignoring_case(plain, ".nan")) return java_double(std::numeric_limits<double>::quiet_NaN());
+  const std::string plain = strip_underscores(strip_sign(text));
+  if (equals_ignore_case(plain, ".inf")) return format_java_double(sign * std::numeric_limits<double>::infinity());
+  if (equals_ignore_case(plain, ".nan")) return format_java_double(std::numeric_limits<double>::quiet_NaN());
   double value = 0;
   for (const std::string_view part : split(plain, ':'))
     value = value * 60 + to_double(part);
-  return java_double(sign * value);
+  return format_java_double(sign * value);
 }
 
-TreePtr text_node(std::string text, std::uint64_t place, std::string_view written) {
+TreePtr make_text_node(std::string text, std::uint64_t position, std::string_view literal) {
   return std::make_shared<const TreeNode>(
-      TreeNode{.kind = TreeKind::text, .text = std::move(text), .place = place, .written = std::string(written)});
+      TreeNode{.kind = TreeKind::text, .text = std::move(text), .position = position, .literal = std::string(literal)});
 }
 
-TreePtr value_node(std::string text, std::uint64_t place, std::string_view written) {
+TreePtr make_value_node(std::string text, std::uint64_t position, std::string_view literal) {
   return std::make_shared<const TreeNode>(
-      TreeNode{.kind = TreeKind::value, .text = std::move(text), .place = place, .written = std::string(written)});
+      TreeNode{.kind = TreeKind::value, .text = std::move(text), .position = position, .literal = std::string(literal)});
 }
 
-TreePtr null_node(std::uint64_t place) {
-  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeKind::null, .place = place});
+TreePtr make_null_node(std::uint64_t position) {
+  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeKind::null, .position = position});
 }
 
-TreePtr plain_node(std::string_view text, std::uint64_t place) {
+TreePtr resolve_plain_scalar(std::string_view text, std::uint64_t position) {
   constexpr std::array<std::string_view, 5> kNull{"", "~", "null", "Null", "NULL"};
   constexpr std::array<std::string_view, 9> kTrue{"yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"};
   constexpr std::array<std::string_view, 9> kFalse{"no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"};
   const auto is_one_of = [text](const auto& words) { return std::ranges::find(words, text) != words.end(); };
-  if (is_one_of(kNull)) return null_node(place);
-  if (is_one_of(kTrue)) return value_node("true", place, text);
-  if (is_one_of(kFalse)) return value_node("false", place, text);
-  if (auto number = yaml_int(text)) return value_node(*std::move(number), place, text);
-  if (is_float(text)) return value_node(*yaml_float(text), place, text);
-  return text_node(std::string(text), place, has_type_for_others(text) ? text : "");
+  if (is_one_of(kNull)) return make_null_node(position);
+  if (is_one_of(kTrue)) return make_value_node("true", position, text);
+  if (is_one_of(kFalse)) return make_value_node("false", position, text);
+  if (auto number = normalize_yaml_int(text)) return make_value_node(*std::move(number), position, text);
+  if (is_float(text)) return make_value_node(*normalize_yaml_float(text), position, text);
+  return make_text_node(std::string(text), position, is_ambiguous_scalar(text) ? text : "");
 }
 
-bool is_text_without_quotes(std::string_view text) {
-  const TreePtr node = plain_node(text);
-  return node->kind == TreeKind::text && node->written.empty() && !text.starts_with('!');
+bool is_safe_unquoted_string(std::string_view text) {
+  const TreePtr node = resolve_plain_scalar(text);
+  return node->kind == TreeKind::text && node->literal.empty() && !text.starts_with('!');
 }
 
-std::string value_of_notation(std::string_view notation) {
-  return plain_node(notation)->text;
+std::string normalize_literal(std::string_view literal) {
+  return resolve_plain_scalar(literal)->text;
 }
 
 }  // namespace cc

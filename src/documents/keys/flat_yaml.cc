@@ -15,31 +15,31 @@ namespace {
 
 constexpr std::string_view kYamlTag = "tag:yaml.org,2002:";
 
-std::uint64_t place_of(const YAML::Mark& mark) {
+std::uint64_t mark_offset(const YAML::Mark& mark) {
   return static_cast<std::uint64_t>(std::max(mark.pos, 0));
 }
 
 // As it is written; "" for no tag, and for those that only confirm what a node is.
-std::string own_tag(const std::string& tag) {
+std::string explicit_tag(const std::string& tag) {
   if (!tag.starts_with(kYamlTag)) return tag == "?" || tag == "!" ? "" : tag;
   const std::string name = tag.substr(kYamlTag.size());
   return name == "str" || name == "seq" || name == "map" ? "" : "!!" + name;
 }
 
-TreePtr tagged_node(const std::string& full_tag, const std::string& text, std::uint64_t place) {
-  const std::string tag = own_tag(full_tag);
-  if (tag.empty()) return text_node(text, place);
-  if (tag == "!!bool" || tag == "!!null") return plain_node(text, place);
+TreePtr make_tagged_node(const std::string& full_tag, const std::string& text, std::uint64_t position) {
+  const std::string tag = explicit_tag(full_tag);
+  if (tag.empty()) return make_text_node(text, position);
+  if (tag == "!!bool" || tag == "!!null") return resolve_plain_scalar(text, position);
   const std::string written = tag + " " + text;
   std::optional<std::string> number;
-  if (tag == "!!int") number = yaml_int(text);
-  if (tag == "!!float") number = yaml_float(text);
-  return number ? value_node(*std::move(number), place, written) : text_node(text, place, written);
+  if (tag == "!!int") number = normalize_yaml_int(text);
+  if (tag == "!!float") number = normalize_yaml_float(text);
+  return number ? make_value_node(*std::move(number), position, written) : make_text_node(text, position, written);
 }
 
-class TreeBuilder : public YAML::EventHandler {
+class YamlTreeBuilder : public YAML::EventHandler {
  public:
-  explicit TreeBuilder(const PlainReader& read_plain) : read_plain_(read_plain) {}
+  explicit YamlTreeBuilder(const ScalarResolver& resolve_scalar) : resolve_scalar_(resolve_scalar) {}
 
   std::vector<TreePtr> documents;
 
@@ -50,14 +50,14 @@ class TreeBuilder : public YAML::EventHandler {
   void OnDocumentEnd() override {
     if (root_ && root_->kind != TreeKind::null) documents.push_back(std::move(root_));
   }
-  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add(anchor, null_node(place_of(mark))); }
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add(anchor, make_null_node(mark_offset(mark))); }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& parsed_text) override {
-    const std::string text = scalar_text(parsed_text);
+    const std::string text = restore_scalar_text(parsed_text);
     const bool merges = text == "<<" && (tag == "?" || tag == std::string(kYamlTag) + "merge") && !open_.empty() &&
                         open_.back().is_key_next();
     if (merges) open_.back().merge = true;
-    add(anchor, tag == "?" ? read_plain_(text, place_of(mark)) : tagged_node(tag, text, place_of(mark)));
+    add(anchor, tag == "?" ? resolve_scalar_(text, mark_offset(mark)) : make_tagged_node(tag, text, mark_offset(mark)));
   }
   void OnAlias(const YAML::Mark&, YAML::anchor_t anchor) override {
     const auto found = anchors_.find(anchor);
@@ -66,11 +66,11 @@ class TreeBuilder : public YAML::EventHandler {
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
     open_.push_back(
-        {.node = {.kind = TreeKind::list, .place = place_of(mark), .written = own_tag(tag)}, .anchor = anchor});
+        {.node = {.kind = TreeKind::list, .position = mark_offset(mark), .literal = explicit_tag(tag)}, .anchor = anchor});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
-    open_.push_back({.node = {.kind = TreeKind::map, .place = place_of(mark), .written = own_tag(tag)},
+    open_.push_back({.node = {.kind = TreeKind::map, .position = mark_offset(mark), .literal = explicit_tag(tag)},
                      .anchor = anchor,
                      .is_set = tag == std::string(kYamlTag) + "set"});
   }
@@ -78,13 +78,13 @@ class TreeBuilder : public YAML::EventHandler {
   void OnMapEnd() override { end(); }
 
  private:
-  struct Open {
+  struct OpenCollection {
     TreeNode node;
     YAML::anchor_t anchor;
     bool is_set = false;
     TreePtr key{};
     bool merge = false;                                                // whether the key is <<
-    std::map<std::pair<TreeKind, std::string>, std::size_t> places{};  // indexes of the keys in `items`
+    std::map<std::pair<TreeKind, std::string>, std::size_t> key_indexes{};  // indexes of the keys in `items`
 
     bool is_key_next() const { return node.kind == TreeKind::map && !key; }
   };
@@ -95,24 +95,24 @@ class TreeBuilder : public YAML::EventHandler {
       root_ = std::move(node);
       return;
     }
-    Open& around = open_.back();
-    if (around.node.kind == TreeKind::list) {
-      around.node.items.emplace_back(nullptr, std::move(node));
-    } else if (!around.key) {
-      around.key = std::move(node);
-    } else if (std::exchange(around.merge, false)) {
-      around.key = nullptr;
-      merge(around, *node);
+    OpenCollection& parent = open_.back();
+    if (parent.node.kind == TreeKind::list) {
+      parent.node.items.emplace_back(nullptr, std::move(node));
+    } else if (!parent.key) {
+      parent.key = std::move(node);
+    } else if (std::exchange(parent.merge, false)) {
+      parent.key = nullptr;
+      merge(parent, *node);
     } else {
-      put(around, std::exchange(around.key, nullptr), std::move(node), false);
+      put(parent, std::exchange(parent.key, nullptr), std::move(node), false);
     }
   }
 
   // A map's own keys override merged keys, and earlier merged keys override later ones.
-  static void put(Open& map, TreePtr key, TreePtr value, bool merged) {
+  static void put(OpenCollection& map, TreePtr key, TreePtr value, bool merged) {
     const bool is_scalar = key->kind != TreeKind::list && key->kind != TreeKind::map;
-    const auto [at, is_new] = is_scalar ? map.places.try_emplace({key->kind, key->text}, map.node.items.size())
-                                        : std::pair(map.places.end(), true);
+    const auto [at, is_new] = is_scalar ? map.key_indexes.try_emplace({key->kind, key->text}, map.node.items.size())
+                                        : std::pair(map.key_indexes.end(), true);
     if (is_new) {
       map.node.items.emplace_back(std::move(key), std::move(value));
     } else if (!merged) {
@@ -120,7 +120,7 @@ class TreeBuilder : public YAML::EventHandler {
     }
   }
 
-  static void merge(Open& map, const TreeNode& from) {
+  static void merge(OpenCollection& map, const TreeNode& from) {
     for (const auto& [key, value] : from.items) {
       if (from.kind == TreeKind::map) {
         put(map, key, value, true);
@@ -131,7 +131,7 @@ class TreeBuilder : public YAML::EventHandler {
   }
 
   void end() {
-    Open closed = std::move(open_.back());
+    OpenCollection closed = std::move(open_.back());
     open_.pop_back();
     if (closed.is_set) {
       closed.node.kind = TreeKind::list;
@@ -141,17 +141,17 @@ class TreeBuilder : public YAML::EventHandler {
     add(closed.anchor, std::make_shared<const TreeNode>(std::move(closed.node)));
   }
 
-  const PlainReader& read_plain_;
-  std::vector<Open> open_;
+  const ScalarResolver& resolve_scalar_;
+  std::vector<OpenCollection> open_;
   std::map<YAML::anchor_t, TreePtr> anchors_;
   TreePtr root_;
 };
 
 }  // namespace
 
-std::vector<TreePtr> yaml_trees(std::string_view content, const PlainReader& read_plain) {
-  TreeBuilder builder(read_plain);
-  std::istringstream stream{for_yaml_parser(content)};
+std::vector<TreePtr> parse_yaml_trees(std::string_view content, const ScalarResolver& resolve_scalar) {
+  YamlTreeBuilder builder(resolve_scalar);
+  std::istringstream stream{preprocess_yaml(content)};
   YAML::Parser parser(stream);
   while (parser.HandleNextDocument(builder)) {
   }

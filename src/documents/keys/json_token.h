@@ -12,25 +12,25 @@
 
 namespace cc {
 
-// The position of the next key, value or bracket at or after `at`; the end of the text if there is none.
-inline std::size_t find_json_token(std::string_view content, std::size_t at) {
-  return std::min(content.find_first_not_of(" \t\r\n,:", at), content.size());
+// The position of the next key, value or bracket at or after `pos`; the end of the text if there is none.
+inline std::size_t find_json_token(std::string_view content, std::size_t pos) {
+  return std::min(content.find_first_not_of(" \t\r\n,:", pos), content.size());
 }
 
-// The position after the token that begins at `at`.
-inline std::size_t end_of_json_token(std::string_view content, std::size_t at) {
-  if (at >= content.size()) return content.size();
-  const char c = content[at];
-  if (c == '{' || c == '[' || c == '}' || c == ']') return at + 1;
-  if (c == '"') return end_of_quoted(content, at);
-  return std::min(content.find_first_of(" \t\r\n,]}", at), content.size());
+// The position after the token that begins at `pos`.
+inline std::size_t skip_json_token(std::string_view content, std::size_t pos) {
+  if (pos >= content.size()) return content.size();
+  const char c = content[pos];
+  if (c == '{' || c == '[' || c == '}' || c == ']') return pos + 1;
+  if (c == '"') return skip_quoted(content, pos);
+  return std::min(content.find_first_of(" \t\r\n,]}", pos), content.size());
 }
 
 // The text of a string token.
-inline std::string text_of_json(std::string_view quoted) {
+inline std::string unquote_json_string(std::string_view quoted) {
   if (!quoted.contains('\\')) return std::string(quoted.substr(1, quoted.size() - 2));
-  boost::system::error_code none;
-  const boost::json::value text = boost::json::parse(quoted, none);
+  boost::system::error_code ignored;
+  const boost::json::value text = boost::json::parse(quoted, ignored);
   return text.is_string() ? std::string(text.get_string()) : std::string();
 }
 

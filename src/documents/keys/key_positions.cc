@@ -22,34 +22,34 @@
 namespace cc {
 namespace {
 
-using VisitKey = std::function<void(const KeyPosition&)>;
+using KeyVisitor = std::function<void(const KeyPosition&)>;
 
 // Tracks the path through the maps and lists of a document. Each key costs its length once, at any depth.
-class KeyPath {
+class KeyPathTracker {
  public:
-  explicit KeyPath(const VisitKey& visit) : visit_(visit) {}
+  explicit KeyPathTracker(const KeyVisitor& visit) : visit_(visit) {}
 
   bool at_key() const { return !open_.empty() && open_.back().is_map && open_.back().key_next; }
 
   void key(const std::string& name, std::size_t line) {
-    Open& map = open_.back();
+    OpenCollection& map = open_.back();
     path_.resize(map.length);
     if (!path_.empty() && !name.starts_with('[')) path_ += '.';
     path_ += name;
     map.key_next = false;
-    visit_({.path = path_, .own = map.length, .line = line});
+    visit_({.path = path_, .segment_offset = map.length, .line = line});
   }
   // Called at the beginning of a value, which can be a map or a list.
   void value(std::size_t line) {
     if (open_.empty()) return;
-    Open& around = open_.back();
-    if (around.is_map) {
-      around.key_next = true;
+    OpenCollection& parent = open_.back();
+    if (parent.is_map) {
+      parent.key_next = true;
       return;
     }
-    path_.resize(around.length);
-    path_ += fmt::format("[{}]", around.index++);
-    visit_({.path = path_, .own = around.length, .line = line});
+    path_.resize(parent.length);
+    path_ += fmt::format("[{}]", parent.index++);
+    visit_({.path = path_, .segment_offset = parent.length, .line = line});
   }
   void open(bool is_map) { open_.push_back({.is_map = is_map, .key_next = is_map, .length = path_.size()}); }
   void close() {
@@ -58,19 +58,19 @@ class KeyPath {
   }
 
  private:
-  struct Open {
+  struct OpenCollection {
     bool is_map, key_next;
     std::size_t length;  // length of the path to it
     std::size_t index = 0;
   };
-  const VisitKey& visit_;
+  const KeyVisitor& visit_;
   std::string path_;
-  std::vector<Open> open_;
+  std::vector<OpenCollection> open_;
 };
 
-class YamlKeys : public YAML::EventHandler {
+class YamlKeyHandler : public YAML::EventHandler {
  public:
-  explicit YamlKeys(const VisitKey& visit) : path_(visit) {}
+  explicit YamlKeyHandler(const KeyVisitor& visit) : path_(visit) {}
 
   void OnDocumentStart(const YAML::Mark&) override {}
   void OnDocumentEnd() override {}
@@ -79,10 +79,10 @@ class YamlKeys : public YAML::EventHandler {
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t,
                 const std::string& parsed_text) override {
     if (inside_key_ != 0) return;
-    if (!path_.at_key()) return path_.value(line_of(mark));
-    const std::string text = scalar_text(parsed_text);
-    const bool is_text = tag != "?" || plain_node(text)->kind == TreeKind::text;
-    path_.key(is_text ? text : "[" + text + "]", line_of(mark));
+    if (!path_.at_key()) return path_.value(line_number(mark));
+    const std::string text = restore_scalar_text(parsed_text);
+    const bool is_text = tag != "?" || resolve_plain_scalar(text)->kind == TreeKind::text;
+    path_.key(is_text ? text : "[" + text + "]", line_number(mark));
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
     begin(mark, false);
@@ -94,23 +94,23 @@ class YamlKeys : public YAML::EventHandler {
   void OnMapEnd() override { end(); }
 
  private:
-  static std::size_t line_of(const YAML::Mark& mark) { return static_cast<std::size_t>(std::max(mark.line, 0)) + 1; }
+  static std::size_t line_number(const YAML::Mark& mark) { return static_cast<std::size_t>(std::max(mark.line, 0)) + 1; }
 
   void scalar(const YAML::Mark& mark, const char* as_key) {
     if (inside_key_ != 0) return;
     if (path_.at_key()) {
-      path_.key(as_key, line_of(mark));
+      path_.key(as_key, line_number(mark));
     } else {
-      path_.value(line_of(mark));
+      path_.value(line_number(mark));
     }
   }
   // A key can be a map or a list; such a key gets no name here.
   void begin(const YAML::Mark& mark, bool is_map) {
     if (inside_key_ != 0 || path_.at_key()) {
-      if (inside_key_++ == 0) key_line_ = line_of(mark);
+      if (inside_key_++ == 0) key_line_ = line_number(mark);
       return;
     }
-    path_.value(line_of(mark));
+    path_.value(line_number(mark));
     path_.open(is_map);
   }
   void end() {
@@ -118,13 +118,13 @@ class YamlKeys : public YAML::EventHandler {
     if (--inside_key_ == 0) path_.key("[]", key_line_);
   }
 
-  KeyPath path_;
+  KeyPathTracker path_;
   std::size_t inside_key_ = 0, key_line_ = 1;
 };
 
-void each_parsed_yaml_key(std::string_view content, const VisitKey& visit) {
-  YamlKeys keys(visit);
-  std::istringstream stream{for_yaml_parser(content)};
+void for_each_parsed_yaml_key(std::string_view content, const KeyVisitor& visit) {
+  YamlKeyHandler keys(visit);
+  std::istringstream stream{preprocess_yaml(content)};
   try {
     YAML::Parser parser(stream);
     while (parser.HandleNextDocument(keys)) {
@@ -134,67 +134,67 @@ void each_parsed_yaml_key(std::string_view content, const VisitKey& visit) {
   }
 }
 
-void each_json_key(std::string_view content, const VisitKey& visit) {
-  KeyPath path(visit);
+void for_each_json_key(std::string_view content, const KeyVisitor& visit) {
+  KeyPathTracker path(visit);
   LineCounter lines(content);
   std::size_t end = 0;
   for (std::size_t begin = find_json_token(content, 0); begin < content.size(); begin = find_json_token(content, end)) {
     const char c = content[begin];
-    end = end_of_json_token(content, begin);
+    end = skip_json_token(content, begin);
     if (c == '}' || c == ']') {
       path.close();
       continue;
     }
     if (path.at_key()) {
-      path.key(text_of_json(content.substr(begin, end - begin)), lines.line_of(begin));
+      path.key(unquote_json_string(content.substr(begin, end - begin)), lines.line_at(begin));
       continue;
     }
-    path.value(lines.line_of(begin));
+    path.value(lines.line_at(begin));
     if (c == '{' || c == '[') path.open(c == '{');
   }
 }
 
-void each_toml_key(const toml::node& node, KeyPath& path) {
+void for_each_toml_key(const toml::node& node, KeyPathTracker& path) {
   if (const toml::array* const array = node.as_array()) {
     path.open(false);
     for (const toml::node& item : *array) {
       path.value(item.source().begin.line);
-      each_toml_key(item, path);
+      for_each_toml_key(item, path);
     }
     path.close();
   } else if (const toml::table* const table = node.as_table()) {
     path.open(true);
-    for (const auto& [key, value] : members_in_order(*table)) {
+    for (const auto& [key, value] : members_in_source_order(*table)) {
       path.key(std::string(key->str()), key->source().begin.line);
       path.value(key->source().begin.line);
-      each_toml_key(*value, path);
+      for_each_toml_key(*value, path);
     }
     path.close();
   }
 }
 
-void each_property(Format format, std::string_view content, const VisitKey& visit) {
+void for_each_property(Format format, std::string_view content, const KeyVisitor& visit) {
   std::vector<std::size_t> offsets;
   LineCounter lines(content);
-  const std::vector<FlatKeys> documents = flat_texts(format, content, &offsets);
+  const std::vector<FlatKeys> documents = parse_untyped_documents(format, content, &offsets);
   auto offset = offsets.begin();
   for (const FlatKeys& keys : documents) {
-    for (const FlatKey& one : keys)
-      visit({.path = one.key, .line = lines.line_of(*offset++)});
+    for (const FlatKey& entry : keys)
+      visit({.path = entry.key, .line = lines.line_at(*offset++)});
   }
 }
 
 }  // namespace
 
-void each_key(Format format, std::string_view content, const VisitKey& visit) {
+void for_each_key(Format format, std::string_view content, const KeyVisitor& visit) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  if (format == Format::yaml && !each_block_yaml_key(content, visit)) each_parsed_yaml_key(content, visit);
-  if (format == Format::json) each_json_key(content, visit);
-  if (has_only_texts(format)) each_property(format, content, visit);
+  if (format == Format::yaml && !for_each_block_yaml_key(content, visit)) for_each_parsed_yaml_key(content, visit);
+  if (format == Format::json) for_each_json_key(content, visit);
+  if (is_untyped_format(format)) for_each_property(format, content, visit);
   if (format != Format::toml) return;
   const toml::parse_result parsed = toml::parse(content);
-  KeyPath path(visit);
-  if (parsed) each_toml_key(parsed.table(), path);
+  KeyPathTracker path(visit);
+  if (parsed) for_each_toml_key(parsed.table(), path);
 }
 
 }  // namespace cc

@@ -23,20 +23,20 @@ class KeySummarizer {
   void add(std::string_view address, Format old_format, std::string_view before, Format new_format,
            std::string_view after);
   // A config whose contents are secret or unknown.
-  void add_other() { ++other_configs_; }
+  void add_unsummarized() { ++other_configs_; }
 
-  KeySummary result(std::size_t max_keys) const;
+  KeySummary summarize(std::size_t max_keys) const;
 
  private:
   using Change = std::tuple<std::string, std::optional<std::string>, std::optional<std::string>>;  // key, before, after
 
-  struct Configs {
+  struct ChangeStats {
     std::uint32_t count = 0;
-    std::size_t last = 0;  // index in addresses_
+    std::size_t last_address_index = 0;  // index in addresses_
   };
 
   std::vector<std::string> addresses_;
-  std::map<Change, Configs> configs_;
+  std::map<Change, ChangeStats> configs_;
   std::uint32_t other_configs_ = 0;
   std::size_t bytes_ = 0;  // of compared contents and of changes, which aliases can make larger than their content
 };

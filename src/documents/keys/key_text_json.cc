@@ -8,79 +8,79 @@
 namespace cc {
 namespace {
 
-constexpr std::string_view kJsonBlanks = " \t\r\n";
+constexpr std::string_view kJsonWhitespace = " \t\r\n";
 
-struct OpenJson {
+struct OpenJsonCollection {
   bool is_map;
   std::size_t owner;
   std::string path;
-  std::size_t member = KeyText::kNone, items = 0;
+  std::size_t member = KeyLocation::kNone, items = 0;
 };
 
-std::size_t indentation_of_line(std::string_view content, std::size_t at) {
-  const std::size_t begin = begin_of_line(content, at);
+std::size_t line_indentation(std::string_view content, std::size_t pos) {
+  const std::size_t begin = line_start(content, pos);
   return std::min(content.find_first_not_of(" \t", begin), content.size()) - begin;
 }
 
 // The value, with its further lines indented for the position of the key.
-std::string value_for(const OutlinedText& from, const KeyText& with, std::size_t indentation) {
-  return shift_lines(from.raw(*with.value),
+std::string reindent_value(const IndexedDocument& source, const KeyLocation& source_key, std::size_t indentation) {
+  return shift_indentation(source.slice(*source_key.value),
                      static_cast<std::ptrdiff_t>(indentation) -
-                         static_cast<std::ptrdiff_t>(indentation_of_line(from.content, with.begin)));
+                         static_cast<std::ptrdiff_t>(line_indentation(source.content, source_key.name_begin)));
 }
 
 // The text between a name and its value: ": ".
-std::string_view colon_of(const OutlinedText& text, const KeyText& key) {
-  return text.raw({key.after_name, key.value->offset - key.after_name});
+std::string_view name_separator(const IndexedDocument& text, const KeyLocation& key) {
+  return text.slice({key.name_end, key.value->offset - key.name_end});
 }
 
 class JsonKeyEditor final : public KeyEditor {
  public:
-  std::vector<KeyText> outline(std::string_view content) const override {
-    std::vector<KeyText> keys;
-    std::vector<OpenJson> open;
-    for (std::size_t at = find_json_token(content, 0); at < content.size(); at = find_json_token(content, at)) {
-      const char c = content[at];
+  std::vector<KeyLocation> locate_keys(std::string_view content) const override {
+    std::vector<KeyLocation> keys;
+    std::vector<OpenJsonCollection> open;
+    for (std::size_t pos = find_json_token(content, 0); pos < content.size(); pos = find_json_token(content, pos)) {
+      const char c = content[pos];
       if (c == '}' || c == ']') {
         if (open.empty()) return keys;
-        if (open.back().owner != KeyText::kNone) {
+        if (open.back().owner != KeyLocation::kNone) {
           TextSpan& value = *keys[open.back().owner].value;
-          value.size = at + 1 - value.offset;
+          value.size = pos + 1 - value.offset;
         }
         open.pop_back();
-        ++at;
+        ++pos;
         continue;
       }
-      const std::size_t begin = at;
+      const std::size_t begin = pos;
       const bool is_collection = c == '{' || c == '[';
-      at = end_of_json_token(content, at);
-      if (!open.empty() && open.back().is_map && open.back().member == KeyText::kNone) {
-        const std::string name = text_of_json(content.substr(begin, at - begin));
-        keys.push_back({.key = key_of_member(open.back().path, name),
+      pos = skip_json_token(content, pos);
+      if (!open.empty() && open.back().is_map && open.back().member == KeyLocation::kNone) {
+        const std::string name = unquote_json_string(content.substr(begin, pos - begin));
+        keys.push_back({.key = join_key(open.back().path, name),
                         .parent = open.back().owner,
-                        .in_brackets = true,
-                        .begin = begin,
-                        .after_name = at});
+                        .in_flow_collection = true,
+                        .name_begin = begin,
+                        .name_end = pos});
         open.back().member = keys.size() - 1;
         continue;
       }
-      std::size_t owner = KeyText::kNone;
+      std::size_t owner = KeyLocation::kNone;
       std::string path = c == '[' ? "document" : "";
       if (!open.empty()) {
-        OpenJson& around = open.back();
-        if (!around.is_map) {
-          keys.push_back({.key = around.path + "[" + std::to_string(around.items++) + "]",
-                          .parent = around.owner,
-                          .is_item = true,
-                          .in_brackets = true,
-                          .begin = begin,
-                          .after_name = begin});
-          around.member = keys.size() - 1;
+        OpenJsonCollection& parent = open.back();
+        if (!parent.is_map) {
+          keys.push_back({.key = parent.path + "[" + std::to_string(parent.items++) + "]",
+                          .parent = parent.owner,
+                          .is_list_item = true,
+                          .in_flow_collection = true,
+                          .name_begin = begin,
+                          .name_end = begin});
+          parent.member = keys.size() - 1;
         }
-        owner = std::exchange(around.member, KeyText::kNone);
-        KeyText& key = keys[owner];
-        key.kind = c == '{' ? KeyText::Kind::map : c == '[' ? KeyText::Kind::list : KeyText::Kind::scalar;
-        key.value = TextSpan{begin, at - begin};
+        owner = std::exchange(parent.member, KeyLocation::kNone);
+        KeyLocation& key = keys[owner];
+        key.kind = c == '{' ? KeyLocation::Kind::map : c == '[' ? KeyLocation::Kind::list : KeyLocation::Kind::scalar;
+        key.value = TextSpan{begin, pos - begin};
         path = key.key;
       }
       if (is_collection) open.push_back({.is_map = c == '{', .owner = owner, .path = std::move(path)});
@@ -88,62 +88,62 @@ class JsonKeyEditor final : public KeyEditor {
     return keys;
   }
 
-  std::optional<TextEdit> replace(const OutlinedText& into, const KeyText& old, const OutlinedText& from,
-                                  const KeyText& with) const override {
-    return TextEdit{old.value->offset, old.value->size,
-                    value_for(from, with, indentation_of_line(into.content, old.begin))};
+  std::optional<TextEdit> replace(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
+                                  const KeyLocation& source_key) const override {
+    return TextEdit{target_key.value->offset, target_key.value->size,
+                    reindent_value(source, source_key, line_indentation(target.content, target_key.name_begin))};
   }
 
-  std::optional<TextEdit> add(const OutlinedText& into, std::size_t document, std::string_view key,
-                              const OutlinedText& from, const KeyText& with) const override {
-    const auto place = place_for_key(into, document, key, from, with);
-    if (!place) return std::nullopt;
-    const std::string_view content = into.content;
-    if (place->after == KeyText::kNone) return add_to_empty(into, *place, from, with);
-    const KeyText& neighbour = into.keys[place->after];
-    const std::size_t before = content.find_last_not_of(kJsonBlanks, neighbour.begin - 1) + 1;
-    std::string blanks(content.substr(before, neighbour.begin - before));
-    if (blanks.empty() && colon_of(into, neighbour).size() > 1) blanks = " ";
-    const std::size_t at = neighbour.value->offset + neighbour.value->size;
-    return TextEdit{at, 0, "," + blanks + member(*place, from, with, blanks)};
+  std::optional<TextEdit> add(const IndexedDocument& target, std::size_t document, std::string_view key,
+                              const IndexedDocument& source, const KeyLocation& source_key) const override {
+    const auto point = find_insertion_point(target, document, key, source, source_key);
+    if (!point) return std::nullopt;
+    const std::string_view content = target.content;
+    if (point->previous_sibling == KeyLocation::kNone) return add_to_empty(target, *point, source, source_key);
+    const KeyLocation& neighbor = target.keys[point->previous_sibling];
+    const std::size_t before = content.find_last_not_of(kJsonWhitespace, neighbor.name_begin - 1) + 1;
+    std::string whitespace(content.substr(before, neighbor.name_begin - before));
+    if (whitespace.empty() && name_separator(target, neighbor).size() > 1) whitespace = " ";
+    const std::size_t pos = neighbor.value->offset + neighbor.value->size;
+    return TextEdit{pos, 0, "," + whitespace + format_member(*point, source, source_key, whitespace)};
   }
 
-  std::optional<TextEdit> remove(const OutlinedText& into, const KeyText& old) const override {
-    return remove_in_brackets(into, outermost_with_only(into, old));
+  std::optional<TextEdit> remove(const IndexedDocument& target, const KeyLocation& target_key) const override {
+    return remove_flow_entry(target, find_removal_root(target, target_key));
   }
 
  private:
-  // `"name": value`, inside the missing maps. `blanks` is the indentation.
-  static std::string member(const PlaceForKey& place, const OutlinedText& from, const KeyText& with,
-                            std::string blanks) {
-    const bool has_lines = blanks.contains('\n');
+  // `"name": value`, inside the missing maps. `whitespace` is the indentation.
+  static std::string format_member(const InsertionPoint& point, const IndexedDocument& source, const KeyLocation& source_key,
+                            std::string whitespace) {
+    const bool has_lines = whitespace.contains('\n');
     std::string begin, end;
-    for (const KeyText* map : place.missing) {
-      const std::string outer = blanks;
-      if (has_lines) blanks += "  ";
-      begin += from.content.substr(map->begin, map->after_name - map->begin);
-      begin.append(colon_of(from, *map)).append("{").append(has_lines ? blanks : "");
+    for (const KeyLocation* map : point.missing_parents) {
+      const std::string outer = whitespace;
+      if (has_lines) whitespace += "  ";
+      begin += source.content.substr(map->name_begin, map->name_end - map->name_begin);
+      begin.append(name_separator(source, *map)).append("{").append(has_lines ? whitespace : "");
       end.insert(0, (has_lines ? outer : "") + "}");
     }
-    const std::size_t indentation = has_lines ? blanks.size() - blanks.rfind('\n') - 1 : 0;
-    begin += from.content.substr(with.begin, with.after_name - with.begin);
-    begin.append(colon_of(from, with)).append(value_for(from, with, indentation));
+    const std::size_t indentation = has_lines ? whitespace.size() - whitespace.rfind('\n') - 1 : 0;
+    begin += source.content.substr(source_key.name_begin, source_key.name_end - source_key.name_begin);
+    begin.append(name_separator(source, source_key)).append(reindent_value(source, source_key, indentation));
     return begin + end;
   }
 
-  static std::optional<TextEdit> add_to_empty(const OutlinedText& into, const PlaceForKey& place,
-                                              const OutlinedText& from, const KeyText& with) {
-    const std::string_view content = into.content;
+  static std::optional<TextEdit> add_to_empty(const IndexedDocument& target, const InsertionPoint& point,
+                                              const IndexedDocument& source, const KeyLocation& source_key) {
+    const std::string_view content = target.content;
     TextSpan braces{content.find('{'), 0};
-    if (place.parent != KeyText::kNone) {
-      braces = *into.keys[place.parent].value;
+    if (point.parent != KeyLocation::kNone) {
+      braces = *target.keys[point.parent].value;
     } else if (braces.offset != std::string_view::npos) {
       braces.size = content.rfind('}') + 1 - braces.offset;
     }
     if (braces.size == 0) return std::nullopt;
-    const std::string outer = "\n" + std::string(indentation_of_line(content, braces.offset), ' ');
+    const std::string outer = "\n" + std::string(line_indentation(content, braces.offset), ' ');
     const std::string inner = outer + "  ";
-    return TextEdit{braces.offset, braces.size, "{" + inner + member(place, from, with, inner) + outer + "}"};
+    return TextEdit{braces.offset, braces.size, "{" + inner + format_member(point, source, source_key, inner) + outer + "}"};
   }
 };
 

@@ -21,22 +21,22 @@ class PropertyLines {
  public:
   explicit PropertyLines(std::string_view content) : content_(content) {
     std::vector<std::size_t> offsets;
-    const std::vector<FlatKeys> documents = flat_properties(content, &offsets);
+    const std::vector<FlatKeys> documents = parse_properties(content, &offsets);
     auto offset = offsets.begin();
     for (std::size_t i = 0; i < documents.size(); ++i) {
       for (const FlatKey& key : documents[i]) {
         const std::size_t begin = *offset++;
-        if (all_.empty() || all_.back().begin != begin)
-          all_.push_back({.document = i, .keys = {}, .begin = begin, .end = end_of_property(content, begin)});
-        all_.back().keys.push_back(key);
-        note(i, key.key);
+        if (entries_.empty() || entries_.back().begin != begin)
+          entries_.push_back({.document = i, .keys = {}, .begin = begin, .end = find_property_end(content, begin)});
+        entries_.back().keys.push_back(key);
+        index_key(i, key.key);
       }
     }
   }
 
-  const std::vector<PropertyLine>& all() const { return all_; }
+  const std::vector<PropertyLine>& entries() const { return entries_; }
   // The lines of a key, or of the items of a list, in their order.
-  const std::vector<std::size_t>& of(std::size_t document, const std::string& key) const {
+  const std::vector<std::size_t>& find(std::size_t document, const std::string& key) const {
     static const std::vector<std::size_t> kNone;
     const auto found = by_key_.find({document, key});
     return found == by_key_.end() ? kNone : found->second;
@@ -44,90 +44,90 @@ class PropertyLines {
   std::string_view text(const PropertyLine& line) const { return content_.substr(line.begin, line.end - line.begin); }
 
  private:
-  void note(std::size_t document, const std::string& key) {
-    const std::size_t line = all_.size() - 1;
+  void index_key(std::size_t document, const std::string& key) {
+    const std::size_t line = entries_.size() - 1;
     const auto add = [&](const std::string& name) {
       auto& lines = by_key_[{document, name}];
       if (lines.empty() || lines.back() != line) lines.push_back(line);
     };
     add(key);
-    for (const std::size_t at : list_indexes(key))
+    for (const std::size_t at : find_list_indexes(key))
       add(key.substr(0, at));
   }
 
   std::string_view content_;
-  std::vector<PropertyLine> all_;
+  std::vector<PropertyLine> entries_;
   std::map<std::pair<std::size_t, std::string>, std::vector<std::size_t>> by_key_;
 };
 
 // Returns the lines to write into the target text for one key.
-std::string lines_for(const PropertyLines& from, const CopiedKey& one) {
+std::string format_copied_lines(const PropertyLines& source, const KeyCopy& copy) {
   std::string out;
-  for (const std::size_t at : from.of(one.from_document, *one.from)) {
-    const PropertyLine& line = from.all()[at];
-    if (*one.from == one.key) {
-      out.append(from.text(line)).append("\n");
+  for (const std::size_t at : source.find(copy.source_document, *copy.source_key)) {
+    const PropertyLine& line = source.entries()[at];
+    if (*copy.source_key == copy.target_key) {
+      out.append(source.text(line)).append("\n");
       continue;
     }
     for (const FlatKey& key : line.keys)
-      out += property_line(one.key + key.key.substr(one.from->size()), key.value);
+      out += format_property_line(copy.target_key + key.key.substr(copy.source_key->size()), key.value);
   }
   return out;
 }
 
 // Whether the key has a single line with a value that can be replaced.
-bool is_single(const PropertyLines& text, const std::vector<std::size_t>& lines, const std::string& key) {
+bool is_single_line_value(const PropertyLines& text, const std::vector<std::size_t>& lines, const std::string& key) {
   if (lines.size() != 1) return false;
-  const PropertyLine& line = text.all()[lines.front()];
+  const PropertyLine& line = text.entries()[lines.front()];
   const std::string_view content = text.text(line);
   return line.keys.size() == 1 && line.keys.front().key == key &&
-         std::string_view("=: \t\f").contains(content[begin_of_property_value(content) - 1]);
+         std::string_view("=: \t\f").contains(content[find_property_value_start(content) - 1]);
 }
 
 }  // namespace
 
-std::vector<TextEdit> copy_property_lines(std::string_view into, std::string_view from,
-                                          std::span<const CopiedKey> keys) {
-  const PropertyLines old(into), given(from);
+std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_view source,
+                                          std::span<const KeyCopy> keys) {
+  const PropertyLines target_lines(target), source_lines(source);
   std::vector<TextEdit> edits;
   const auto remove = [&](const PropertyLine& line) {
-    edits.push_back({line.begin, end_of_line(into, line.end) - line.begin, ""});
+    edits.push_back({line.begin, next_line_start(target, line.end) - line.begin, ""});
   };
-  // The position after the line that precedes the key in `from`, or the end of the document.
-  const auto place_of = [&](const CopiedKey& one) {
-    const auto& lines = given.of(one.from_document, *one.from);
+  // The position after the line that precedes the key in `source_key`, or the end of the document.
+  const auto insertion_offset = [&](const KeyCopy& copy) {
+    const auto& lines = source_lines.find(copy.source_document, *copy.source_key);
     for (std::size_t at = lines.empty() ? 0 : lines.front(); at-- > 0;) {
-      if (given.all()[at].document != one.from_document) break;
-      const auto& same = old.of(one.document, given.all()[at].keys.front().key);
-      if (!same.empty()) return end_of_line(into, old.all()[same.back()].end);
+      if (source_lines.entries()[at].document != copy.source_document) break;
+      const auto& same = target_lines.find(copy.target_document, source_lines.entries()[at].keys.front().key);
+      if (!same.empty()) return next_line_start(target, target_lines.entries()[same.back()].end);
     }
-    const auto last = std::find_if(old.all().rbegin(), old.all().rend(),
-                                   [&](const PropertyLine& line) { return line.document == one.document; });
-    return last == old.all().rend() ? into.size() : end_of_line(into, last->end);
+    const auto last = std::find_if(target_lines.entries().rbegin(), target_lines.entries().rend(),
+                                   [&](const PropertyLine& line) { return line.document == copy.target_document; });
+    return last == target_lines.entries().rend() ? target.size() : next_line_start(target, last->end);
   };
 
-  for (const CopiedKey& one : keys) {
-    const auto& lines = old.of(one.document, one.key);
-    if (!one.from) {
+  for (const KeyCopy& copy : keys) {
+    const auto& lines = target_lines.find(copy.target_document, copy.target_key);
+    if (!copy.source_key) {
       for (const std::size_t at : lines)
-        remove(old.all()[at]);
+        remove(target_lines.entries()[at]);
     } else if (lines.empty()) {
-      const std::size_t at = place_of(one);
-      const bool lacks_line_end =
-          at > 0 && !ends_property_line(into[at - 1]) && (edits.empty() || edits.back().offset != at);
-      edits.push_back({at, 0, (lacks_line_end ? "\n" : "") + lines_for(given, one)});
-    } else if (const auto& with = given.of(one.from_document, *one.from);
-               is_single(old, lines, one.key) && is_single(given, with, *one.from)) {
-      const PropertyLine& line = old.all()[lines.front()];
-      const std::size_t value = begin_of_property_value(old.text(line));
-      const std::string_view now = given.text(given.all()[with.front()]);
+      const std::size_t at = insertion_offset(copy);
+      const bool needs_newline =
+          at > 0 && !is_property_line_end(target[at - 1]) && (edits.empty() || edits.back().offset != at);
+      edits.push_back({at, 0, (needs_newline ? "\n" : "") + format_copied_lines(source_lines, copy)});
+    } else if (const auto& source_indexes = source_lines.find(copy.source_document, *copy.source_key);
+               is_single_line_value(target_lines, lines, copy.target_key) && is_single_line_value(source_lines, source_indexes, *copy.source_key)) {
+      const PropertyLine& line = target_lines.entries()[lines.front()];
+      const std::size_t value = find_property_value_start(target_lines.text(line));
+      const std::string_view new_text = source_lines.text(source_lines.entries()[source_indexes.front()]);
       edits.push_back(
-          {line.begin + value, line.end - line.begin - value, std::string(now.substr(begin_of_property_value(now)))});
+          {line.begin + value, line.end - line.begin - value, std::string(new_text.substr(find_property_value_start(new_text)))});
     } else {
-      const PropertyLine& first = old.all()[lines.front()];
-      edits.push_back({first.begin, end_of_line(into, first.end) - first.begin, lines_for(given, one)});
+      const PropertyLine& first = target_lines.entries()[lines.front()];
+      edits.push_back({first.begin, next_line_start(target, first.end) - first.begin, format_copied_lines(source_lines, copy)});
       for (const std::size_t at : lines)
-        if (at != lines.front()) remove(old.all()[at]);
+        if (at != lines.front()) remove(target_lines.entries()[at]);
     }
   }
   return edits;

@@ -9,18 +9,18 @@
 namespace cc {
 namespace {
 
-class TomlKeyTexts {
+class TomlKeyLocator {
  public:
-  explicit TomlKeyTexts(std::string_view content) : offsets_(content) {}
-  std::vector<KeyText> keys;
+  explicit TomlKeyLocator(std::string_view content) : offsets_(content) {}
+  std::vector<KeyLocation> keys;
 
   void add_table(const toml::table& table, std::size_t owner, const std::string& path, bool in_brackets) {
-    for (const auto& [key, value] : members_in_order(table)) {
-      keys.push_back({.key = key_of_member(path, std::string(key->str())),
+    for (const auto& [key, value] : members_in_source_order(table)) {
+      keys.push_back({.key = join_key(path, std::string(key->str())),
                       .parent = owner,
-                      .in_brackets = in_brackets,
-                      .begin = offsets_.of(key->source().begin),
-                      .after_name = offsets_.of(key->source().end)});
+                      .in_flow_collection = in_brackets,
+                      .name_begin = offsets_.to_offset(key->source().begin),
+                      .name_end = offsets_.to_offset(key->source().end)});
       add_value(*value, keys.size() - 1, in_brackets);
     }
   }
@@ -34,103 +34,103 @@ class TomlKeyTexts {
         (table != nullptr && !table->is_inline()) ||
         (array != nullptr && !array->empty() && array->get(0)->is_table() && !array->get(0)->as_table()->is_inline());
     if (!has_headers) {
-      const std::size_t begin = offsets_.of(node.source().begin);
-      keys[owner].value = TextSpan{begin, offsets_.of(node.source().end) - begin};
+      const std::size_t begin = offsets_.to_offset(node.source().begin);
+      keys[owner].value = TextSpan{begin, offsets_.to_offset(node.source().end) - begin};
     }
     if (table != nullptr) {
-      keys[owner].kind = KeyText::Kind::map;
+      keys[owner].kind = KeyLocation::Kind::map;
       add_table(*table, owner, path, in_brackets || !has_headers);
     } else if (array != nullptr) {
-      keys[owner].kind = KeyText::Kind::list;
+      keys[owner].kind = KeyLocation::Kind::list;
       for (std::size_t i = 0; i < array->size(); ++i) {
-        const std::size_t begin = offsets_.of((*array)[i].source().begin);
+        const std::size_t begin = offsets_.to_offset((*array)[i].source().begin);
         keys.push_back({.key = path + "[" + std::to_string(i) + "]",
                         .parent = owner,
-                        .is_item = true,
-                        .in_brackets = in_brackets || !has_headers,
-                        .begin = begin,
-                        .after_name = begin});
+                        .is_list_item = true,
+                        .in_flow_collection = in_brackets || !has_headers,
+                        .name_begin = begin,
+                        .name_end = begin});
         add_value((*array)[i], keys.size() - 1, in_brackets || !has_headers);
       }
     }
   }
 
-  TomlOffsets offsets_;
+  TomlOffsetIndex offsets_;
 };
 
-std::string toml_name(const OutlinedText& text, const KeyText& key) {
-  return text.content.substr(key.begin, key.after_name - key.begin);
+std::string toml_name(const IndexedDocument& text, const KeyLocation& key) {
+  return text.content.substr(key.name_begin, key.name_end - key.name_begin);
 }
 
 // The path of the maps that contain a key: "server.tls".
-std::string toml_path(const OutlinedText& text, const KeyText& key) {
+std::string toml_path(const IndexedDocument& text, const KeyLocation& key) {
   std::string path;
-  for (std::size_t at = key.parent; at != KeyText::kNone; at = text.keys[at].parent)
+  for (std::size_t at = key.parent; at != KeyLocation::kNone; at = text.keys[at].parent)
     path.insert(0, toml_name(text, text.keys[at]) + (path.empty() ? "" : "."));
   return path;
 }
 
 class TomlKeyEditor final : public KeyEditor {
  public:
-  std::vector<KeyText> outline(std::string_view content) const override {
+  std::vector<KeyLocation> locate_keys(std::string_view content) const override {
     const toml::parse_result parsed = toml::parse(content);
     if (!parsed) return {};
-    TomlKeyTexts found(content);
-    found.add_table(parsed.table(), KeyText::kNone, "", false);
-    return std::move(found.keys);
+    TomlKeyLocator locator(content);
+    locator.add_table(parsed.table(), KeyLocation::kNone, "", false);
+    return std::move(locator.keys);
   }
 
-  std::optional<TextEdit> replace(const OutlinedText&, const KeyText& old, const OutlinedText& from,
-                                  const KeyText& with) const override {
-    if (!old.value || !with.value) return std::nullopt;
-    return TextEdit{old.value->offset, old.value->size, std::string(from.raw(*with.value))};
+  std::optional<TextEdit> replace(const IndexedDocument&, const KeyLocation& target_key, const IndexedDocument& source,
+                                  const KeyLocation& source_key) const override {
+    if (!target_key.value || !source_key.value) return std::nullopt;
+    return TextEdit{target_key.value->offset, target_key.value->size, std::string(source.slice(*source_key.value))};
   }
 
-  std::optional<TextEdit> add(const OutlinedText& into, std::size_t document, std::string_view key,
-                              const OutlinedText& from, const KeyText& with) const override {
-    const auto place = place_for_key(into, document, key, from, with);
-    if (!place || !with.value) return std::nullopt;
-    const std::string_view content = into.content;
-    const std::string in_brackets = " = " + std::string(from.raw(*with.value)), value = in_brackets + "\n";
+  std::optional<TextEdit> add(const IndexedDocument& target, std::size_t document, std::string_view key,
+                              const IndexedDocument& source, const KeyLocation& source_key) const override {
+    const auto point = find_insertion_point(target, document, key, source, source_key);
+    if (!point || !source_key.value) return std::nullopt;
+    const std::string_view content = target.content;
+    const std::string in_brackets = " = " + std::string(source.slice(*source_key.value)), value = in_brackets + "\n";
     std::string name;
-    for (const KeyText* map : place->missing)
-      name += toml_name(from, *map) + ".";
-    name += toml_name(from, with);
+    for (const KeyLocation* map : point->missing_parents)
+      name += toml_name(source, *map) + ".";
+    name += toml_name(source, source_key);
 
     // Inserts the key next to another key with a value, because a line before a header would belong to another table.
-    const bool is_new_table = place->parent == KeyText::kNone && !place->missing.empty();
-    std::size_t neighbour = KeyText::kNone;
-    for (const std::size_t each : place->siblings) {
-      if (!is_new_table && into.keys[each].value && (neighbour == KeyText::kNone || each <= place->after))
-        neighbour = each;
+    const bool is_new_table = point->parent == KeyLocation::kNone && !point->missing_parents.empty();
+    std::size_t neighbor = KeyLocation::kNone;
+    for (const std::size_t index : point->siblings) {
+      if (!is_new_table && target.keys[index].value && (neighbor == KeyLocation::kNone || index <= point->previous_sibling))
+        neighbor = index;
     }
-    if (neighbour != KeyText::kNone) {
-      const KeyText& beside = into.keys[neighbour];
-      if (beside.in_brackets) return TextEdit{beside.value->offset + beside.value->size, 0, ", " + name + in_brackets};
-      const std::size_t begin = begin_of_line(content, beside.begin);
-      return add_line(content, end_of_line(content, beside.value->offset + beside.value->size),
-                      std::string(content.substr(begin, beside.begin - begin)) + name + value);
+    if (neighbor != KeyLocation::kNone) {
+      const KeyLocation& sibling = target.keys[neighbor];
+      if (sibling.in_flow_collection) return TextEdit{sibling.value->offset + sibling.value->size, 0, ", " + name + in_brackets};
+      const std::size_t begin = line_start(content, sibling.name_begin);
+      return add_line(content, next_line_start(content, sibling.value->offset + sibling.value->size),
+                      std::string(content.substr(begin, sibling.name_begin - begin)) + name + value);
     }
-    if (place->parent == KeyText::kNone && !is_new_table) return TextEdit{0, 0, name + value};
-    if (place->parent != KeyText::kNone) {
-      const KeyText& table = into.keys[place->parent];
-      const std::size_t end = end_of_line(content, table.begin);
-      if (trim(content.substr(table.after_name, end - table.after_name)).starts_with(']'))
+    if (point->parent == KeyLocation::kNone && !is_new_table) return TextEdit{0, 0, name + value};
+    if (point->parent != KeyLocation::kNone) {
+      const KeyLocation& table = target.keys[point->parent];
+      const std::size_t end = next_line_start(content, table.name_begin);
+      if (trim(content.substr(table.name_end, end - table.name_end)).starts_with(']'))
         return add_line(content, end, name + value);
     }
     return add_line(content, content.size(),
-                    (content.empty() ? "[" : "\n[") + toml_path(from, with) + "]\n" + toml_name(from, with) + value);
+                    (content.empty() ? "[" : "\n[") + toml_path(source, source_key) + "]\n" + toml_name(source, source_key) + value);
   }
 
-  std::optional<TextEdit> remove(const OutlinedText& into, const KeyText& old) const override {
-    const KeyText* all = &old;
-    while (all->in_brackets && !into.keys[all->parent].is_item &&
-           std::ranges::count(into.keys, all->parent, &KeyText::parent) == 1)
-      all = &into.keys[all->parent];
-    if (!all->value) return std::nullopt;
-    if (all->in_brackets) return remove_in_brackets(into, *all);
-    const std::size_t begin = begin_of_line(into.content, all->begin);
-    return TextEdit{begin, end_of_line(into.content, all->value->offset + all->value->size) - begin, ""};
+  std::optional<TextEdit> remove(const IndexedDocument& target, const KeyLocation& target_key) const override {
+    const KeyLocation* root = &target_key;
+    while (root->in_flow_collection && !target.keys[root->parent].is_list_item &&
+           std::ranges::count(target.keys, root->parent, &KeyLocation::parent) == 1)
+      root = &target.keys[root->parent];
+    if (!root->value) return std::nullopt;
+    if (root->in_flow_collection) return remove_flow_entry(target, *root);
+    const std::size_t begin = line_start(target.content, root->name_begin);
+    return TextEdit{begin, next_line_start(target.content, root->value->offset + root->value->size) - begin, ""};
   }
 
  private:

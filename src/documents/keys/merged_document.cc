@@ -33,35 +33,35 @@ struct DataNode {
 
 class DataMerger {
  public:
-  DataMerger(const FlatKeys& keys, const FlatKeys& resolved) {
+  DataMerger(const FlatKeys& keys, const FlatKeys& resolved_keys) {
     for (std::size_t i = 0; i < keys.size(); ++i)
-      if (keys[i].value != resolved[i].value) replacements_.emplace(keys[i].value, resolved[i].value);
+      if (keys[i].value != resolved_keys[i].value) replacements_.emplace(keys[i].value, resolved_keys[i].value);
   }
 
   // It wins over those that were added before.
-  void add(const DocumentText& document, bool is_alone) {
+  void add(const MergeInput& document, bool is_alone) {
     // The documents of a config usually follow each other.
     if (document.content.data() != content_.data()) {
       content_ = document.content;
       has_placeholders_ = document.format != Format::env;
       unquoted_.clear();
-      tree_ = read_tree(document.format, content_, [this](std::string_view text, std::uint64_t place) {
-        return unquoted_.emplace(plain_node(text, place), text).first->first;
+      tree_ = parse_document_tree(document.format, content_, [this](std::string_view text, std::uint64_t position) {
+        return unquoted_.emplace(resolve_plain_scalar(text, position), text).first->first;
       });
     }
     ++document_;
-    const TreePtr& root = tree_.documents.at(document.number);
+    const TreePtr& root = tree_.documents.at(document.document_index);
     if (is_alone || root->kind == TreeKind::map) return set(root_, root, false);
-    if (root->kind != TreeKind::null) set_member(root_, text_node("document"), root, false);
+    if (root->kind != TreeKind::null) set_member(root_, make_text_node("document"), root, false);
   }
 
   // Values that others replace count, too.
-  bool is_too_large() const { return replaced_bytes_ > 2 * kLargestFlatKeys; }
+  bool is_too_large() const { return replaced_bytes_ > 2 * kMaxFlattenedBytes; }
 
   const DataNode& root() const { return root_; }
 
  private:
-  DataScalar scalar_of(const TreePtr& node) const {
+  DataScalar to_scalar(const TreePtr& node) const {
     const auto spelling = unquoted_.find(node);
     if (spelling == unquoted_.end()) return {.text = node->text};
     return {.text = node->text, .unquoted = spelling->second};
@@ -72,7 +72,7 @@ class DataMerger {
     if (node.kind != TreeKind::map || from->kind != TreeKind::map) clear(node);
     node.document = document_;
     node.kind = from->kind;
-    node.value = scalar_of(from);
+    node.value = to_scalar(from);
     for (const auto& [name, item] : from->items) {
       if (name) {
         set_member(node, name, item, in_list);
@@ -83,19 +83,19 @@ class DataMerger {
     if (node.kind != TreeKind::text) return;
     const auto replaced = has_placeholders_ ? replacements_.find(node.value.text) : replacements_.end();
     const bool is_replaced = replaced != replacements_.end();
-    const bool has_no_type = tree_.only_texts || (is_replaced && node.value.unquoted);
+    const bool has_no_type = tree_.is_untyped || (is_replaced && node.value.unquoted);
     if (is_replaced) replaced_bytes_ += replaced->second.size();
     if (is_replaced && !is_too_large()) node.value = {.text = std::string(replaced->second)};
-    if (has_no_type && !was_string && is_literal_value(node.value.text)) node.kind = TreeKind::value;
+    if (has_no_type && !was_string && is_number_or_boolean(node.value.text)) node.kind = TreeKind::value;
   }
 
   void set_member(DataNode& map, const TreePtr& name, const TreePtr& from, bool in_list) {
-    DataScalar written = scalar_of(name);
+    DataScalar written = to_scalar(name);
     if (written.unquoted) written.text = *written.unquoted;  // `on:` is not "true"
-    if (name->kind == TreeKind::map || name->kind == TreeKind::list) written.text = key_text(*name);
+    if (name->kind == TreeKind::map || name->kind == TreeKind::list) written.text = format_key_segment(*name);
     if (in_list) return set(map.items.emplace_back(DataNode{.name = std::move(written)}), from, true);
     std::string key = &map == &root_ ? written.text : fmt::format("{}.{}", map.flat_key, written.text);
-    if (from->kind != TreeKind::map && is_old_profile_key(key)) return;
+    if (from->kind != TreeKind::map && is_legacy_profile_key(key)) return;
     // In one document, "a.b" and "a": {"b"} are different members.
     const auto known = by_key_.find(key);
     if (known != by_key_.end() && known->second->document != document_) return set(*known->second, from, false);
@@ -104,18 +104,18 @@ class DataMerger {
     set(added, from, false);
     // All its members have replaced values that are written in another way.
     if (added.items.empty() && !from->items.empty()) {
-      forget(added);
+      unindex(added);
       map.items.pop_back();
     }
   }
 
-  void forget(const DataNode& node) {
+  void unindex(const DataNode& node) {
     if (const auto at = by_key_.find(node.flat_key); at != by_key_.end() && at->second == &node) by_key_.erase(at);
   }
 
   void clear(DataNode& node) {
     for (DataNode& item : node.items) {
-      forget(item);
+      unindex(item);
       clear(item);
     }
     node.items.clear();
@@ -132,7 +132,7 @@ class DataMerger {
   std::map<TreePtr, std::string> unquoted_;
 };
 
-std::string data_string(std::string_view text) {
+std::string quote_data_string(std::string_view text) {
   return boost::json::serialize(boost::json::string_view(text));
 }
 
@@ -142,7 +142,7 @@ std::string data_json_value(const DataNode& node) {
   if (node.kind == TreeKind::list) return "[]";
   if (node.kind == TreeKind::map) return "{}";
   const std::string& text = node.value.text;
-  return node.kind == TreeKind::value && is_literal_value(text) ? text : data_string(text);
+  return node.kind == TreeKind::value && is_number_or_boolean(text) ? text : quote_data_string(text);
 }
 
 void append_data_json(std::string& out, const DataNode& node) {
@@ -153,7 +153,7 @@ void append_data_json(std::string& out, const DataNode& node) {
   const bool is_list = node.kind == TreeKind::list;
   for (const DataNode& item : node.items) {
     out += &item != &node.items.front() ? ',' : is_list ? '[' : '{';
-    if (!is_list) out += data_string(item.name.text) + ":";
+    if (!is_list) out += quote_data_string(item.name.text) + ":";
     append_data_json(out, item);
   }
   out += is_list ? ']' : '}';
@@ -169,7 +169,7 @@ bool keeps_spelling(const DataScalar& scalar) {
 
 std::string data_yaml_value(const DataNode& node) {
   if (keeps_spelling(node.value)) return *node.value.unquoted;
-  if (node.kind == TreeKind::text) return yaml_string(node.value.text);
+  if (node.kind == TreeKind::text) return format_yaml_string(node.value.text);
   std::string text = data_json_value(node);
   // YAML 1.1 requires the sign of an exponent.
   if (const std::size_t at = text.find('E'); at != std::string::npos && text[at + 1] != '-') text.insert(at + 1, "+");
@@ -182,7 +182,7 @@ void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth)
     if (node.kind == TreeKind::list) {
       out += '-';
     } else {
-      out += (keeps_spelling(item.name) ? item.name.text : yaml_string(item.name.text)) + ":";
+      out += (keeps_spelling(item.name) ? item.name.text : format_yaml_string(item.name.text)) + ":";
     }
     out += item.items.empty() ? " " + data_yaml_value(item) + "\n" : "\n";
     append_data_yaml(out, item, depth + 1);
@@ -191,14 +191,14 @@ void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth)
 
 }  // namespace
 
-Result<std::string> merged_document(std::span<const DocumentText> documents, Format as, const FlatKeys& keys,
-                                    const FlatKeys& resolved) {
-  DataMerger merger(keys, resolved);
-  for (const DocumentText& document : std::views::reverse(documents))
+Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format, const FlatKeys& keys,
+                                    const FlatKeys& resolved_keys) {
+  DataMerger merger(keys, resolved_keys);
+  for (const MergeInput& document : std::views::reverse(documents))
     merger.add(document, documents.size() == 1);
   if (merger.is_too_large()) return fail(errors::MergedValuesTooLarge{});
   std::string out;
-  if (as == Format::json) {
+  if (output_format == Format::json) {
     append_data_json(out, merger.root());
     return out + "\n";
   }

@@ -12,14 +12,14 @@
 
 namespace cc {
 
-struct DocumentText {
+struct MergeInput {
   Format format = Format::yaml;
   std::string_view content;  // of the whole config
-  std::size_t number = 0;    // the index in the result of flatten()
+  std::size_t document_index = 0;    // the index in the result of flatten()
 };
 
 // The first of `documents` wins. Maps are merged; any other value, also a list, replaces the one with the same flat
-// key. `as`: json or yaml. `keys` and `resolved`: the merged keys before and after resolve_placeholders(), or both
+// key. `output_format`: json or yaml. `keys` and `resolved_keys`: the merged keys before and after resolve_placeholders(), or both
 // empty.
 //
 // A value of properties or env, and an unquoted value of YAML with a placeholder, has no type. It is written as a
@@ -28,7 +28,7 @@ struct DocumentText {
 //
 // Of several documents, one that is not a map becomes the member `document`, as in flat keys. Returns exhausted if the
 // replaced placeholders are too large. requires: flatten() accepts each content
-Result<std::string> merged_document(std::span<const DocumentText> documents, Format as, const FlatKeys& keys = {},
-                                    const FlatKeys& resolved = {});
+Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format, const FlatKeys& keys = {},
+                                    const FlatKeys& resolved_keys = {});
 
 }  // namespace cc

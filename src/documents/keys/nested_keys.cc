@@ -19,20 +19,20 @@ namespace cc {
 namespace {
 
 constexpr std::size_t kMaxLevels = 100;
-constexpr std::size_t kCostOfOne = 64;  // cost of a placeholder, as the number of bytes of text that take the same time
+constexpr std::size_t kPlaceholderCost = 64;  // cost of a placeholder, as the number of bytes of text that take the same time
 
 class PlaceholderResolver {
  public:
-  PlaceholderResolver(FindKey find_key, std::size_t max) : find_key_(std::move(find_key)), max_(max) {}
+  PlaceholderResolver(KeyLookup find_key, std::size_t max_bytes) : find_key_(std::move(find_key)), max_bytes_(max_bytes) {}
 
   std::string resolve(std::string_view text) {
     std::string out;
     size_ += text.size();  // all of it can be a part of the result: also unknown placeholders, and default values
-    while (!text.empty() && size_ <= max_) {
+    while (!text.empty() && size_ <= max_bytes_) {
       const std::size_t start = std::min(text.find("${"), text.size());
       const bool is_escaped = start != 0 && start != text.size() && text[start - 1] == '\\';
       out += text.substr(0, is_escaped ? start - 1 : start);
-      size_ += kCostOfOne;
+      size_ += kPlaceholderCost;
       text.remove_prefix(start);
       if (text.empty()) break;
       if (is_escaped) {
@@ -40,31 +40,31 @@ class PlaceholderResolver {
         text.remove_prefix(2);
         continue;
       }
-      const std::size_t end = end_of(text);
+      const std::size_t end = find_closing_brace(text);
       if (end == std::string_view::npos) {
         out += text;
         break;
       }
       const std::string_view inside = text.substr(2, end - 2);
-      out += value_of(inside).value_or(std::string(text.substr(0, end + 1)));
+      out += resolve_placeholder(inside).value_or(std::string(text.substr(0, end + 1)));
       text.remove_prefix(end + 1);
     }
     return out;
   }
 
   // A placeholder that refers to its own key is kept.
-  std::string resolve_value(const FlatKey& one) {
-    resolving_.push_back(one.key);
-    std::string value = resolve(one.value);
+  std::string resolve_value(const FlatKey& entry) {
+    resolving_.push_back(entry.key);
+    std::string value = resolve(entry.value);
     resolving_.pop_back();
     return value;
   }
 
-  bool is_too_large() const { return size_ > max_; }
+  bool is_too_large() const { return size_ > max_bytes_; }
 
  private:
   // The offset of the brace that closes the placeholder at the start of the text.
-  static std::size_t end_of(std::string_view text) {
+  static std::size_t find_closing_brace(std::string_view text) {
     std::size_t open = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
       if (text[at] == '{') ++open;
@@ -73,9 +73,9 @@ class PlaceholderResolver {
     return std::string_view::npos;
   }
 
-  std::optional<std::string> value_of(std::string_view inside) {
+  std::optional<std::string> resolve_placeholder(std::string_view inside) {
     if (resolving_.size() == kMaxLevels) return std::nullopt;
-    const std::string name = resolved_name(inside);
+    const std::string name = resolve_name(inside);
     if (auto known = find(name)) return known;
     const std::size_t colon = name.find(':');
     if (colon == std::string::npos) return std::nullopt;
@@ -84,7 +84,7 @@ class PlaceholderResolver {
   }
 
   // Placeholders in the name count as levels, too: each needs space on the stack.
-  std::string resolved_name(std::string_view inside) {
+  std::string resolve_name(std::string_view inside) {
     if (!inside.contains("${")) return std::string(inside);
     resolving_.push_back(inside);
     std::string name = resolve(inside);
@@ -93,24 +93,24 @@ class PlaceholderResolver {
   }
 
   std::optional<std::string> find(std::string_view name) {
-    const FlatKey* const one = find_key_(name);
-    if (one == nullptr || std::ranges::find(resolving_, one->key) != resolving_.end()) return std::nullopt;
-    return resolve_value(*one);
+    const FlatKey* const entry = find_key_(name);
+    if (entry == nullptr || std::ranges::find(resolving_, entry->key) != resolving_.end()) return std::nullopt;
+    return resolve_value(*entry);
   }
 
-  FindKey find_key_;
-  std::size_t max_;
+  KeyLookup find_key_;
+  std::size_t max_bytes_;
   std::vector<std::string_view> resolving_;
   std::size_t size_ = 0;
 };
 
-FindKey finder_of(const FlatKeys& keys) {
+KeyLookup make_key_lookup(const FlatKeys& keys) {
   std::map<std::string_view, const FlatKey*> by_name;
-  for (const FlatKey& one : keys)
-    by_name.emplace(one.key, &one);
+  for (const FlatKey& entry : keys)
+    by_name.emplace(entry.key, &entry);
   return [by_name = std::move(by_name)](std::string_view key) {
-    const auto at = by_name.find(key);
-    return at == by_name.end() ? nullptr : at->second;
+    const auto it = by_name.find(key);
+    return it == by_name.end() ? nullptr : it->second;
   };
 }
 
@@ -118,7 +118,7 @@ struct NestedNode {
   std::optional<std::string_view> value;  // nullopt for a list or a map
   bool is_text = true;                    // of a value
   bool is_list = false;
-  std::uint64_t place = 0;
+  std::uint64_t position = 0;
   std::vector<std::pair<std::string, std::unique_ptr<NestedNode>>> items;
   std::map<std::string, NestedNode*, std::less<>> by_name;
 };
@@ -130,7 +130,7 @@ struct KeyPart {
 
 // "a.b[0].c" becomes a, b, 0, c. A name in brackets that is not a number keeps the brackets. Returns at most
 // kMaxLevels + 1 parts, because each one can take time for the rest of the key.
-std::vector<KeyPart> parts_of_key(std::string_view key) {
+std::vector<KeyPart> split_key_parts(std::string_view key) {
   std::vector<KeyPart> parts;
   while (!key.empty() && parts.size() <= kMaxLevels) {
     if (key.front() == '[' && key.contains(']')) {
@@ -152,59 +152,59 @@ std::vector<KeyPart> parts_of_key(std::string_view key) {
 }
 
 // Returns false, and changes nothing, if the key conflicts with an existing one.
-bool put_nested(NestedNode& root, const FlatKey& one, std::uint64_t place) {
-  const std::vector<KeyPart> parts = parts_of_key(one.key);
+bool try_insert_nested(NestedNode& root, const FlatKey& entry, std::uint64_t position) {
+  const std::vector<KeyPart> parts = split_key_parts(entry.key);
   if (parts.empty() || parts.size() > kMaxLevels) return false;
-  NestedNode* at = &root;
+  NestedNode* node = &root;
   std::size_t known = 0;
   for (; known < parts.size(); ++known) {
-    const auto next = at->by_name.find(parts[known].name);
-    if (at->value || (at != &root && at->is_list != parts[known].is_index)) return false;
-    if (next == at->by_name.end()) break;
-    at = next->second;
+    const auto next = node->by_name.find(parts[known].name);
+    if (node->value || (node != &root && node->is_list != parts[known].is_index)) return false;
+    if (next == node->by_name.end()) break;
+    node = next->second;
   }
-  if (known == parts.size() || (at == &root && parts[known].is_index)) return false;
-  if (at->is_list && parts[known].name != std::to_string(at->items.size())) return false;
+  if (known == parts.size() || (node == &root && parts[known].is_index)) return false;
+  if (node->is_list && parts[known].name != std::to_string(node->items.size())) return false;
   for (std::size_t i = known + 1; i < parts.size(); ++i) {
     if (parts[i].is_index && parts[i].name != "0") return false;
   }
   for (; known < parts.size(); ++known) {
-    at->is_list = parts[known].is_index;
-    auto& [name, made] = at->items.emplace_back(parts[known].name, std::make_unique<NestedNode>());
-    at->by_name.emplace(name, made.get());
-    at = made.get();
-    at->place = place;
+    node->is_list = parts[known].is_index;
+    auto& [name, child] = node->items.emplace_back(parts[known].name, std::make_unique<NestedNode>());
+    node->by_name.emplace(name, child.get());
+    node = child.get();
+    node->position = position;
   }
-  at->value = one.value;
-  at->is_text = one.type == ValueType::text;
+  node->value = entry.value;
+  node->is_text = entry.type == ValueType::text;
   return true;
 }
 
-void add_nested(NestedNode& root, const FlatKey& one, std::uint64_t place = 0) {
-  if (put_nested(root, one, place)) return;
-  NestedNode& made = *root.items.emplace_back(one.key, std::make_unique<NestedNode>()).second;
-  made.value = one.value;
-  made.is_text = one.type == ValueType::text;
-  made.place = place;
+void add_nested(NestedNode& root, const FlatKey& entry, std::uint64_t position = 0) {
+  if (try_insert_nested(root, entry, position)) return;
+  NestedNode& child = *root.items.emplace_back(entry.key, std::make_unique<NestedNode>()).second;
+  child.value = entry.value;
+  child.is_text = entry.type == ValueType::text;
+  child.position = position;
 }
 
-NestedNode nested_of(const FlatKeys& keys) {
+NestedNode nest_keys(const FlatKeys& keys) {
   NestedNode root;
-  for (const FlatKey& one : keys)
-    add_nested(root, one);
+  for (const FlatKey& entry : keys)
+    add_nested(root, entry);
   return root;
 }
 
-TreePtr tree_of_nested(const NestedNode& node) {
-  if (node.value) return text_node(std::string(*node.value), node.place);
-  TreeNode out{.kind = node.is_list ? TreeKind::list : TreeKind::map, .place = node.place};
+TreePtr nested_to_tree(const NestedNode& node) {
+  if (node.value) return make_text_node(std::string(*node.value), node.position);
+  TreeNode out{.kind = node.is_list ? TreeKind::list : TreeKind::map, .position = node.position};
   for (const auto& [name, item] : node.items)
-    out.items.emplace_back(node.is_list ? nullptr : text_node(name, item->place), tree_of_nested(*item));
+    out.items.emplace_back(node.is_list ? nullptr : make_text_node(name, item->position), nested_to_tree(*item));
   return std::make_shared<const TreeNode>(std::move(out));
 }
 
 bool is_unquoted(const NestedNode& node) {
-  return !node.is_text && is_literal_value(*node.value);
+  return !node.is_text && is_number_or_boolean(*node.value);
 }
 
 void append_json(std::string& out, const NestedNode& node) {
@@ -225,9 +225,9 @@ void append_json(std::string& out, const NestedNode& node) {
 void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
   for (const auto& [name, item] : node.items) {
     out.append(2 * depth, ' ');
-    out += node.is_list ? "-" : yaml_string(name) + ":";
+    out += node.is_list ? "-" : format_yaml_string(name) + ":";
     if (item->value) {
-      out += " " + (is_unquoted(*item) ? std::string(*item->value) : yaml_string(*item->value)) + "\n";
+      out += " " + (is_unquoted(*item) ? std::string(*item->value) : format_yaml_string(*item->value)) + "\n";
     } else {
       out += '\n';
       append_yaml(out, *item, depth + 1);
@@ -238,34 +238,34 @@ void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
 }  // namespace
 
 Result<FlatKeys> resolve_placeholders(const FlatKeys& keys) {
-  return resolve_placeholders(keys, finder_of(keys));
+  return resolve_placeholders(keys, make_key_lookup(keys));
 }
 
-Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const FindKey& find) {
-  PlaceholderResolver resolver(find, kLargestFlatKeys);
+Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const KeyLookup& lookup) {
+  PlaceholderResolver resolver(lookup, kMaxFlattenedBytes);
   FlatKeys out;
   out.reserve(keys.size());
-  for (const FlatKey& one : keys) {
-    out.push_back({one.key, resolver.resolve_value(one), one.type});
+  for (const FlatKey& entry : keys) {
+    out.push_back({entry.key, resolver.resolve_value(entry), entry.type});
     if (resolver.is_too_large()) {
-      return fail(errors::ResolvedValuesTooLarge{.mebibytes = kLargestFlatKeys >> 20});
+      return fail(errors::ResolvedValuesTooLarge{.mebibytes = kMaxFlattenedBytes >> 20});
     }
   }
   return out;
 }
 
-Result<std::string> resolve_placeholders_in(std::string_view text, const FindKey& find, std::size_t max) {
-  PlaceholderResolver resolver(find, max);
+Result<std::string> resolve_text_placeholders(std::string_view text, const KeyLookup& lookup, std::size_t max_bytes) {
+  PlaceholderResolver resolver(lookup, max_bytes);
   std::string out = resolver.resolve(text);
   if (!resolver.is_too_large()) return out;
-  return fail(errors::ResolvedTextTooLarge{.limit = format_size(max)});
+  return fail(errors::ResolvedTextTooLarge{.limit = format_size(max_bytes)});
 }
 
-Result<std::string> resolve_placeholders_in(std::string_view text, const FlatKeys& keys) {
-  return resolve_placeholders_in(text, finder_of(keys));
+Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeys& keys) {
+  return resolve_text_placeholders(text, make_key_lookup(keys));
 }
 
-TreePtr nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets) {
+TreePtr build_nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets) {
   std::unordered_map<std::string_view, std::size_t> last;
   for (std::size_t i = 0; i < keys.size(); ++i)
     last[keys[i].key] = i;
@@ -273,11 +273,11 @@ TreePtr nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets) 
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (last[keys[i].key] == i) add_nested(root, keys[i], offsets[i]);
   }
-  return tree_of_nested(root);
+  return nested_to_tree(root);
 }
 
-bool is_literal_value(std::string_view text) {
-  const TreePtr node = plain_node(text);
+bool is_number_or_boolean(std::string_view text) {
+  const TreePtr node = resolve_plain_scalar(text);
   // Infinity, NaN, and numbers in other bases that are too long to be converted.
   const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
   const bool is_other = text.ends_with('y') || text == "NaN" || text.starts_with('+') ||
@@ -285,15 +285,15 @@ bool is_literal_value(std::string_view text) {
   return node->kind == TreeKind::value && node->text == text && !is_other;
 }
 
-std::string yaml_string(std::string_view text) {
+std::string format_yaml_string(std::string_view text) {
   constexpr std::string_view kSafe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
   const bool is_plain = !text.empty() && text.find_first_not_of(kSafe) == std::string_view::npos &&
-                        ((text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z') && !equal_ignoring_case(text, "y") &&
-                        !equal_ignoring_case(text, "n") && plain_node(text)->kind == TreeKind::text;
+                        ((text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z') && !equals_ignore_case(text, "y") &&
+                        !equals_ignore_case(text, "n") && resolve_plain_scalar(text)->kind == TreeKind::text;
   return is_plain ? std::string(text) : boost::json::serialize(boost::json::value(text));
 }
 
-std::string flat_json(const FlatKeys& keys) {
+std::string to_flat_json(const FlatKeys& keys) {
   std::string out = "{";
   for (const auto& [key, value, type] : keys) {
     if (out.size() > 1) out += ',';
@@ -303,14 +303,14 @@ std::string flat_json(const FlatKeys& keys) {
   return out += '}';
 }
 
-std::string nested_json(const FlatKeys& keys) {
+std::string to_nested_json(const FlatKeys& keys) {
   std::string out;
-  append_json(out, nested_of(keys));
+  append_json(out, nest_keys(keys));
   return out;
 }
 
-std::string nested_yaml(const FlatKeys& keys) {
-  const NestedNode root = nested_of(keys);
+std::string to_nested_yaml(const FlatKeys& keys) {
+  const NestedNode root = nest_keys(keys);
   if (root.items.empty()) return "{}\n";
   std::string out;
   append_yaml(out, root, 0);

@@ -13,26 +13,26 @@
 namespace cc {
 
 // Replaces `${key}` and `${key:default}` by values. Does not change placeholders of unknown keys, and those that
-// contain themselves; `\${` becomes `${`. Returns exhausted if the values would be larger than kLargestFlatKeys.
+// contain themselves; `\${` becomes `${`. Returns exhausted if the values would be larger than kMaxFlattenedBytes.
 Result<FlatKeys> resolve_placeholders(const FlatKeys& keys);
-// `find` returns the key for the name in a placeholder, or null.
-using FindKey = std::function<const FlatKey*(std::string_view key)>;
-Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const FindKey& find);
-// The same for one text. `max`: the limit of the work, in bytes.
-Result<std::string> resolve_placeholders_in(std::string_view text, const FindKey& find,
-                                            std::size_t max = kLargestFlatKeys);
-Result<std::string> resolve_placeholders_in(std::string_view text, const FlatKeys& keys);
+// `lookup` returns the key for the name in a placeholder, or null.
+using KeyLookup = std::function<const FlatKey*(std::string_view key)>;
+Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const KeyLookup& lookup);
+// The same for one text. `max_bytes`: the limit of the work, in bytes.
+Result<std::string> resolve_text_placeholders(std::string_view text, const KeyLookup& lookup,
+                                            std::size_t max_bytes = kMaxFlattenedBytes);
+Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeys& keys);
 
 // {"server.hosts[0]":"a"}
-std::string flat_json(const FlatKeys& keys);
+std::string to_flat_json(const FlatKeys& keys);
 // Converts server.hosts[0]=a to {"server":{"hosts":["a"]}}. Keys that conflict with each other stay flat.
 // Numbers and booleans keep their types; all other values are texts.
-std::string nested_json(const FlatKeys& keys);
-std::string nested_yaml(const FlatKeys& keys);
+std::string to_nested_json(const FlatKeys& keys);
+std::string to_nested_yaml(const FlatKeys& keys);
 
 // Whether the text is a number of JSON, true or false that is parsed back to the same text.
-bool is_literal_value(std::string_view text);
+bool is_number_or_boolean(std::string_view text);
 // Without quotes if all parsers of YAML read it as this text; otherwise as in JSON.
-std::string yaml_string(std::string_view text);
+std::string format_yaml_string(std::string_view text);
 
 }  // namespace cc

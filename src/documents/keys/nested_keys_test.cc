@@ -11,23 +11,23 @@ TEST(NestedKeysTest, NestsFlatKeys) {
   const FlatKeys keys{
       {"server.port", "8080", ValueType::number}, {"server.hosts[0]", "a"}, {"server.hosts[1].name", "b c"},
       {"on", "true", ValueType::boolean},         {"code", "0123"},         {"m[a.b/c]", "x"}};
-  EXPECT_EQ(nested_json(keys),
+  EXPECT_EQ(to_nested_json(keys),
             R"({"server":{"port":8080,"hosts":["a",{"name":"b c"}]},"on":true,"code":"0123","m":{"[a.b/c]":"x"}})");
-  EXPECT_EQ(nested_yaml(keys),
+  EXPECT_EQ(to_nested_yaml(keys),
             "server:\n  port: 8080\n  hosts:\n    - a\n    -\n      name: \"b c\"\n\"on\": true\ncode: \"0123\"\n"
             "m:\n  \"[a.b/c]\": x\n");
-  EXPECT_EQ(flatten(Format::yaml, nested_yaml(keys)).value().at(0).keys.size(), keys.size());
-  EXPECT_EQ(nested_json({{"a", "1"}}), R"({"a":"1"})");
-  EXPECT_EQ(nested_yaml({{"a", "true"}}), "a: \"true\"\n");
-  EXPECT_EQ(nested_yaml({}), "{}\n");
+  EXPECT_EQ(flatten(Format::yaml, to_nested_yaml(keys)).value().at(0).keys.size(), keys.size());
+  EXPECT_EQ(to_nested_json({{"a", "1"}}), R"({"a":"1"})");
+  EXPECT_EQ(to_nested_yaml({{"a", "true"}}), "a: \"true\"\n");
+  EXPECT_EQ(to_nested_yaml({}), "{}\n");
 }
 
 TEST(NestedKeysTest, KeepsConflictingKeysFlat) {
-  EXPECT_EQ(nested_json({{"a", "x"}, {"a.b", "y"}}), R"({"a":"x","a.b":"y"})");
-  EXPECT_EQ(nested_json({{"a.b", "x"}, {"a[0]", "y"}}), R"({"a":{"b":"x"},"a[0]":"y"})");
-  EXPECT_EQ(nested_json({{"a[1]", "x"}}), R"({"a[1]":"x"})");
+  EXPECT_EQ(to_nested_json({{"a", "x"}, {"a.b", "y"}}), R"({"a":"x","a.b":"y"})");
+  EXPECT_EQ(to_nested_json({{"a.b", "x"}, {"a[0]", "y"}}), R"({"a":{"b":"x"},"a[0]":"y"})");
+  EXPECT_EQ(to_nested_json({{"a[1]", "x"}}), R"({"a[1]":"x"})");
   const std::string brackets(1'000'000, '[');  // takes half a minute if each is compared with the rest of the key
-  EXPECT_EQ(nested_json({{brackets, "x"}}), "{\"" + brackets + "\":\"x\"}");
+  EXPECT_EQ(to_nested_json({{brackets, "x"}}), "{\"" + brackets + "\":\"x\"}");
 }
 
 TEST(NestedKeysTest, ReplacesPlaceholders) {
@@ -53,7 +53,7 @@ TEST(NestedKeysTest, KeepsPlaceholdersThatAreNestedTooDeeply) {
 
 TEST(PropertiesTextTest, RoundTrips) {
   const FlatKeys keys{{"a b=c", " x:\ty\n"}, {"中", "文 \\"}, {"#k", ""}};
-  EXPECT_EQ(flatten(Format::properties, properties_text(keys)).value().at(0).keys, keys);
+  EXPECT_EQ(flatten(Format::properties, format_properties(keys)).value().at(0).keys, keys);
 }
 
 }  // namespace

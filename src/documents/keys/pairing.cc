@@ -18,38 +18,38 @@ namespace {
 
 constexpr std::size_t kUnpaired = SIZE_MAX;
 // The members that identify an item; the first that it has counts.
-constexpr std::array<std::string_view, 7> kIdentities{".id",     ".name",     ".key",          ".alert",
+constexpr std::array<std::string_view, 7> kIdentifierMembers{".id",     ".name",     ".key",          ".alert",
                                                       ".record", ".job_name", ".metadata.name"};
 
 // A list item or a document, with all values below it.
 struct Subtree {
   struct Value {
     const FlatKey* flat;
-    bool counts;  // false if it is ignored
+    bool is_significant;  // false if it is ignored
   };
   std::string_view key{};
   std::vector<Value> values{};
   std::string identity{};  // empty if it has none
   std::string_view name{};
-  std::size_t other = kUnpaired;
+  std::size_t counterpart = kUnpaired;
 
   std::string_view member(const Value& value) const { return std::string_view(value.flat->key).substr(key.size()); }
-  const FlatKey* find(std::string_view wanted) const {
-    for (const Value& each : values)
-      if (each.counts && member(each) == wanted && !each.flat->value.empty()) return each.flat;
+  const FlatKey* find(std::string_view expected) const {
+    for (const Value& entry : values)
+      if (entry.is_significant && member(entry) == expected && !entry.flat->value.empty()) return entry.flat;
     return nullptr;
   }
-  void set_name(const FlatKey* found, const Pairing::Naming& naming) {
+  void set_name(const FlatKey* found, const KeyMatching::NameNormalizer& normalize_name) {
     if (found == nullptr) return;
     name = found->value;
-    identity = naming ? naming(*found) : found->value;
+    identity = normalize_name ? normalize_name(*found) : found->value;
   }
 };
 using Subtrees = std::vector<Subtree>;
 
-void identify_item(Subtree& item, const Pairing::Naming& naming) {
-  for (const std::string_view member : kIdentities)
-    if (item.name.empty()) item.set_name(item.find(member), naming);
+void identify_item(Subtree& item, const KeyMatching::NameNormalizer& normalize_name) {
+  for (const std::string_view member : kIdentifierMembers)
+    if (item.name.empty()) item.set_name(item.find(member), normalize_name);
   if (item.values.size() == 1 && item.member(item.values[0]).empty()) {
     const std::string_view text = item.values[0].flat->value;
     const std::size_t end = text.find_first_of("=:/ ");
@@ -58,34 +58,34 @@ void identify_item(Subtree& item, const Pairing::Naming& naming) {
 }
 
 // A collision only gives a worse pairing: the values of paired items are compared.
-std::size_t hash_of_value(std::string_view member, std::string_view value) {
+std::size_t hash_member(std::string_view member, std::string_view value) {
   return std::hash<std::string>()(std::string(member).append("\n").append(value));
 }
 
-std::size_t hash_of_subtree(const Subtree& tree, bool with_ignored) {
-  std::size_t sum = hash_of_value("", tree.identity);
-  for (const Subtree::Value& each : tree.values)
-    if (each.counts || with_ignored)
-      sum += hash_of_value(tree.member(each), each.flat->value) * (2 * static_cast<std::size_t>(each.flat->type) + 1);
+std::size_t hash_subtree(const Subtree& tree, bool with_ignored) {
+  std::size_t sum = hash_member("", tree.identity);
+  for (const Subtree::Value& entry : tree.values)
+    if (entry.is_significant || with_ignored)
+      sum += hash_member(tree.member(entry), entry.flat->value) * (2 * static_cast<std::size_t>(entry.flat->type) + 1);
   return sum;
 }
 
 // What similar subtrees have in common: their identity and values, and for documents also their keys.
-std::set<std::size_t> features_of(const Subtree& tree) {
+std::set<std::size_t> extract_features(const Subtree& tree) {
   std::set<std::size_t> features;
-  if (!tree.identity.empty()) features.insert(hash_of_value("=", tree.identity));
-  for (const Subtree::Value& each : tree.values) {
-    const std::string member = without_list_indexes(tree.member(each));
-    if (each.counts) features.insert(hash_of_value(member, each.flat->value));
-    if (tree.key.empty()) features.insert(hash_of_value(member, "\n"));
+  if (!tree.identity.empty()) features.insert(hash_member("=", tree.identity));
+  for (const Subtree::Value& entry : tree.values) {
+    const std::string member = strip_list_indexes(tree.member(entry));
+    if (entry.is_significant) features.insert(hash_member(member, entry.flat->value));
+    if (tree.key.empty()) features.insert(hash_member(member, "\n"));
   }
   return features;
 }
 
 // Sets Subtree::other in two lists. Each step pairs what the steps before it have left.
-class ListPairer {
+class ListMatcher {
  public:
-  ListPairer(Subtrees& old_items, Subtrees& new_items) : old_(old_items), new_(new_items) {}
+  ListMatcher(Subtrees& old_items, Subtrees& new_items) : old_(old_items), new_(new_items) {}
 
   // `is_strict`: more than half of the values must be equal. Otherwise half of them is enough.
   void pair(bool is_strict) {
@@ -95,18 +95,18 @@ class ListPairer {
       return;
     }
     pair_unmoved();
-    pair_by([](const Subtree& each) { return hash_of_subtree(each, true); });
-    pair_by([](const Subtree& each) { return hash_of_subtree(each, false); });
+    pair_by([](const Subtree& entry) { return hash_subtree(entry, true); });
+    pair_by([](const Subtree& entry) { return hash_subtree(entry, false); });
     pair_similar(is_strict);
-    pair_by([](const Subtree& each) { return each.identity.empty() ? 0 : hash_of_value("", each.identity); });
+    pair_by([](const Subtree& entry) { return entry.identity.empty() ? 0 : hash_member("", entry.identity); });
     pair_replaced_values();
   }
 
  private:
   void link(std::size_t i, std::size_t j) {
-    if (old_[i].other != kUnpaired || new_[j].other != kUnpaired) return;
-    old_[i].other = j;
-    new_[j].other = i;
+    if (old_[i].counterpart != kUnpaired || new_[j].counterpart != kUnpaired) return;
+    old_[i].counterpart = j;
+    new_[j].counterpart = i;
   }
 
   bool differ_in_identity(std::size_t i, std::size_t j) const {
@@ -117,11 +117,11 @@ class ListPairer {
   void pair_unmoved() {
     const auto lines = [](const Subtrees& items) {
       std::string text;
-      for (const Subtree& each : items)
-        text += std::to_string(hash_of_subtree(each, true)) + '\n';
+      for (const Subtree& entry : items)
+        text += std::to_string(hash_subtree(entry, true)) + '\n';
       return text;
     };
-    diff_lines(lines(old_), lines(new_), [&](const DiffLine& line) {
+    for_each_diff_line(lines(old_), lines(new_), [&](const DiffLine& line) {
       if (line.kind == DiffLine::Kind::same) link(line.old_line - 1, line.new_line - 1);
     });
   }
@@ -130,11 +130,11 @@ class ListPairer {
   void pair_by(std::size_t (*hash)(const Subtree&)) {
     std::set<std::pair<std::size_t, std::size_t>> waiting;
     for (std::size_t i = 0; i < old_.size(); ++i)
-      if (old_[i].other == kUnpaired) waiting.emplace(hash(old_[i]), i);
+      if (old_[i].counterpart == kUnpaired) waiting.emplace(hash(old_[i]), i);
     for (std::size_t j = 0; j < new_.size(); ++j) {
-      const std::size_t wanted = new_[j].other == kUnpaired ? hash(new_[j]) : 0;
-      const auto found = waiting.lower_bound({wanted, 0});
-      if (wanted != 0 && found != waiting.end() && found->first == wanted)
+      const std::size_t expected = new_[j].counterpart == kUnpaired ? hash(new_[j]) : 0;
+      const auto found = waiting.lower_bound({expected, 0});
+      if (expected != 0 && found != waiting.end() && found->first == expected)
         link(waiting.extract(found).value().second, j);
     }
   }
@@ -144,16 +144,16 @@ class ListPairer {
     std::unordered_map<std::size_t, std::vector<std::size_t>> owners;
     std::vector<std::size_t> sizes(old_.size());
     for (std::size_t i = 0; i < old_.size(); ++i) {
-      if (old_[i].other != kUnpaired) continue;
-      for (const std::size_t feature : features_of(old_[i])) {
+      if (old_[i].counterpart != kUnpaired) continue;
+      for (const std::size_t feature : extract_features(old_[i])) {
         ++sizes[i];
         if (owners[feature].size() < kMaxOwners) owners[feature].push_back(i);
       }
     }
     std::vector<std::tuple<bool, std::size_t, std::size_t, std::size_t>> candidates;  // sorted: the best first
     for (std::size_t j = 0; j < new_.size(); ++j) {
-      if (new_[j].other != kUnpaired) continue;
-      const std::set<std::size_t> features = features_of(new_[j]);
+      if (new_[j].counterpart != kUnpaired) continue;
+      const std::set<std::size_t> features = extract_features(new_[j]);
       std::map<std::size_t, std::size_t> common;
       std::size_t usual = 0;  // features that so many items have that not all owners are known
       for (const std::size_t feature : features) {
@@ -179,7 +179,7 @@ class ListPairer {
       if (i < old_.size() && old_[i].values.size() == 1 && new_[j].values.size() == 1 && !differ_in_identity(i, j) &&
           old_[i].member(old_[i].values[0]) == new_[j].member(new_[j].values[0]))
         link(i, j);
-      if (new_[j].other != kUnpaired) i = new_[j].other + 1;
+      if (new_[j].counterpart != kUnpaired) i = new_[j].counterpart + 1;
     }
   }
 
@@ -187,13 +187,13 @@ class ListPairer {
 };
 
 // False for the longest sequence of paired items that has kept its order.
-std::vector<bool> moved_items(const Subtrees& items) {
+std::vector<bool> find_moved_items(const Subtrees& items) {
   std::vector<std::size_t> ends, previous(items.size(), kUnpaired);  // ends: of the best sequence of each length
   std::vector<bool> moved(items.size());
   for (std::size_t j = 0; j < items.size(); ++j) {
-    if (items[j].other == kUnpaired) continue;
+    if (items[j].counterpart == kUnpaired) continue;
     moved[j] = true;
-    const auto at = std::ranges::lower_bound(ends, items[j].other, {}, [&](std::size_t k) { return items[k].other; });
+    const auto at = std::ranges::lower_bound(ends, items[j].counterpart, {}, [&](std::size_t k) { return items[k].counterpart; });
     if (at != ends.begin()) previous[j] = *(at - 1);
     at == ends.end() ? ends.push_back(j) : void(*at = j);
   }
@@ -204,54 +204,54 @@ std::vector<bool> moved_items(const Subtrees& items) {
 
 }  // namespace
 
-class Pairing::Builder {
+class KeyMatching::Builder {
  public:
-  Builder(Pairing& out, const Ignored& ignored, const Deadline& until, const Naming& naming)
-      : out_(out), ignored_(ignored), until_(until), naming_(naming) {}
+  Builder(KeyMatching& out, const KeyPredicate& is_ignored, const Deadline& deadline, const NameNormalizer& normalize_name)
+      : out_(out), is_ignored_(is_ignored), deadline_(deadline), normalize_name_(normalize_name) {}
 
   Subtrees read(Side side, const FlatDocuments& documents) {
     Subtrees trees;
     for (const FlatDocument& document : documents) {
       Subtree& tree = trees.emplace_back();
-      for (const FlatKey& each : document.keys)
-        tree.values.push_back({&each, !ignored_ || !ignored_(each)});
-      for (const FlatKey& each : document.empty_maps)
-        tree.values.push_back({&each, true});
-      tree.set_name(tree.find("metadata.name"), naming_);
+      for (const FlatKey& entry : document.keys)
+        tree.values.push_back({&entry, !is_ignored_ || !is_ignored_(entry)});
+      for (const FlatKey& entry : document.empty_maps)
+        tree.values.push_back({&entry, true});
+      tree.set_name(tree.find("metadata.name"), normalize_name_);
       const FlatKey* const kind = tree.find("kind");
-      tree.identity = fmt::format("{}\n{}\n{}", fmt::join(document.on_profile, ","), kind == nullptr ? "" : kind->value,
+      tree.identity = fmt::format("{}\n{}\n{}", fmt::join(document.profile_expressions, ","), kind == nullptr ? "" : kind->value,
                                   tree.identity);
       Document& known = out_.documents_[side].emplace_back();
-      for (const Subtree::Value& each : tree.values)
-        known.values.emplace(each.flat->key, each.flat);
+      for (const Subtree::Value& entry : tree.values)
+        known.values.emplace(entry.flat->key, entry.flat);
     }
     return trees;
   }
 
   // Pairs two lists, or with the depth 0 the documents, and then the lists in each pair.
   void pair(std::array<Subtrees, 2> lists, std::size_t depth) {
-    ListPairer(lists[before], lists[after]).pair(ignored_ != nullptr);
-    const std::vector<bool> moved = moved_items(lists[after]);
+    ListMatcher(lists[before], lists[after]).pair(is_ignored_ != nullptr);
+    const std::vector<bool> moved = find_moved_items(lists[after]);
     for (const Side side : {before, after}) {
       for (std::size_t i = 0; i < lists[side].size(); ++i) {
         const Subtree& tree = lists[side][i];
         Item& item = out_.documents_[side][depth == 0 ? i : document_[side]].items[tree.key];
         item = {.key = tree.key, .name = tree.name};
-        if (tree.other == kUnpaired) continue;
-        item.other = tree.other;
-        item.other_key = lists[1 - side][tree.other].key;
-        item.moved = moved[side == after ? i : tree.other];
+        if (tree.counterpart == kUnpaired) continue;
+        item.counterpart_index = tree.counterpart;
+        item.counterpart_key = lists[1 - side][tree.counterpart].key;
+        item.moved = moved[side == after ? i : tree.counterpart];
       }
     }
     for (std::size_t j = 0; j < lists[after].size(); ++j) {
-      const std::size_t i = lists[after][j].other;
+      const std::size_t i = lists[after][j].counterpart;
       if (depth == 0) document_ = {i, j};
-      if (i != kUnpaired) pair_lists_in({&lists[before][i], &lists[after][j]}, depth + 1);
+      if (i != kUnpaired) pair_nested_lists({&lists[before][i], &lists[after][j]}, depth + 1);
     }
   }
 
  private:
-  void pair_lists_in(std::array<const Subtree*, 2> trees, std::size_t depth) {
+  void pair_nested_lists(std::array<const Subtree*, 2> trees, std::size_t depth) {
     std::map<std::string_view, std::array<std::map<std::size_t, Subtree>, 2>> lists;  // by name, side and index
     for (const Side side : {before, after}) {
       const std::size_t from = trees[side]->key.size();
@@ -267,63 +267,63 @@ class Pairing::Builder {
       }
     }
     for (auto& [name, sides] : lists) {
-      if (until_.passed()) return;
+      if (deadline_.is_expired()) return;
       // With gaps it is a map, whose keys are numbers such as 404.
       if (std::ranges::any_of(sides,
-                              [](const auto& all) { return !all.empty() && all.rbegin()->first >= all.size(); })) {
+                              [](const auto& side_items) { return !side_items.empty() && side_items.rbegin()->first >= side_items.size(); })) {
         for (const auto& [index, item] : sides[before])
-          if (sides[after].contains(index)) pair_lists_in({&item, &sides[after].at(index)}, depth + 1);
+          if (sides[after].contains(index)) pair_nested_lists({&item, &sides[after].at(index)}, depth + 1);
         continue;
       }
       std::array<Subtrees, 2> items;
       for (const Side side : {before, after})
         for (auto& [index, item] : std::exchange(sides[side], {}))
-          identify_item(items[side].emplace_back(std::move(item)), naming_);
+          identify_item(items[side].emplace_back(std::move(item)), normalize_name_);
       pair(std::move(items), depth);
     }
   }
 
-  Pairing& out_;
-  const Ignored& ignored_;
-  const Deadline& until_;
-  const Naming& naming_;
+  KeyMatching& out_;
+  const KeyPredicate& is_ignored_;
+  const Deadline& deadline_;
+  const NameNormalizer& normalize_name_;
   std::array<std::size_t, 2> document_{};  // of each side, whose lists are being paired
 };
 
-Pairing::Pairing(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const Ignored& ignored,
-                 const Deadline& until, const Naming& naming) {
-  Builder builder(*this, ignored, until, naming);
+KeyMatching::KeyMatching(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const KeyPredicate& is_ignored,
+                 const Deadline& deadline, const NameNormalizer& normalize_name) {
+  Builder builder(*this, is_ignored, deadline, normalize_name);
   builder.pair({builder.read(before, old_documents), builder.read(after, new_documents)}, 0);
 }
 
-bool is_name_of_item(std::string_view key) {
+bool is_item_identifier_key(std::string_view key) {
   const std::size_t end = key.rfind(']');
-  return end != std::string_view::npos && std::ranges::find(kIdentities, key.substr(end + 1)) != kIdentities.end();
+  return end != std::string_view::npos && std::ranges::find(kIdentifierMembers, key.substr(end + 1)) != kIdentifierMembers.end();
 }
 
-std::optional<std::size_t> Pairing::other_document(Side side, std::size_t document) const {
-  return documents_[side][document].items.at("").other;
+std::optional<std::size_t> KeyMatching::counterpart_document(Side side, std::size_t document) const {
+  return documents_[side][document].items.at("").counterpart_index;
 }
 
-std::vector<const Pairing::Item*> Pairing::items_around(Side side, std::size_t document, std::string_view key) const {
+std::vector<const KeyMatching::Item*> KeyMatching::enclosing_items(Side side, std::size_t document, std::string_view key) const {
   const auto& items = documents_[side][document].items;
-  std::vector<const Item*> around{&items.at("")};
-  for (const std::size_t at : list_indexes(key))
+  std::vector<const Item*> enclosing{&items.at("")};
+  for (const std::size_t at : find_list_indexes(key))
     if (const auto item = items.find(key.substr(0, key.find(']', at) + 1)); item != items.end())
-      around.push_back(&item->second);
-  return around;
+      enclosing.push_back(&item->second);
+  return enclosing;
 }
 
-std::optional<std::string> Pairing::other_key(Side side, std::size_t document, std::string_view key) const {
-  const Item& item = *items_around(side, document, key).back();
-  if (!item.other) return std::nullopt;
-  return std::string(item.other_key).append(key.substr(item.key.size()));
+std::optional<std::string> KeyMatching::counterpart_key(Side side, std::size_t document, std::string_view key) const {
+  const Item& item = *enclosing_items(side, document, key).back();
+  if (!item.counterpart_index) return std::nullopt;
+  return std::string(item.counterpart_key).append(key.substr(item.key.size()));
 }
 
-const FlatKey* Pairing::other_value(Side side, std::size_t document, std::string_view key) const {
-  const auto name = other_key(side, document, key);
+const FlatKey* KeyMatching::counterpart_value(Side side, std::size_t document, std::string_view key) const {
+  const auto name = counterpart_key(side, document, key);
   if (!name) return nullptr;
-  const auto& values = documents_[1 - side][*other_document(side, document)].values;
+  const auto& values = documents_[1 - side][*counterpart_document(side, document)].values;
   const auto found = values.find(*name);
   return found == values.end() ? nullptr : found->second;
 }

@@ -21,36 +21,36 @@
 namespace cc {
 
 // Refers to the documents, which must outlive it. Its functions take a document or key of `side`.
-class Pairing {
+class KeyMatching {
  public:
   enum Side { before, after };
   // Values that say nothing about which item it is, such as environment-specific ones. It gets elements of
   // FlatDocument::keys, of both sides, each once.
-  using Ignored = std::function<bool(const FlatKey&)>;
+  using KeyPredicate = std::function<bool(const FlatKey&)>;
   // What identifies an item that has this name, if different names can mean the same item; "" for nothing.
-  using Naming = std::function<std::string(const FlatKey& name)>;
+  using NameNormalizer = std::function<std::string(const FlatKey& name)>;
   // A list item, or a document.
   struct Item {
     std::string_view key{};              // "routes[2]"; "" for a document
     std::string_view name{};             // the value that identifies it; "" if it has none
-    std::optional<std::size_t> other{};  // its index on the other side
-    std::string_view other_key{};        // "routes[3]"
+    std::optional<std::size_t> counterpart_index{};  // its index on the other side
+    std::string_view counterpart_key{};        // "routes[3]"
     bool moved = false;                  // only for the fewest items that explain the new order
   };
 
-  // Takes near-linear time. Once `until` has passed, the remaining lists are paired by position: check it afterwards.
-  Pairing(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const Ignored& ignored = {},
-          const Deadline& until = {}, const Naming& naming = {});
+  // Takes near-linear time. Once `deadline` has passed, the remaining lists are paired by position: check it afterwards.
+  KeyMatching(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const KeyPredicate& is_ignored = {},
+          const Deadline& deadline = {}, const NameNormalizer& normalize_name = {});
 
   // The index of the same document on the other side.
-  std::optional<std::size_t> other_document(Side side, std::size_t document) const;
+  std::optional<std::size_t> counterpart_document(Side side, std::size_t document) const;
   // The name that a key, a list or an item has on the other side, whether it exists there or not: "routes[3].uri" for
   // "routes[2].uri". nullopt if the other side lacks its list item or its document.
-  std::optional<std::string> other_key(Side side, std::size_t document, std::string_view key) const;
+  std::optional<std::string> counterpart_key(Side side, std::size_t document, std::string_view key) const;
   // The value of that key on the other side; null if there is none.
-  const FlatKey* other_value(Side side, std::size_t document, std::string_view key) const;
+  const FlatKey* counterpart_value(Side side, std::size_t document, std::string_view key) const;
   // The document, then the list items that contain the key, or are it. Ends with the first that the other side lacks.
-  std::vector<const Item*> items_around(Side side, std::size_t document, std::string_view key) const;
+  std::vector<const Item*> enclosing_items(Side side, std::size_t document, std::string_view key) const;
 
  private:
   class Builder;
@@ -62,6 +62,6 @@ class Pairing {
 };
 
 // Whether the flat key is a member that can identify a list item, such as "routes[2].id".
-bool is_name_of_item(std::string_view key);
+bool is_item_identifier_key(std::string_view key);
 
 }  // namespace cc

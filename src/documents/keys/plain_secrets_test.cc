@@ -5,9 +5,9 @@
 namespace cc {
 namespace {
 
-std::vector<std::size_t> lines_of_secrets(Format format, std::string_view content) {
+std::vector<std::size_t> secret_lines(Format format, std::string_view content) {
   std::vector<std::size_t> lines;
-  for (const TextMatch& match : plain_secrets_in(format, content)) {
+  for (const TextMatch& match : find_plaintext_secrets(format, content)) {
     EXPECT_EQ(match.text, "");
     EXPECT_FALSE(match.key.contains("hunter2"));
     lines.push_back(match.line);
@@ -63,7 +63,7 @@ TEST(PlainSecrets, AreFoundInAllFormats) {
            {Format::text, "\namqp://shop:hunter2@mq/\n"},
            {Format::text,
             "\n-----BEGIN RSA PRIVATE KEY-----\nMIIEa1B2c3D4e5F6g7H8i9J0kL==\n-----END RSA PRIVATE KEY-----\n"}})
-    EXPECT_EQ(lines_of_secrets(format, content), std::vector<std::size_t>{2}) << content;
+    EXPECT_EQ(secret_lines(format, content), std::vector<std::size_t>{2}) << content;
 }
 
 TEST(PlainSecrets, AreNotPlaceholdersOrPublicValues) {
@@ -72,7 +72,7 @@ TEST(PlainSecrets, AreNotPlaceholdersOrPublicValues) {
                            "auth.existingSecret=shop", "tls.ca=-----BEGIN CERTIFICATE-----", "Etcd.Key=user.rpc",
                            "url=postgres://shop@db/shop", "max-tokens=4096", "url=postgres://shop:${PASSWORD}@db/shop",
                            "imagePullSecrets[0]=registry", "password=$2a$10$abc"})
-    EXPECT_TRUE(plain_secrets_in(Format::properties, line).empty()) << line;
+    EXPECT_TRUE(find_plaintext_secrets(Format::properties, line).empty()) << line;
 }
 
 TEST(PlainSecrets, AreNotNamesOfSecretsOrReferences) {
@@ -104,7 +104,7 @@ TEST(PlainSecrets, AreNotNamesOfSecretsOrReferences) {
                            "uid: 5f2b8c9d1e3a4b6c7d8e9f0a",
                            R"(file: "a: 1\npassword: {{ print \"{{ A }}\" | quote }}")",
                            R"(file: "[a]\nssl_key=/certs/{{ .Name }}")"})
-    EXPECT_TRUE(plain_secrets_in(Format::yaml, line).empty()) << line;
+    EXPECT_TRUE(find_plaintext_secrets(Format::yaml, line).empty()) << line;
 }
 
 }  // namespace

@@ -8,9 +8,9 @@
 
 namespace cc {
 
-// See promote_text(). requires: `rules.chosen` is empty. The result is void if `until` has passed.
-PromotedText promote_keyless(Format format, std::string_view name, std::string_view source,
+// See promote_text(). requires: `rules.chosen` is empty. The result is void if `deadline` has passed.
+TextPromotionResult promote_unstructured(Format format, std::string_view name, std::string_view source,
                              std::optional<std::string_view> target, const PromotionRules& rules,
-                             const Deadline& until);
+                             const Deadline& deadline);
 
 }  // namespace cc

@@ -22,18 +22,18 @@ using testing::IsEmpty;
 PromotionRules rules(std::vector<std::string> stays = {"*.url", "*password"},
                      const std::vector<std::string>& chosen = {}) {
   stays.insert(stays.begin(), "!*");
-  return {.specific = PropertyPatterns(stays), .chosen = PropertyPatterns(chosen)};
+  return {.environment_specific_keys = KeyPatterns(stays), .selected_keys = KeyPatterns(chosen)};
 }
 
-PromotedText promoted(Format format, std::string_view source, std::optional<std::string_view> target,
+TextPromotionResult promoted(Format format, std::string_view source, std::optional<std::string_view> target,
                       const PromotionRules& by = rules()) {
   auto result = promote_text(format, "application.yaml", source, target, by);
-  if (!result) return {.content = "error: " + result.error().message, .kept = {}, .missing = {}};
+  if (!result) return {.content = "error: " + result.error().message, .kept_keys = {}, .missing_keys = {}};
   return *std::move(result);
 }
 
 TEST(PromoteText, KeepsEnvironmentSpecificKeysOfTheTarget) {
-  const PromotedText text = promoted(Format::yaml,
+  const TextPromotionResult text = promoted(Format::yaml,
                                      "# staging\n"
                                      "db:\n"
                                      "  pool: 20  # raised\n"
@@ -47,32 +47,32 @@ TEST(PromoteText, KeepsEnvironmentSpecificKeysOfTheTarget) {
             "  pool: 20  # raised\n"
             "  url: jdbc:prod\n"
             "db.password: secret\n");
-  EXPECT_THAT(text.kept, ElementsAre("db.url", "db.password"));
-  EXPECT_THAT(text.missing, IsEmpty());
+  EXPECT_THAT(text.kept_keys, ElementsAre("db.url", "db.password"));
+  EXPECT_THAT(text.missing_keys, IsEmpty());
 }
 
 TEST(PromoteText, ReportsMissingEnvironmentSpecificKeys) {
   constexpr auto kSource = "db:\n  url: a\n  password: b\n  pool: 1\n";
-  EXPECT_THAT(promoted(Format::yaml, kSource, std::nullopt).missing, ElementsAre("db.url", "db.password"));
+  EXPECT_THAT(promoted(Format::yaml, kSource, std::nullopt).missing_keys, ElementsAre("db.url", "db.password"));
   PromotionRules by = rules();
-  by.values = {{"db.url", "jdbc:prod"}, {"db.password", std::nullopt}, {"db.pool", "30"}};
-  const PromotedText text = promoted(Format::yaml, kSource, std::nullopt, by);
+  by.overrides = {{"db.url", "jdbc:prod"}, {"db.password", std::nullopt}, {"db.pool", "30"}};
+  const TextPromotionResult text = promoted(Format::yaml, kSource, std::nullopt, by);
   EXPECT_EQ(text.content, "db:\n  url: jdbc:prod\n  pool: 30\n");
-  EXPECT_THAT(text.missing, IsEmpty());
-  EXPECT_THAT(text.given, ElementsAre("db.password", "db.pool", "db.url"));
+  EXPECT_THAT(text.missing_keys, IsEmpty());
+  EXPECT_THAT(text.overridden_keys, ElementsAre("db.password", "db.pool", "db.url"));
 }
 
 TEST(PromoteText, ChangesOnlySelectedKeys) {
-  const PromotedText text = promoted(Format::yaml, "a: 1\nb: 2\nc: {d: 3}\nx.url: s\n", "# prod\na: 9\nold: 1\nz: 1\n",
+  const TextPromotionResult text = promoted(Format::yaml, "a: 1\nb: 2\nc: {d: 3}\nx.url: s\n", "# prod\na: 9\nold: 1\nz: 1\n",
                                      rules({"*.url"}, {"a", "c.*", "old"}));
   EXPECT_EQ(text.content, "# prod\na: 1\nc:\n  d: 3\nz: 1\n");
-  EXPECT_THAT(text.missing, IsEmpty()) << "x.url is not promoted";
+  EXPECT_THAT(text.missing_keys, IsEmpty()) << "x.url is not promoted";
   EXPECT_EQ(promoted(Format::json, R"({"a": 1, "b": 2})", std::nullopt, rules({}, {"a"})).content, "{\n  \"a\": 1\n}");
-  EXPECT_THAT(promoted(Format::yaml, "x.url: s\n", "a: 1\n", rules({"*.url"}, {"x.*"})).missing, ElementsAre("x.url"));
+  EXPECT_THAT(promoted(Format::yaml, "x.url: s\n", "a: 1\n", rules({"*.url"}, {"x.*"})).missing_keys, ElementsAre("x.url"));
 }
 
 TEST(PromoteText, MatchesItemsOfListsByName) {
-  const PromotedText text = promoted(Format::yaml,
+  const TextPromotionResult text = promoted(Format::yaml,
                                      "routes:\n"
                                      "- id: new\n"
                                      "  url: s0\n"
@@ -92,8 +92,8 @@ TEST(PromoteText, MatchesItemsOfListsByName) {
             "- id: a\n"
             "  url: p1\n"
             "  weight: 2\n");
-  EXPECT_THAT(text.missing, ElementsAre("routes[0].url"));
-  EXPECT_THAT(text.kept, ElementsAre("routes[1].url"));
+  EXPECT_THAT(text.missing_keys, ElementsAre("routes[0].url"));
+  EXPECT_THAT(text.kept_keys, ElementsAre("routes[1].url"));
 }
 
 TEST(PromoteText, KeepsAnEnvironmentSpecificListCompletely) {
@@ -101,7 +101,7 @@ TEST(PromoteText, KeepsAnEnvironmentSpecificListCompletely) {
             "a: 1\nhosts:\n  - p1\n");
   // No member of the items is the same in both environments.
   EXPECT_THAT(
-      promoted(Format::yaml, "db:\n- url: s1\n  password: x\n", "db:\n- url: p1\n  password: y\n- url: p2\n").kept,
+      promoted(Format::yaml, "db:\n- url: s1\n  password: x\n", "db:\n- url: p1\n  password: y\n- url: p2\n").kept_keys,
       ElementsAre("db"));
 }
 
@@ -110,9 +110,9 @@ TEST(PromoteText, MatchesDocumentsByProfile) {
   constexpr auto kTarget =
       "db.url: p\n---\nspring.config.activate.on-profile: us\nx: 1\n---\n"
       "spring.config.activate.on-profile: eu\ndb.url: p-eu\n";
-  const PromotedText text = promoted(Format::yaml, kSource, kTarget);
+  const TextPromotionResult text = promoted(Format::yaml, kSource, kTarget);
   EXPECT_EQ(text.content, "db.url: p\n---\nspring.config.activate.on-profile: eu\ndb.url: p-eu\nx: 2\n");
-  EXPECT_THAT(text.kept, ElementsAre("db.url", "db.url (document 2)"));
+  EXPECT_THAT(text.kept_keys, ElementsAre("db.url", "db.url (document 2)"));
   EXPECT_THAT(promoted(Format::yaml, "a: 1\n", "a: 1\n---\nspring.config.activate.on-profile: us\ndb.url: p\n").content,
               HasSubstr("profile us"));
 }
@@ -124,12 +124,12 @@ TEST(PromoteText, TreatsTextWithoutKeysAsOneValue) {
   };
   EXPECT_EQ(result("motd.txt", "prod").content, "staging");
   EXPECT_EQ(result("tls.pem", "prod").content, "prod");
-  EXPECT_THAT(result("tls.pem", std::nullopt).missing, ElementsAre("tls.pem"));
+  EXPECT_THAT(result("tls.pem", std::nullopt).missing_keys, ElementsAre("tls.pem"));
 }
 
 std::string to_prod(std::string_view source, std::string_view target, PromotionRules by = {}) {
-  by.from = "staging";
-  by.to = "prod";
+  by.source_environment = "staging";
+  by.target_environment = "prod";
   return promoted(Format::yaml, source, target, by).content;
 }
 
@@ -166,7 +166,7 @@ TEST(PromoteText, PromotesAnExpressionWithTheNamesOfTheTarget) {
   for (const auto& [format, notation] : notations) {
     const auto text = [&](const char* name, int n) { return fmt::format(fmt::runtime(notation), name, n); };
     for (const int n : {1, 2})
-      EXPECT_EQ(promoted(format, text("stg", n), text("prod", 1), {.from = "staging", .to = "prod"}).content,
+      EXPECT_EQ(promoted(format, text("stg", n), text("prod", 1), {.source_environment = "staging", .target_environment = "prod"}).content,
                 text("prod", n));
   }
   EXPECT_EQ(to_prod("e: env in (staging, prod) > 2\n", "e: env in (staging, prod) > 1\n"),
@@ -174,13 +174,13 @@ TEST(PromoteText, PromotesAnExpressionWithTheNamesOfTheTarget) {
 }
 
 TEST(PromoteText, AsksForAnExpressionWhoseNamesTheTargetDoesNotShow) {
-  PromotionRules by{.from = "staging", .to = "prod"};
+  PromotionRules by{.source_environment = "staging", .target_environment = "prod"};
   constexpr auto kSource = "e: up of carts-staging > 2\nnote: Try it in staging first\n";
   for (const char* target : {"e: up of orders-prod > 1\n", "a: 1\n"})
-    EXPECT_THAT(promoted(Format::yaml, kSource, target, by).missing, ElementsAre("e"));
-  EXPECT_THAT(promoted(Format::text, kSource, "e: up of orders-prod > 1\n", by).missing, ElementsAre("e"));
-  by.take = PropertyPatterns(std::vector<std::string>{"e"});
-  EXPECT_THAT(promoted(Format::yaml, kSource, "e: up of orders-prod > 1\n", by).missing, IsEmpty());
+    EXPECT_THAT(promoted(Format::yaml, kSource, target, by).missing_keys, ElementsAre("e"));
+  EXPECT_THAT(promoted(Format::text, kSource, "e: up of orders-prod > 1\n", by).missing_keys, ElementsAre("e"));
+  by.take_keys = KeyPatterns(std::vector<std::string>{"e"});
+  EXPECT_THAT(promoted(Format::yaml, kSource, "e: up of orders-prod > 1\n", by).missing_keys, IsEmpty());
 }
 
 TEST(PromoteText, JudgesTheValueOfADirectiveByItsName) {
@@ -191,7 +191,7 @@ TEST(PromoteText, JudgesTheValueOfADirectiveByItsName) {
         password, variable);
   };
   EXPECT_EQ(promoted(Format::text, text("s", "http_host"), text("p", "host"), {}).content, text("p", "http_host"));
-  EXPECT_THAT(promoted(Format::text, text("s", "host"), std::nullopt, {}).missing,
+  EXPECT_THAT(promoted(Format::text, text("s", "host"), std::nullopt, {}).missing_keys,
               ElementsAre("proxy_set_header Authorization", "fastcgi_param DB_PASSWORD"));
 }
 
@@ -216,10 +216,10 @@ TEST(PromoteText, KeepsPasswordsThatOtherValuesName) {
 TEST(PromoteText, TakesOrKeepsARuleAsAWhole) {
   constexpr auto kSource = "targeting:\n  who: [blocked@example.com]\n  then: 1\n  only: 1\n";
   constexpr auto kTarget = "targeting:\n  who: [tester@example.com]\n  then: 2\n";
-  const PropertyPatterns part(std::vector<std::string>{"targeting.then"});
+  const KeyPatterns part(std::vector<std::string>{"targeting.then"});
   EXPECT_EQ(to_prod(kSource, kTarget), kSource);
-  EXPECT_EQ(to_prod(kSource, kTarget, {.keep = part}), kTarget);
-  EXPECT_EQ(to_prod(kSource, kTarget, {.chosen = part}), kSource);
+  EXPECT_EQ(to_prod(kSource, kTarget, {.keep_keys = part}), kTarget);
+  EXPECT_EQ(to_prod(kSource, kTarget, {.selected_keys = part}), kSource);
 }
 
 TEST(PromoteText, MatchesDocumentsWithoutProfilesByTheirKeys) {
@@ -235,13 +235,13 @@ TEST(PromoteText, MatchesDocumentsWhoseNamesContainTheEnvironment) {
 
 TEST(PromoteText, AsksOnlyForSecretsInADocumentForTheSource) {
   const std::string source = "a: 1\n---\nspring.config.activate.on-profile: staging\ndb.host: s\n";
-  const PromotionRules by{.from = "staging", .to = "prod"};
-  EXPECT_THAT(promoted(Format::yaml, source, "a: 1\n", by).missing, IsEmpty());
-  EXPECT_THAT(promoted(Format::yaml, source + "password: s\n", "a: 1\n", by).missing,
+  const PromotionRules by{.source_environment = "staging", .target_environment = "prod"};
+  EXPECT_THAT(promoted(Format::yaml, source, "a: 1\n", by).missing_keys, IsEmpty());
+  EXPECT_THAT(promoted(Format::yaml, source + "password: s\n", "a: 1\n", by).missing_keys,
               ElementsAre("password (document 2)"));
   EXPECT_THAT(
       promoted(Format::yaml, "a: 1\n---\nspring.config.activate.on-profile: '!staging'\ndb.host: s\n", "a: 1\n", by)
-          .missing,
+          .missing_keys,
       ElementsAre("db.host (document 2)"));
 }
 
@@ -258,7 +258,7 @@ TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
       return all + "</r>";
     };
     const std::string target = text({{"a", "ap"}, {"b", "bp"}, {"old", "op"}});
-    const PromotedText result = promoted(format, text({{"new", "ns"}, {"b", "bs"}, {"a", "as"}}), target, {});
+    const TextPromotionResult result = promoted(format, text({{"new", "ns"}, {"b", "bs"}, {"a", "as"}}), target, {});
     EXPECT_EQ(result.content, text({{"new", "ns"}, {"b", "bp"}, {"a", "ap"}}));
     EXPECT_THAT(result.missing_values, ElementsAre("http://ns"));
   }
@@ -275,7 +275,7 @@ TEST(PromoteText, PairsElementsAndBlocksWhoseSettingsChange) {
 }
 
 TEST(PromoteText, AsksIfTheTargetHasMoreAddressesThatNothingTellsApart) {
-  EXPECT_THAT(promoted(Format::xml, "<r><n host='s'/></r>", "<r><n host='p'/><n host='q'/></r>", {}).missing,
+  EXPECT_THAT(promoted(Format::xml, "<r><n host='s'/></r>", "<r><n host='p'/><n host='q'/></r>", {}).missing_keys,
               ElementsAre("r.n.@host"));
 }
 
@@ -295,16 +295,16 @@ TEST(PromoteText, KeepsTagsWithTheirValues) {
 
 TEST(PromoteText, KeepsOnlyTheItemThatHasThisIndexInTheSource) {
   EXPECT_EQ(to_prod("l:\n- {id: b, n: 2}\n- {id: a, n: 2}\n", "l:\n- {id: a, n: 1}\n- {id: b, n: 1}\n",
-                    {.keep = PropertyPatterns(std::vector<std::string>{"l[0].n"})}),
+                    {.keep_keys = KeyPatterns(std::vector<std::string>{"l[0].n"})}),
             "l:\n- {id: b, n: 1}\n- {id: a, n: 2}\n");
 }
 
 TEST(PromoteText, AsksOnceForAnAddressThatAliasesRepeat) {
-  const auto with = [](std::string_view host) { return fmt::format("a: &a\n  host: {}\nb:\n  <<: *a\nc: *a\n", host); };
-  EXPECT_THAT(promoted(Format::yaml, with("s"), std::nullopt, {}).missing, ElementsAre("a.host"));
-  EXPECT_EQ(to_prod(with("s"), "", {.values = {{"a.host", "p"}}}), with("p"));
-  EXPECT_EQ(to_prod(with("s"), with("p")), with("p"));
-  EXPECT_EQ(to_prod("host: &h s\nb.host: *h\n", "", {.values = {{"host", "p"}}}), "host: &h p\nb.host: *h\n");
+  const auto source_key = [](std::string_view host) { return fmt::format("a: &a\n  host: {}\nb:\n  <<: *a\nc: *a\n", host); };
+  EXPECT_THAT(promoted(Format::yaml, source_key("s"), std::nullopt, {}).missing_keys, ElementsAre("a.host"));
+  EXPECT_EQ(to_prod(source_key("s"), "", {.overrides = {{"a.host", "p"}}}), source_key("p"));
+  EXPECT_EQ(to_prod(source_key("s"), source_key("p")), source_key("p"));
+  EXPECT_EQ(to_prod("host: &h s\nb.host: *h\n", "", {.overrides = {{"host", "p"}}}), "host: &h p\nb.host: *h\n");
 }
 
 // A copy of the key for each of its indexes would take gigabytes.
@@ -323,7 +323,7 @@ class RandomConfigs {
   explicit RandomConfigs(unsigned seed) : random_(seed) {}
 
   std::string yaml() { return map(0); }
-  static FlatKeys keys_of(const std::string& yaml) {
+  static FlatKeys yaml_keys(const std::string& yaml) {
     const FlatDocuments documents = flatten(Format::yaml, yaml).value();
     return documents.empty() ? FlatKeys() : documents.front().keys;
   }
@@ -341,19 +341,19 @@ class RandomConfigs {
     static const std::vector<std::string> kNames{"url",   "db",        "password", "port",
                                                  "hosts", "cache.ttl", "server",   "items"};
     std::string out;
-    const std::string blanks(2 * depth, ' ');
+    const std::string indent(2 * depth, ' ');
     for (const std::string& name : kNames) {
       if (below(3) == 0) continue;
-      if (below(5) == 0) out += blanks + "# about " + name + "\n";
+      if (below(5) == 0) out += indent + "# about " + name + "\n";
       if (name == "items") {
-        out += blanks + name + ":\n";
+        out += indent + name + ":\n";
         for (std::size_t i = 0; i <= below(3); ++i)
-          out += fmt::format("{0}- id: {1}\n{0}  url: u{2}\n", blanks, i, below(9));
+          out += fmt::format("{0}- id: {1}\n{0}  url: u{2}\n", indent, i, below(9));
       } else if (name != "db" && name != "server") {
-        out += fmt::format("{}{}: {}{}\n", blanks, name, value(), below(4) == 0 ? "  # why" : "");
+        out += fmt::format("{}{}: {}{}\n", indent, name, value(), below(4) == 0 ? "  # why" : "");
       } else if (depth < 2) {
         const std::string inner = map(depth + 1);
-        if (inner.contains(": ")) out += blanks + name + ":\n" + inner;
+        if (inner.contains(": ")) out += indent + name + ":\n" + inner;
       }
     }
     return out;
@@ -374,51 +374,51 @@ std::map<std::string, std::string> flat(Format format, std::string_view content)
 
 // Checks that the rows of a preview, and nothing else, turn `before` into `after`. No item of these lists moves.
 void expect_complete_rows(Format format, std::string_view before, std::string_view after) {
-  const auto shown_values = [&](std::string_view content) {
+  const auto display_values = [&](std::string_view content) {
     std::map<std::string, std::string> values;
     const FlatDocuments documents = flatten(format, content).value();
     for (const FlatDocument& document : documents)
       for (const FlatKey& key : document.keys)
-        values.emplace(key.key, shown_value(format, key));
+        values.emplace(key.key, format_display_value(format, key));
     return values;
   };
-  auto values = shown_values(before);
-  const std::vector<ChangedKey> rows = changed_keys(format, before, format, after).value();
+  auto values = display_values(before);
+  const std::vector<ChangedKey> rows = diff_keys(format, before, format, after).value();
   for (const ChangedKey& row : rows) {
     values.erase(row.key);
-    for (const FlatKey& part : row.parts)
+    for (const FlatKey& part : row.item_values)
       values.erase(part.key);
   }
   for (const ChangedKey& row : rows) {
     if (!row.after) continue;
     if (row.kind == ChangedKey::Kind::value) values[row.key] = *row.after;
-    for (const FlatKey& part : row.parts)
-      values[part.key] = shown_value(format, part);
+    for (const FlatKey& part : row.item_values)
+      values[part.key] = format_display_value(format, part);
   }
-  EXPECT_EQ(values, shown_values(after));
+  EXPECT_EQ(values, display_values(after));
 }
 
 // Checks the promises of promote_text() for two valid texts. Returns false if promoting was refused.
 bool holds(Format format, const std::string& source, const std::string& target) {
-  const PropertyPatterns stays(std::vector<std::string>{"*url", "*password"});
+  const KeyPatterns stays(std::vector<std::string>{"*url", "*password"});
   const PromotionRules by = rules({"*url", "*password"});
   const auto result = promote_text(format, "a", source, target, by);
   if (!result) return false;
   SCOPED_TRACE(fmt::format("--- source\n{}\n--- target\n{}\n--- result\n{}", source, target, result->content));
-  const auto from = flat(format, source), there = flat(format, target), now = flat(format, result->content);
+  const auto from = flat(format, source), target_keys = flat(format, target), now = flat(format, result->content);
   for (const auto& [key, value] : now) {
-    const auto in_source = from.find(key), in_target = there.find(key);
-    if (!stays.select(key)) {
-      EXPECT_TRUE(in_source != from.end() && in_source->second == value) << key;
-    } else if (in_target != there.end() && find_list_index(key) == std::string::npos) {
-      EXPECT_EQ(in_target->second, value) << key;
+    const auto source_value = from.find(key), target_value = target_keys.find(key);
+    if (!stays.matches_key_or_list(key)) {
+      EXPECT_TRUE(source_value != from.end() && source_value->second == value) << key;
+    } else if (target_value != target_keys.end() && find_list_index(key) == std::string::npos) {
+      EXPECT_EQ(target_value->second, value) << key;
     }
   }
   for (const auto& [key, value] : from)
-    EXPECT_TRUE(stays.select(key) || now.contains(key)) << key;
+    EXPECT_TRUE(stays.matches_key_or_list(key) || now.contains(key)) << key;
   expect_complete_rows(format, target, result->content);  // what changes
   expect_complete_rows(format, result->content, source);  // what is kept
-  if (!result->missing.empty()) return true;
+  if (!result->missing_keys.empty()) return true;
   const auto again = promote_text(format, "a", source, result->content, by);
   EXPECT_TRUE(again && again->content == result->content) << "doing it again changes nothing";
   return true;
@@ -430,10 +430,10 @@ TEST(PromoteText, LeavesOnlyEnvironmentSpecificDifferences) {
     SCOPED_TRACE(fmt::format("seed {}", seed));
     RandomConfigs random(seed);
     const std::string source = random.yaml(), target = random.yaml();
-    const FlatKeys from = random.keys_of(source), there = random.keys_of(target);
+    const FlatKeys from = random.yaml_keys(source), target_keys = random.yaml_keys(target);
     refused += holds(Format::yaml, source, target) ? 0 : 1;
-    refused += holds(Format::json, nested_json(from), nested_json(there)) ? 0 : 1;
-    refused += holds(Format::properties, properties_text(from), properties_text(there)) ? 0 : 1;
+    refused += holds(Format::json, to_nested_json(from), to_nested_json(target_keys)) ? 0 : 1;
+    refused += holds(Format::properties, format_properties(from), format_properties(target_keys)) ? 0 : 1;
   }
   EXPECT_EQ(refused, 0);
 }

@@ -10,8 +10,8 @@ void append_escaped(std::string& out, std::string_view text, bool is_key) {
   constexpr std::string_view kEscaped = "\\=:#!", kControls = "\t\n\r\f", kLetters = "tnrf";
   bool leading = true;
   for (const char c : text) {
-    if (const std::size_t at = kControls.find(c); at != std::string_view::npos) {
-      out += {'\\', kLetters[at]};
+    if (const std::size_t pos = kControls.find(c); pos != std::string_view::npos) {
+      out += {'\\', kLetters[pos]};
     } else {
       // An unescaped blank would end a key, and would be skipped before a value.
       if (kEscaped.contains(c) || (c == ' ' && (is_key || leading))) out += '\\';
@@ -25,15 +25,15 @@ void append_readable_value(std::string& out, std::string_view value) {
   constexpr std::string_view kControls = "\t\n\r\f", kLetters = "tnrf";
   if (value.starts_with(' ')) out += '\\';
   for (const char c : value) {
-    const std::size_t at = kControls.find(c);
-    if (at != std::string_view::npos || c == '\\') out += '\\';
-    out += at != std::string_view::npos ? kLetters[at] : c;
+    const std::size_t pos = kControls.find(c);
+    if (pos != std::string_view::npos || c == '\\') out += '\\';
+    out += pos != std::string_view::npos ? kLetters[pos] : c;
   }
 }
 
 }  // namespace
 
-std::string property_line(std::string_view key, std::string_view value) {
+std::string format_property_line(std::string_view key, std::string_view value) {
   std::string out;
   append_escaped(out, key, true);
   out += '=';
@@ -41,7 +41,7 @@ std::string property_line(std::string_view key, std::string_view value) {
   return out + '\n';
 }
 
-std::string properties_text(const FlatKeys& keys) {
+std::string format_properties(const FlatKeys& keys) {
   std::string out;
   for (const auto& [key, value, type] : keys) {
     append_escaped(out, key, true);
@@ -52,25 +52,25 @@ std::string properties_text(const FlatKeys& keys) {
   return out;
 }
 
-std::size_t end_of_property(std::string_view content, std::size_t at) noexcept {
-  while (at < content.size() && !ends_property_line(content[at])) {
-    if (content[at] != '\\') {
-      ++at;
+std::size_t find_property_end(std::string_view content, std::size_t pos) noexcept {
+  while (pos < content.size() && !is_property_line_end(content[pos])) {
+    if (content[pos] != '\\') {
+      ++pos;
     } else {
-      at += content.substr(at + 1).starts_with("\r\n") ? 3 : 2;
+      pos += content.substr(pos + 1).starts_with("\r\n") ? 3 : 2;
     }
   }
-  return std::min(at, content.size());
+  return std::min(pos, content.size());
 }
 
-std::size_t begin_of_property_value(std::string_view line) noexcept {
+std::size_t find_property_value_start(std::string_view line) noexcept {
   constexpr std::string_view kSpaces = " \t\f";
-  std::size_t at = 0;
-  while (at < line.size() && !kSpaces.contains(line[at]) && line[at] != '=' && line[at] != ':')
-    at += line[at] == '\\' ? 2 : 1;
-  at = std::min(line.find_first_not_of(kSpaces, at), line.size());
-  if (at < line.size() && (line[at] == '=' || line[at] == ':')) ++at;
-  return std::min(line.find_first_not_of(kSpaces, at), line.size());
+  std::size_t pos = 0;
+  while (pos < line.size() && !kSpaces.contains(line[pos]) && line[pos] != '=' && line[pos] != ':')
+    pos += line[pos] == '\\' ? 2 : 1;
+  pos = std::min(line.find_first_not_of(kSpaces, pos), line.size());
+  if (pos < line.size() && (line[pos] == '=' || line[pos] == ':')) ++pos;
+  return std::min(line.find_first_not_of(kSpaces, pos), line.size());
 }
 
 }  // namespace cc

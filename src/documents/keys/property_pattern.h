@@ -13,23 +13,23 @@ namespace cc {
 
 // `*` matches any text, including none; "*.password" also matches "password". Upper and lower case, '-' and '_' are
 // ignored, as Spring does. A pattern that begins with '!' excludes keys. The last matching pattern decides.
-class PropertyPatterns {
+class KeyPatterns {
  public:
-  PropertyPatterns() = default;
-  explicit PropertyPatterns(std::span<const std::string> patterns);
+  KeyPatterns() = default;
+  explicit KeyPatterns(std::span<const std::string> patterns);
 
   bool empty() const { return patterns_.empty(); }
   // `key` has the name that flatten() gives it.
   bool matches(std::string_view key) const;
   // Whether the key or a list that contains it is selected: "hosts" selects "hosts[0]".
-  bool select(std::string_view key) const;
+  bool matches_key_or_list(std::string_view key) const;
   // The same, but nullopt if no pattern matches.
-  std::optional<bool> decide(std::string_view key) const;
+  std::optional<bool> evaluate(std::string_view key) const;
 
  private:
   struct Pattern {
     std::string text;
-    bool excludes = false;
+    bool is_negated = false;
   };
   std::optional<bool> last_match(std::string_view key) const;
 
@@ -37,15 +37,15 @@ class PropertyPatterns {
 };
 
 // Returns invalid_argument unless these are at most 200 valid patterns.
-Result<> check_key_patterns(std::span<const std::string> patterns);
+Result<> validate_key_patterns(std::span<const std::string> patterns);
 
-// The position of the first list index in a key, at or after `from`: 5 in "hosts[0].name"; npos if there is none.
-std::size_t find_list_index(std::string_view key, std::size_t from = 0) noexcept;
+// The position of the first list index in a key, at or after `start`: 5 in "hosts[0].name"; npos if there is none.
+std::size_t find_list_index(std::string_view key, std::size_t start = 0) noexcept;
 // The positions of the first list indexes: {5, 8} in "hosts[0][1].name". At most ten, because callers copy the text
 // before each of them; the others belong to the last list.
 constexpr std::size_t kMaxListIndexes = 10;
-std::vector<std::size_t> list_indexes(std::string_view key);
+std::vector<std::size_t> find_list_indexes(std::string_view key);
 // "hosts.name" for "hosts[0].name".
-std::string without_list_indexes(std::string_view key);
+std::string strip_list_indexes(std::string_view key);
 
 }  // namespace cc

@@ -5,12 +5,12 @@
 namespace cc {
 namespace {
 
-PropertyPatterns patterns(const std::vector<std::string>& texts) {
-  return PropertyPatterns(texts);
+KeyPatterns patterns(const std::vector<std::string>& texts) {
+  return KeyPatterns(texts);
 }
 
 TEST(PropertyPatterns, MatchAnyTextWithAStar) {
-  const PropertyPatterns passwords = patterns({"*.password"});
+  const KeyPatterns passwords = patterns({"*.password"});
   EXPECT_TRUE(passwords.matches("spring.datasource.password"));
   EXPECT_TRUE(passwords.matches("password"));
   EXPECT_FALSE(passwords.matches("password.length"));
@@ -28,7 +28,7 @@ TEST(PropertyPatterns, CompareNamesLikeSpring) {
 }
 
 TEST(PropertyPatterns, UseTheLastMatch) {
-  const PropertyPatterns keys = patterns({"*url", "!docs.url", "!help.*", "help.internal.url"});
+  const KeyPatterns keys = patterns({"*url", "!docs.url", "!help.*", "help.internal.url"});
   EXPECT_TRUE(keys.matches("jdbc.url"));
   EXPECT_FALSE(keys.matches("docs.url"));
   EXPECT_FALSE(keys.matches("help.public.url"));
@@ -36,18 +36,18 @@ TEST(PropertyPatterns, UseTheLastMatch) {
 }
 
 TEST(PropertyPatterns, SelectAListWithItsItems) {
-  const PropertyPatterns hosts = patterns({"*hosts"});
+  const KeyPatterns hosts = patterns({"*hosts"});
   EXPECT_FALSE(hosts.matches("redis.hosts[0]"));
-  EXPECT_TRUE(hosts.select("redis.hosts[0]"));
-  EXPECT_TRUE(hosts.select("hosts[3].port"));
-  EXPECT_FALSE(hosts.select("hosts.port"));
+  EXPECT_TRUE(hosts.matches_key_or_list("redis.hosts[0]"));
+  EXPECT_TRUE(hosts.matches_key_or_list("hosts[3].port"));
+  EXPECT_FALSE(hosts.matches_key_or_list("hosts.port"));
   EXPECT_EQ(find_list_index("a[x][12].b"), 4u);
   EXPECT_EQ(find_list_index("a[]b[1"), std::string_view::npos);
-  EXPECT_EQ(list_indexes("hosts[0][1].name"), (std::vector<std::size_t>{5, 8}));
+  EXPECT_EQ(find_list_indexes("hosts[0][1].name"), (std::vector<std::size_t>{5, 8}));
 }
 
 TEST(PropertyPatterns, RejectInvalidPatterns) {
-  const auto check = [](const std::vector<std::string>& texts) { return check_key_patterns(texts).has_value(); };
+  const auto check = [](const std::vector<std::string>& texts) { return validate_key_patterns(texts).has_value(); };
   EXPECT_TRUE(check({"*.password", "!a.b", "*"}));
   EXPECT_FALSE(check({""}));
   EXPECT_FALSE(check({"!"}));
@@ -58,10 +58,10 @@ TEST(PropertyPatterns, RejectInvalidPatterns) {
 }
 
 TEST(PropertyPatterns, DecideOnlyAboutKeysThatTheyMatch) {
-  const PropertyPatterns keys = patterns({"*.region", "!mirrors"});
-  EXPECT_EQ(keys.decide("s3.region"), std::optional(true));
-  EXPECT_EQ(keys.decide("mirrors[0]"), std::optional(false));
-  EXPECT_FALSE(keys.decide("pool").has_value());
+  const KeyPatterns keys = patterns({"*.region", "!mirrors"});
+  EXPECT_EQ(keys.evaluate("s3.region"), std::optional(true));
+  EXPECT_EQ(keys.evaluate("mirrors[0]"), std::optional(false));
+  EXPECT_FALSE(keys.evaluate("pool").has_value());
 }
 
 }  // namespace

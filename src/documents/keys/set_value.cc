@@ -28,20 +28,20 @@ namespace {
 // --- properties ---
 
 template <class Visit>  // called with (key, value, position)
-void each_property_value(std::string_view content, const Visit& visit) {
+void for_each_property_value(std::string_view content, const Visit& visit) {
   for (std::size_t at = 0; at < content.size();) {
-    if (ends_property_line(content[at]) || content[at] == ' ' || content[at] == '\t' || content[at] == '\f') {
+    if (is_property_line_end(content[at]) || content[at] == ' ' || content[at] == '\t' || content[at] == '\f') {
       ++at;
       continue;
     }
     const bool is_comment = content[at] == '#' || content[at] == '!';
     const std::size_t end =
-        is_comment ? std::min(content.find_first_of("\r\n", at), content.size()) : end_of_property(content, at);
+        is_comment ? std::min(content.find_first_of("\r\n", at), content.size()) : find_property_end(content, at);
     const std::string_view line = content.substr(at, end - at);
     if (!is_comment) {
-      const auto read = flat_properties(line);
+      const auto read = parse_properties(line);
       if (read.size() == 1 && read.front().size() == 1) {
-        const std::size_t value = begin_of_property_value(line);
+        const std::size_t value = find_property_value_start(line);
         visit(read.front().front().key, read.front().front().value, TextSpan{at + value, line.size() - value});
       }
     }
@@ -52,7 +52,7 @@ void each_property_value(std::string_view content, const Visit& visit) {
 // Of duplicate keys, the last value is used.
 std::optional<TextSpan> find_in_properties(std::string_view content, std::string_view key) {
   std::optional<TextSpan> found;
-  each_property_value(content, [&](std::string_view name, std::string_view, TextSpan value) {
+  for_each_property_value(content, [&](std::string_view name, std::string_view, TextSpan value) {
     if (name == key) found = value;
   });
   return found;
@@ -60,99 +60,99 @@ std::optional<TextSpan> find_in_properties(std::string_view content, std::string
 
 // --- texts; JSON is read as YAML ---
 
-std::optional<TextSpan> span_of_scalar(std::string_view content, const YAML::Node& node) {
+std::optional<TextSpan> scalar_span(std::string_view content, const YAML::Node& node) {
   std::size_t at = static_cast<std::size_t>(std::max(node.Mark().pos, 0));
   while (at < content.size() && (content[at] == '&' || content[at] == '!'))
     at = std::min(content.find_first_not_of(' ', std::min(content.find(' ', at), content.size())), content.size());
   const std::string_view rest = content.substr(at);
-  if (begins_quoted(content, at)) return TextSpan{at, end_of_quoted(content, at) - at};
-  if (!rest.starts_with(scalar_text(node.Scalar()))) return std::nullopt;  // several lines
+  if (is_quote_at(content, at)) return TextSpan{at, skip_quoted(content, at) - at};
+  if (!rest.starts_with(restore_scalar_text(node.Scalar()))) return std::nullopt;  // several lines
   return TextSpan{at, node.Scalar().size()};
 }
 
-// Calls `visit(text, place)` for each; `place()` returns its position, or nullopt if it has several lines.
+// Calls `visit(text, place)` for each; `get_span()` returns its position, or nullopt if it has several lines.
 template <class Visit>
-void each_text(std::string_view content, const YAML::Node& node, const Visit& visit) {
+void for_each_string(std::string_view content, const YAML::Node& node, const Visit& visit) {
   if (node.IsScalar()) {
-    visit(scalar_text(node.Scalar()), [&] { return span_of_scalar(content, node); });
+    visit(restore_scalar_text(node.Scalar()), [&] { return scalar_span(content, node); });
   } else if (node.IsSequence()) {
     for (const auto& item : node)
-      each_text(content, item, visit);
+      for_each_string(content, item, visit);
   } else if (node.IsMap()) {
     for (const auto& item : node)
-      each_text(content, item.second, visit);
+      for_each_string(content, item.second, visit);
   }
 }
 
 template <class Visit>
-void each_text(const TomlOffsets& offsets, const toml::node& node, const Visit& visit) {
+void for_each_string(const TomlOffsetIndex& offsets, const toml::node& node, const Visit& visit) {
   if (const auto* const text = node.as_string()) {
     visit(text->get(), [&] {
-      const std::size_t begin = offsets.of(node.source().begin);
-      return std::optional(TextSpan{begin, offsets.of(node.source().end) - begin});
+      const std::size_t begin = offsets.to_offset(node.source().begin);
+      return std::optional(TextSpan{begin, offsets.to_offset(node.source().end) - begin});
     });
   } else if (const toml::array* const array = node.as_array()) {
     for (const toml::node& item : *array)
-      each_text(offsets, item, visit);
+      for_each_string(offsets, item, visit);
   } else if (const toml::table* const table = node.as_table()) {
     for (const auto& [name, value] : *table)
-      each_text(offsets, value, visit);
+      for_each_string(offsets, value, visit);
   }
 }
 
 template <class Visit>
-void each_text(Format format, std::string_view content, const Visit& visit) {
+void for_each_string(Format format, std::string_view content, const Visit& visit) {
   if (format == Format::properties) {
-    each_property_value(content, [&](std::string_view, std::string_view text, TextSpan at) {
+    for_each_property_value(content, [&](std::string_view, std::string_view text, TextSpan at) {
       visit(text, [&] { return std::optional(at); });
     });
   } else if (format == Format::env) {
-    for (const EnvVariable& each : env_variables(content))
-      visit(each.value, [&] { return std::optional(TextSpan{each.value_begin, each.value_end - each.value_begin}); });
+    for (const EnvVariable& variable : parse_env_variables(content))
+      visit(variable.value, [&] { return std::optional(TextSpan{variable.value_begin, variable.value_end - variable.value_begin}); });
   } else if (format == Format::toml) {
-    if (const toml::parse_result parsed = toml::parse(content)) each_text(TomlOffsets(content), parsed.table(), visit);
+    if (const toml::parse_result parsed = toml::parse(content)) for_each_string(TomlOffsetIndex(content), parsed.table(), visit);
   } else {
     try {
-      for (const YAML::Node& document : YAML::LoadAll(for_yaml_parser(content)))
-        each_text(content, document, visit);
+      for (const YAML::Node& document : YAML::LoadAll(preprocess_yaml(content)))
+        for_each_string(content, document, visit);
     } catch (const YAML::Exception&) {
       return;  // yaml-cpp rejects some valid JSON
     }
   }
 }
 
-std::string written_text(Format format, std::string_view text) {
+std::string format_string_literal(Format format, std::string_view text) {
   if (format == Format::properties) {
-    const std::string line = properties_text({{.key = "k", .value = std::string(text)}});
+    const std::string line = format_properties({{.key = "k", .value = std::string(text)}});
     return line.substr(2, line.size() - 3);
   }
-  if (format == Format::env) return env_notation(text);
-  std::string quotes = boost::json::serialize(boost::json::string(text));
+  if (format == Format::env) return format_env_value(text);
+  std::string quoted = boost::json::serialize(boost::json::string(text));
   // Parsers disagree about which characters end a line, or reject them.
   constexpr std::pair<std::string_view, std::string_view> kEscapes[] = {
       {"\x7f", "\\u007f"}, {"\u0085", "\\u0085"}, {"\u2028", "\\u2028"}, {"\u2029", "\\u2029"}, {"\ufeff", "\\ufeff"}};
   for (const auto& [character, escape] : kEscapes) {
-    for (std::size_t at = 0; (at = quotes.find(character, at)) != std::string::npos;)
-      quotes.replace(at, character.size(), escape);
+    for (std::size_t at = 0; (at = quoted.find(character, at)) != std::string::npos;)
+      quoted.replace(at, character.size(), escape);
   }
-  return quotes;
+  return quoted;
 }
 
 // --- all formats ---
 
 std::optional<TextSpan> find_value(Format format, std::string_view content, std::string_view key) {
   if (format == Format::properties) return find_in_properties(content, key);
-  const std::vector<KeyText> keys = editor_of(format).outline(content);
-  const auto found = std::ranges::find(keys.rbegin(), keys.rend(), key, &KeyText::key);
-  if (found == keys.rend() || found->kind != KeyText::Kind::scalar) return std::nullopt;
+  const std::vector<KeyLocation> keys = get_key_editor(format).locate_keys(content);
+  const auto found = std::ranges::find(keys.rbegin(), keys.rend(), key, &KeyLocation::key);
+  if (found == keys.rend() || found->kind != KeyLocation::Kind::scalar) return std::nullopt;
   if (found->value) {
     const bool is_alias = content.substr(found->value->offset).starts_with('*');
     return is_alias || found->value->size == 0 ? std::nullopt : found->value;
   }
   // The outline has no span for a quoted string of several lines, since it cannot be moved. But it can be replaced.
-  const std::size_t at = skip_properties(content, content.find_first_not_of(" \t\r\n", found->after_name));
-  if (!begins_quoted(content, at)) return std::nullopt;
-  return TextSpan{at, end_of_quoted(content, at) - at};
+  const std::size_t at = skip_anchor_and_tag(content, content.find_first_not_of(" \t\r\n", found->name_end));
+  if (!is_quote_at(content, at)) return std::nullopt;
+  return TextSpan{at, skip_quoted(content, at) - at};
 }
 
 bool is_number(std::string_view text) {
@@ -162,23 +162,23 @@ bool is_number(std::string_view text) {
 }
 
 // A number must stay a number, and a boolean a boolean, in any notation, such as 0.50 or on.
-bool keeps_kind(std::string_view old, std::string_view notation) {
-  constexpr std::string_view kSwitches[] = {"true", "false"};
-  const auto is_switch = [&](std::string_view text) {
-    return std::ranges::find(kSwitches, text) != std::end(kSwitches);
+bool preserves_type(std::string_view old_literal, std::string_view literal) {
+  constexpr std::string_view kBooleans[] = {"true", "false"};
+  const auto is_boolean = [&](std::string_view text) {
+    return std::ranges::find(kBooleans, text) != std::end(kBooleans);
   };
-  return (is_number(old) && is_number(notation)) || (is_switch(old) && is_switch(notation));
+  return (is_number(old_literal) && is_number(literal)) || (is_boolean(old_literal) && is_boolean(literal));
 }
 
-std::string_view as_switch(std::string_view value) {
+std::string_view normalize_boolean(std::string_view value) {
   for (const std::string_view yes : {"yes", "on", "true"})
-    if (equal_ignoring_case(value, yes)) return "true";
+    if (equals_ignore_case(value, yes)) return "true";
   for (const std::string_view no : {"no", "off", "false"})
-    if (equal_ignoring_case(value, no)) return "false";
+    if (equals_ignore_case(value, no)) return "false";
   return value;
 }
 
-Result<std::vector<FlatKeys>> keys_of(Format format, std::string_view content) {
+Result<std::vector<FlatKeys>> parse_document_keys(Format format, std::string_view content) {
   TRYV(check_format(format, content));
   TRY(FlatDocuments documents, flatten(format, content));
   std::vector<FlatKeys> out;
@@ -187,7 +187,7 @@ Result<std::vector<FlatKeys>> keys_of(Format format, std::string_view content) {
   return out;
 }
 
-std::string value_of(const std::vector<FlatKeys>& documents, std::string_view key) {
+std::string lookup_value(const std::vector<FlatKeys>& documents, std::string_view key) {
   for (const FlatKeys& document : documents) {
     const auto found = std::ranges::find(document, key, &FlatKey::key);
     if (found != document.end()) return found->value;
@@ -202,86 +202,86 @@ bool continues_last_line(std::string_view content) {
   return (content.size() - (content.find_last_not_of('\\') + 1)) % 2 == 1;  // npos + 1 is 0
 }
 
-std::string with_property(std::string_view content, std::string_view key, std::string_view value) {
+std::string append_property(std::string_view content, std::string_view key, std::string_view value) {
   std::string out(content);
-  if (!out.empty() && !ends_property_line(out.back())) out += '\n';
+  if (!out.empty() && !is_property_line_end(out.back())) out += '\n';
   if (continues_last_line(content)) out += '\n';
-  return out + properties_text({{.key = std::string(key), .value = std::string(value)}});
+  return out + format_properties({{.key = std::string(key), .value = std::string(value)}});
 }
 
 }  // namespace
 
-std::vector<std::string> value_notations(Format format, std::string_view old, std::string_view value) {
-  if (format == Format::env && old.starts_with('"')) return {quoted_env_value(value)};
-  if (has_only_texts(format)) return {written_text(format, value)};
-  const std::string quotes = boost::json::serialize(boost::json::string(value));
-  if (format == Format::yaml && old.starts_with('\'')) {
+std::vector<std::string> candidate_literals(Format format, std::string_view old_literal, std::string_view value) {
+  if (format == Format::env && old_literal.starts_with('"')) return {quote_env_value(value)};
+  if (is_untyped_format(format)) return {format_string_literal(format, value)};
+  const std::string quoted = boost::json::serialize(boost::json::string(value));
+  if (format == Format::yaml && old_literal.starts_with('\'')) {
     std::string single = "'";
     for (const char c : value)
       single += c == '\'' ? "''" : std::string(1, c);
-    return {single + "'", quotes};
+    return {single + "'", quoted};
   }
-  if (value.empty() || old.starts_with('"') || old.starts_with('\'')) return {quotes};
-  return {std::string(old == "true" || old == "false" ? as_switch(value) : value), quotes};
+  if (value.empty() || old_literal.starts_with('"') || old_literal.starts_with('\'')) return {quoted};
+  return {std::string(old_literal == "true" || old_literal == "false" ? normalize_boolean(value) : value), quoted};
 }
 
 Result<std::string> set_value(Format format, std::string_view content, std::string_view key, std::string_view value,
-                              bool may_add) {
+                              bool add_if_missing) {
   if (content.starts_with(kByteOrderMark)) {
-    TRY(const std::string changed, set_value(format, content.substr(kByteOrderMark.size()), key, value, may_add));
+    TRY(const std::string changed, set_value(format, content.substr(kByteOrderMark.size()), key, value, add_if_missing));
     return std::string(kByteOrderMark) + changed;
   }
-  if (!has_flat_keys(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
-  TRY(std::vector<FlatKeys> wanted, keys_of(format, content));
-  std::vector<FlatKey*> places;
-  for (FlatKeys& document : wanted) {
-    for (FlatKey& one : document)
-      if (one.key == key) places.push_back(&one);
+  if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
+  TRY(std::vector<FlatKeys> expected, parse_document_keys(format, content));
+  std::vector<FlatKey*> matches;
+  for (FlatKeys& document : expected) {
+    for (FlatKey& entry : document)
+      if (entry.key == key) matches.push_back(&entry);
   }
-  if (format == Format::env && (places.empty() ? may_add : places.front()->value != value))
+  if (format == Format::env && (matches.empty() ? add_if_missing : matches.front()->value != value))
     return set_key(format, content, 0, std::string(key), value);
-  if (places.empty()) {
-    if (may_add && format == Format::properties) return with_property(content, key, value);
+  if (matches.empty()) {
+    if (add_if_missing && format == Format::properties) return append_property(content, key, value);
     return fail(errors::KeyNotInDocument{.key = key});
   }
-  const auto by_itself = [&] { return fail(errors::KeyNotChangeableAlone{.key = key}); };
-  if (places.size() > 1) return by_itself();  // in several documents
-  if (places.front()->value == value) return std::string(content);
-  places.front()->value = value;
+  const auto not_changeable_error = [&] { return fail(errors::KeyNotChangeableAlone{.key = key}); };
+  if (matches.size() > 1) return not_changeable_error();  // in several documents
+  if (matches.front()->value == value) return std::string(content);
+  matches.front()->value = value;
 
   const auto at = find_value(format, content, key);
-  if (!at) return by_itself();
-  const std::string_view old = content.substr(at->offset, at->size);
-  for (const std::string& notation : value_notations(format, old, value)) {
+  if (!at) return not_changeable_error();
+  const std::string_view old_literal = content.substr(at->offset, at->size);
+  for (const std::string& literal : candidate_literals(format, old_literal, value)) {
     std::string changed(content);
-    changed.replace(at->offset, at->size, notation);
-    const auto is = keys_of(format, changed);
-    if (!is) continue;
-    if (keeps_kind(old, notation)) places.front()->value = value_of(*is, key);
-    if (*is == wanted) return changed;
-    places.front()->value = value;
+    changed.replace(at->offset, at->size, literal);
+    const auto actual = parse_document_keys(format, changed);
+    if (!actual) continue;
+    if (preserves_type(old_literal, literal)) matches.front()->value = lookup_value(*actual, key);
+    if (*actual == expected) return changed;
+    matches.front()->value = value;
   }
-  return by_itself();
+  return not_changeable_error();
 }
 
-Result<std::string> change_texts(Format format, std::string_view content, const ChangedText& changed) {
+Result<std::string> transform_strings(Format format, std::string_view content, const StringTransform& transform) {
   if (content.starts_with(kByteOrderMark)) {
-    TRY(const std::string rest, change_texts(format, content.substr(kByteOrderMark.size()), changed));
+    TRY(const std::string rest, transform_strings(format, content.substr(kByteOrderMark.size()), transform));
     return std::string(kByteOrderMark) + rest;
   }
   std::map<std::size_t, std::pair<std::size_t, std::string>> changes;  // aliases repeat positions
-  std::string several_lines;
-  each_text(format, content, [&](std::string_view text, const auto& place) {
-    auto now = changed(text);
-    if (!now) return;
-    if (const std::optional<TextSpan> at = place()) {
-      changes[at->offset] = {at->size, written_text(format, *now)};
-    } else if (several_lines.empty()) {
-      several_lines = text.substr(0, text.find_first_of("\r\n"));
+  std::string multiline_start;
+  for_each_string(format, content, [&](std::string_view text, const auto& get_span) {
+    auto replacement = transform(text);
+    if (!replacement) return;
+    if (const std::optional<TextSpan> at = get_span()) {
+      changes[at->offset] = {at->size, format_string_literal(format, *replacement)};
+    } else if (multiline_start.empty()) {
+      multiline_start = text.substr(0, text.find_first_of("\r\n"));
     }
   });
-  if (!several_lines.empty()) {
-    return fail(errors::TextOnSeparateLines{.start = several_lines});
+  if (!multiline_start.empty()) {
+    return fail(errors::TextOnSeparateLines{.start = multiline_start});
   }
   std::string out;
   std::size_t from = 0;

@@ -21,16 +21,16 @@ TEST(SetValue, ChangesNothingElseInYaml) {
       "  \"log level\": info\r\n"
       "---\n"
       "other: {x: 1, y: two}\n";
-  const auto with = [&](std::string_view old, std::string_view now) {
+  const auto source_key = [&](std::string_view old, std::string_view now) {
     std::string out = kContent;
     return out.replace(out.find(old), old.size(), now);
   };
-  EXPECT_EQ(set(Format::yaml, kContent, "server.pool", "20"), with("10 ", "20 "));
-  EXPECT_EQ(set(Format::yaml, kContent, "server.hosts[0]", "x"), with("[a", "[x"));
-  EXPECT_EQ(set(Format::yaml, kContent, "server.hosts[1]", "it's"), with("'b'", "'it''s'"));
-  EXPECT_EQ(set(Format::yaml, kContent, "server.hosts[2]", "1"), with("\"c\"", "\"1\""));
-  EXPECT_EQ(set(Format::yaml, kContent, "server.log level", "debug"), with("info", "debug"));
-  EXPECT_EQ(set(Format::yaml, kContent, "other.y", "2"), with("two", "2"));
+  EXPECT_EQ(set(Format::yaml, kContent, "server.pool", "20"), source_key("10 ", "20 "));
+  EXPECT_EQ(set(Format::yaml, kContent, "server.hosts[0]", "x"), source_key("[a", "[x"));
+  EXPECT_EQ(set(Format::yaml, kContent, "server.hosts[1]", "it's"), source_key("'b'", "'it''s'"));
+  EXPECT_EQ(set(Format::yaml, kContent, "server.hosts[2]", "1"), source_key("\"c\"", "\"1\""));
+  EXPECT_EQ(set(Format::yaml, kContent, "server.log level", "debug"), source_key("info", "debug"));
+  EXPECT_EQ(set(Format::yaml, kContent, "other.y", "2"), source_key("two", "2"));
 }
 
 TEST(SetValue, QuotesValuesThatWouldChangeTheirType) {

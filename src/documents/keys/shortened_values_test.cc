@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string shortened_change(std::optional<std::string> before, std::optional<std::string> after) {
-  shorten_values(before, after, kLongestSummaryText);
+  abbreviate_values(before, after, kMaxSummaryTextBytes);
   return before.value_or("-") + " > " + after.value_or("-");
 }
 

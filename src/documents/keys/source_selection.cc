@@ -23,28 +23,28 @@ namespace {
 constexpr std::size_t kMaxActiveProfiles = 200;
 constexpr std::size_t kMaxSearchedConfigs = 10'000;
 constexpr std::size_t kMaxSelectedDocuments = 10'000;
-constexpr std::size_t kDeepestImport = 10;
-constexpr std::size_t kLargestDirective = 16u << 10;   // in bytes, with its placeholders replaced
+constexpr std::size_t kMaxImportDepth = 10;
+constexpr std::size_t kMaxDirectiveBytes = 16u << 10;   // in bytes, with its placeholders replaced
 constexpr std::size_t kMaxDirectiveSteps = 2'000'000;  // bytes of directives, and keys compared with placeholders
-constexpr std::size_t kStepsOfNode = 200;              // to search for a config, or to add a document
-constexpr std::size_t kStepsOfName = 8;                // to copy or evaluate one, apart from its bytes
+constexpr std::size_t kStepsPerNode = 200;              // to search for a config, or to add a document
+constexpr std::size_t kStepsPerName = 8;                // to copy or evaluate one, apart from its bytes
 
 // In Spring Boot's order of precedence.
-constexpr std::array<std::string_view, 5> kSourceEndings{".properties", ".yml", ".yaml", ".json", ".toml"};
+constexpr std::array<std::string_view, 5> kSourceExtensions{".properties", ".yml", ".yaml", ".json", ".toml"};
 
 constexpr std::string_view kIncludeKey = "spring.profiles.include";
 constexpr std::string_view kGroupKey = "spring.profiles.group";
 constexpr std::string_view kImportKey = "spring.config.import";
 
-// A config that is searched for: in all formats if `ending` is empty.
+// A config that is searched for: in all formats if `extension` is empty.
 struct SourceLocation {
-  const ConfigFolders* folders = nullptr;
-  std::string stem, ending{};
-  bool is_whole_name = false;  // only `ending`, whatever it is
+  const ConfigPrefixes* prefixes = nullptr;
+  std::string stem, extension{};
+  bool is_exact_name = false;  // only `extension`, whatever it is
 };
 
 // {"db/pool", ".yml"}. The dot at the beginning of ".env" is a part of the stem.
-std::pair<std::string_view, std::string_view> stem_and_ending(std::string_view name) {
+std::pair<std::string_view, std::string_view> split_extension(std::string_view name) {
   const std::size_t dot = name.rfind('.');
   if (dot == std::string_view::npos || dot <= name.rfind('/') + 1) return {name, {}};  // npos + 1 is 0
   return {name.substr(0, dot), name.substr(dot)};
@@ -56,10 +56,10 @@ bool is_main_stem(std::string_view stem) {
   return stem.substr(0, stem.find('-')) == kMainStem;
 }
 
-// The offset of the first '-' for which `is_wanted` is true, or npos.
-std::size_t find_dash(std::string_view text, const std::function<bool(std::size_t)>& is_wanted) {
+// The offset of the first '-' for which `predicate` is true, or npos.
+std::size_t find_dash(std::string_view text, const std::function<bool(std::size_t)>& predicate) {
   std::size_t dash = text.find('-');
-  while (dash != std::string_view::npos && !is_wanted(dash))
+  while (dash != std::string_view::npos && !predicate(dash))
     dash = text.find('-', dash + 1);
   return dash;
 }
@@ -67,25 +67,25 @@ std::size_t find_dash(std::string_view text, const std::function<bool(std::size_
 // A document with what it imports, or the place of a config after its documents. The root is neither.
 struct SourceNode {
   SelectedDocument selected{};  // the document is null for a place
-  const ConfigFolders* folders = nullptr;
+  const ConfigPrefixes* prefixes = nullptr;
   std::string directory{};   // of the config below its folder: "" or "db/"
   bool for_profile = false;  // found by a name with a profile
   bool moved_up = false;
-  std::vector<SourceNode> late{}, early{};  // imported after and before the profiles are known; the first wins
+  std::vector<SourceNode> late_imports{}, early_imports{};  // imported after and before the profiles are known; the first wins
 };
 
 // Calls `visit` in the order of precedence: what a document imports wins over it.
 template <class Visit>
 void visit_sources(const SourceNode& node, const Visit& visit) {
-  for (const SourceNode& child : node.late)
+  for (const SourceNode& child : node.late_imports)
     visit_sources(child, visit);
-  for (const SourceNode& child : node.early)
+  for (const SourceNode& child : node.early_imports)
     visit_sources(child, visit);
-  if (!node.selected.config.empty()) visit(node);
+  if (!node.selected.address.empty()) visit(node);
 }
 
 // "hosts" for "hosts[1].name"; "" when the key is not in a list.
-std::string_view list_of_key(std::string_view key) {
+std::string_view enclosing_list_key(std::string_view key) {
   for (std::size_t at = key.find('['); at != std::string_view::npos; at = key.find('[', at + 1)) {
     const std::size_t end = key.find_first_not_of("0123456789", at + 1);
     if (end != std::string_view::npos && end != at + 1 && key[end] == ']') return key.substr(0, at);
@@ -93,14 +93,14 @@ std::string_view list_of_key(std::string_view key) {
   return {};
 }
 
-std::string_view without_index(std::string_view key) {
-  const std::string_view list = list_of_key(key);
+std::string_view strip_index(std::string_view key) {
+  const std::string_view list = enclosing_list_key(key);
   return list.empty() ? key : list;
 }
 
 // "prod" for "spring.profiles.group.prod[0]" and "spring.profiles.group[prod]"; "" for other keys.
-std::string_view group_of_key(std::string_view key) {
-  key = without_index(key);
+std::string_view profile_group_name(std::string_view key) {
+  key = strip_index(key);
   if (!key.starts_with(kGroupKey) || key.size() == kGroupKey.size()) return {};
   key.remove_prefix(kGroupKey.size());
   if (key.starts_with('.')) key.remove_prefix(1);
@@ -108,7 +108,7 @@ std::string_view group_of_key(std::string_view key) {
 }
 
 // The configs that one location of spring.config.import names, below the folder of an application.
-Result<std::vector<SourceLocation>> locations_of_import(std::string_view location, const SourceNode& from) {
+Result<std::vector<SourceLocation>> resolve_import_locations(std::string_view location, const SourceNode& from) {
   constexpr std::string_view kOptional = "optional:";
   const bool is_optional = location.starts_with(kOptional);
   if (is_optional) location.remove_prefix(kOptional.size());
@@ -123,11 +123,11 @@ Result<std::vector<SourceLocation>> locations_of_import(std::string_view locatio
   if (name.starts_with("../") || name == "..") return none;
   if (name == "." || name == "./") name.clear();
   if (name.empty() || name.ends_with('/'))
-    return std::vector<SourceLocation>{{.folders = from.folders, .stem = name + "application"}};
-  for (const std::string_view ending : kSourceEndings) {
-    if (!name.ends_with(ending)) continue;
-    name.resize(name.size() - ending.size());
-    return std::vector<SourceLocation>{{.folders = from.folders, .stem = name, .ending = std::string(ending)}};
+    return std::vector<SourceLocation>{{.prefixes = from.prefixes, .stem = name + "application"}};
+  for (const std::string_view extension : kSourceExtensions) {
+    if (!name.ends_with(extension)) continue;
+    name.resize(name.size() - extension.size());
+    return std::vector<SourceLocation>{{.prefixes = from.prefixes, .stem = name, .extension = std::string(extension)}};
   }
   if (is_optional && hint == std::string_view::npos) return none;
   return fail(errors::SpringImportNotSupported{.key = kImportKey, .location = location});
@@ -137,20 +137,20 @@ Result<std::vector<SourceLocation>> locations_of_import(std::string_view locatio
 // profiles, and then reads the configs for these profiles.
 class SourceSelector {
  public:
-  SourceSelector(const SourceQuery& query, const FindDocuments& find, const MayGoOn& may_go_on)
-      : query_(query), find_(find), may_go_on_(may_go_on) {}
+  SourceSelector(const SourceQuery& query, const DocumentLookup& lookup, const ContinuePredicate& should_continue)
+      : query_(query), lookup_(lookup), should_continue_(should_continue) {}
 
-  bool has_given_up() const { return has_given_up_; }  // the result of select() then has no meaning
+  bool is_aborted() const { return aborted_; }  // the result of select() then has no meaning
 
   Result<SourceSelection> select() {
     TRYV(import_all(root_, 0));
     TRY(profiles_, active_profiles());
     profiles_known_ = true;
     TRYV(import_all(root_, 0));
-    SourceSelection selection{.documents = {}, .configs = {}, .profiles = profiles_};
+    SourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document == nullptr) {
-        selection.configs.push_back({.key = node.selected.config, .end = selection.documents.size()});
+        selection.searched_configs.push_back({.address = node.selected.address, .documents_end = selection.documents.size()});
       } else if (is_active(node)) {
         selection.documents.push_back(node.selected);
       }
@@ -161,31 +161,31 @@ class SourceSelector {
  private:
   using Names = std::vector<std::string>;
 
-  Result<> spend(std::size_t steps) {
+  Result<> charge(std::size_t steps) {
     other_steps_ += steps;
-    has_given_up_ = has_given_up_ || !may_go_on_(steps_ + other_steps_);
-    if (has_given_up_) return fail(errors::SpringDirectivesTooLarge{});
+    aborted_ = aborted_ || !should_continue_(steps_ + other_steps_);
+    if (aborted_) return fail(errors::SpringDirectivesTooLarge{});
     return {};
   }
 
   // For one pass over the conditions and directives. Their number comes first, because adding their sizes is work, too.
-  Result<> spend_on(const FlatDocument& document) {
-    TRYV(spend(kStepsOfName * (document.on_profile.size() + document.directives.size())));
+  Result<> charge_document(const FlatDocument& document) {
+    TRYV(charge(kStepsPerName * (document.profile_expressions.size() + document.directives.size())));
     std::size_t steps = 0;
-    for (const std::string& expression : document.on_profile)
+    for (const std::string& expression : document.profile_expressions)
       steps += (expression.size() + 1) * (1 + profiles_.size() / 8);
-    for (const FlatKey& one : document.directives)
-      steps += one.key.size() + one.value.size();
-    return spend(steps);
+    for (const FlatKey& entry : document.directives)
+      steps += entry.key.size() + entry.value.size();
+    return charge(steps);
   }
 
   bool is_active(const SourceNode& node) {
     const FlatDocument* const document = node.selected.document;
-    return document != nullptr && (profiles_known_ || document->on_profile.empty()) && spend_on(*document) &&
-           applies(*document, profiles_);
+    return document != nullptr && (profiles_known_ || document->profile_expressions.empty()) && charge_document(*document) &&
+           matches_profiles(*document, profiles_);
   }
 
-  static Error error_in(const SourceNode& node, Error error) {
+  static Error source_error(const SourceNode& node, Error error) {
     error.code = Code::invalid_argument;
     return std::move(error).with_context(source_name(node.selected));
   }
@@ -197,39 +197,39 @@ class SourceSelector {
     visit_sources(root_, [&](const SourceNode& node) {
       ++steps_;
       if (found != nullptr || node.selected.document == nullptr) return;
-      for (const std::string& expression : node.selected.document->on_profile)
+      for (const std::string& expression : node.selected.document->profile_expressions)
         steps_ += (expression.size() + 1) * (1 + profiles_.size() / 8);
       if (steps_ > kMaxDirectiveSteps || !is_active(node)) return;
       const FlatKeys& keys = node.selected.document->keys;
       steps_ += keys.size();
-      if (!spend(0)) return;
+      if (!charge(0)) return;
       if (const auto at = std::ranges::find(keys, key, &FlatKey::key); at != keys.end()) found = &*at;
     });
-    return spend(found == nullptr ? 0 : found->value.size()) ? found : nullptr;
+    return charge(found == nullptr ? 0 : found->value.size()) ? found : nullptr;
   }
 
   // Adds the names in one key: "a, b" or an item of a list.
-  Result<> add_names(Names& names, const SourceNode& node, const FlatKey& one) {
-    const auto find = [this](std::string_view key) {
-      return has_given_up_ || steps_ > kMaxDirectiveSteps ? nullptr : find_key(key);
+  Result<> add_names(Names& names, const SourceNode& node, const FlatKey& entry) {
+    const auto lookup = [this](std::string_view key) {
+      return aborted_ || steps_ > kMaxDirectiveSteps ? nullptr : find_key(key);
     };
-    auto value = resolve_placeholders_in(one.value, find, kLargestDirective);
-    if (!value) return fail(error_in(node, std::move(value).error().with_context(one.key)));
+    auto value = resolve_text_placeholders(entry.value, lookup, kMaxDirectiveBytes);
+    if (!value) return fail(source_error(node, std::move(value).error().with_context(entry.key)));
     steps_ += value->size();
     if (steps_ > kMaxDirectiveSteps) {
-      return fail(error_in(node, errors::SpringDirectivesTooLarge{}));
+      return fail(source_error(node, errors::SpringDirectivesTooLarge{}));
     }
-    TRYV(spend(kStepsOfName * value->size()));
+    TRYV(charge(kStepsPerName * value->size()));
     for (const std::string_view name : split(*value, ',')) {
       if (!trim(name).empty()) names.emplace_back(trim(name));
     }
     return {};
   }
 
-  Result<Names> names_in(const SourceNode& node, std::string_view key) {
+  Result<Names> read_names(const SourceNode& node, std::string_view key) {
     Names names;
-    for (const FlatKey& one : node.selected.document->directives) {
-      if (without_index(one.key) == key) TRYV(add_names(names, node, one));
+    for (const FlatKey& entry : node.selected.document->directives) {
+      if (strip_index(entry.key) == key) TRYV(add_names(names, node, entry));
     }
     return names;
   }
@@ -240,12 +240,12 @@ class SourceSelector {
 
   // Keeps the groups that are already known.
   Result<> add_groups(Groups& groups, const SourceNode& node) {
-    Groups here;
-    for (const FlatKey& one : node.selected.document->directives) {
-      const std::string_view group = group_of_key(one.key);
-      if (!group.empty() && !groups.contains(group)) TRYV(add_names(here[std::string(group)], node, one));
+    Groups new_groups;
+    for (const FlatKey& entry : node.selected.document->directives) {
+      const std::string_view group = profile_group_name(entry.key);
+      if (!group.empty() && !groups.contains(group)) TRYV(add_names(new_groups[std::string(group)], node, entry));
     }
-    groups.merge(here);
+    groups.merge(new_groups);
     return {};
   }
 
@@ -258,7 +258,7 @@ class SourceSelector {
     Names pending = query_.profiles;
     Groups groups;
     for (const SourceNode* node : nodes) {
-      TRY(const Names included, names_in(*node, kIncludeKey));
+      TRY(const Names included, read_names(*node, kIncludeKey));
       pending.insert(pending.end(), included.begin(), included.end());
       TRYV(add_groups(groups, *node));
     }
@@ -287,65 +287,65 @@ class SourceSelector {
 
   Result<> check_document(const SourceNode& node) {
     const FlatDocument& document = *node.selected.document;
-    TRYV(spend(kStepsOfNode));
-    TRYV(spend_on(document));
-    if (auto valid = check_profile_expressions(document); !valid) return fail(error_in(node, std::move(valid).error()));
-    if (std::ranges::any_of(document.on_profile, [](const std::string& one) { return one.contains("${"); }))
-      return fail(error_in(node, errors::ProfileExpressionHasPlaceholder{}));
+    TRYV(charge(kStepsPerNode));
+    TRYV(charge_document(document));
+    if (auto valid = check_profile_expressions(document); !valid) return fail(source_error(node, std::move(valid).error()));
+    if (std::ranges::any_of(document.profile_expressions, [](const std::string& expression) { return expression.contains("${"); }))
+      return fail(source_error(node, errors::ProfileExpressionHasPlaceholder{}));
     const bool includes = std::ranges::any_of(document.directives,
-                                              [](const FlatKey& one) { return without_index(one.key) == kIncludeKey; });
+                                              [](const FlatKey& entry) { return strip_index(entry.key) == kIncludeKey; });
     if (!includes || !(node.for_profile || (!profiles_known_ && !is_active(node)))) return {};
-    return fail(error_in(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
+    return fail(source_error(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
   }
 
-  // Adds the documents of the config `key`, and its place. Returns whether it exists. `hidden`: only adds the place.
-  Result<bool> load_config(std::vector<SourceNode>& into, SourceNode place, bool hidden) {
+  // Adds the documents of the config `max_address_bytes`, and its place. Returns whether it exists. `hidden`: only adds the place.
+  Result<bool> load_config(std::vector<SourceNode>& out, SourceNode marker, bool hidden) {
     if (++searches_ > kMaxSearchedConfigs) {
       return fail(errors::SpringTooManyPossibleConfigs{.limit = kMaxSearchedConfigs});
     }
-    TRYV(spend(kStepsOfNode + place.selected.config.size()));
-    if (place.selected.config.size() > Limits{}.key()) return false;
-    const auto [known, is_new] = exists_.try_emplace(place.selected.config, false);
+    TRYV(charge(kStepsPerNode + marker.selected.address.size()));
+    if (marker.selected.address.size() > Limits{}.max_address_bytes()) return false;
+    const auto [known, is_new] = exists_.try_emplace(marker.selected.address, false);
     if (!is_new) return known->second;
-    const FlatDocuments* const documents = hidden ? nullptr : find_(place.selected.config);
+    const FlatDocuments* const documents = hidden ? nullptr : lookup_(marker.selected.address);
     known->second = documents != nullptr;
     documents_ += documents == nullptr ? 0 : documents->size();
     if (documents_ > kMaxSelectedDocuments) {
       return fail(errors::SpringTooManyDocuments{.limit = kMaxSelectedDocuments});
     }
     for (std::size_t i = documents == nullptr ? 0 : documents->size(); i-- > 0;) {
-      SourceNode& node = into.emplace_back(place);
+      SourceNode& node = out.emplace_back(marker);
       node.selected.document = &(*documents)[i];
-      node.selected.number = i;
-      node.selected.of = documents->size();
+      node.selected.document_index = i;
+      node.selected.document_count = documents->size();
       TRYV(check_document(node));
     }
-    into.push_back(std::move(place));
+    out.push_back(std::move(marker));
     return known->second;
   }
 
   // `profile`: empty for the config without one.
-  Result<> load_location(std::vector<SourceNode>& into, const SourceLocation& location, std::string_view profile,
-                         bool or_shared) {
+  Result<> load_location(std::vector<SourceNode>& out, const SourceLocation& location, std::string_view profile,
+                         bool include_shared) {
     std::set<std::string_view> found;  // endings
-    const std::string_view own_ending = location.ending;
-    const auto endings =
-        location.is_whole_name ? std::span(&own_ending, 1) : std::span<const std::string_view>(kSourceEndings);
-    std::vector<const ConfigFolders*> applications{location.folders};
-    if (or_shared && location.folders != &query_.shared) applications.push_back(&query_.shared);
-    for (const ConfigFolders* folders : applications) {
-      for (const std::string& folder : *folders) {
-        for (const std::string_view ending : endings) {
-          if (!location.ending.empty() && ending != location.ending) continue;
+    const std::string_view exact_extension = location.extension;
+    const auto extensions =
+        location.is_exact_name ? std::span(&exact_extension, 1) : std::span<const std::string_view>(kSourceExtensions);
+    std::vector<const ConfigPrefixes*> applications{location.prefixes};
+    if (include_shared && location.prefixes != &query_.shared_prefixes) applications.push_back(&query_.shared_prefixes);
+    for (const ConfigPrefixes* prefixes : applications) {
+      for (const std::string& prefix : *prefixes) {
+        for (const std::string_view extension : extensions) {
+          if (!location.extension.empty() && extension != location.extension) continue;
           // The shared application may import its hidden config itself.
-          if (folders != location.folders && found.contains(ending)) continue;
-          SourceNode place{.selected = {.config = fmt::format("{}{}{}{}{}", folder, location.stem,
-                                                              profile.empty() ? "" : "-", profile, ending)},
-                           .folders = location.folders,
+          if (prefixes != location.prefixes && found.contains(extension)) continue;
+          SourceNode marker{.selected = {.address = fmt::format("{}{}{}{}{}", prefix, location.stem,
+                                                              profile.empty() ? "" : "-", profile, extension)},
+                           .prefixes = location.prefixes,
                            .directory = location.stem.substr(0, location.stem.rfind('/') + 1),
                            .for_profile = !profile.empty()};
-          TRY(const bool exists, load_config(into, std::move(place), found.contains(ending)));
-          if (exists) found.insert(ending);
+          TRY(const bool exists, load_config(out, std::move(marker), found.contains(extension)));
+          if (exists) found.insert(extension);
         }
       }
     }
@@ -353,51 +353,51 @@ class SourceSelector {
   }
 
   // The configs of `locations`, of which the last one wins. Those for a later profile win over all for earlier ones.
-  Result<> load(std::vector<SourceNode>& into, const std::vector<SourceLocation>& locations, bool or_shared) {
+  Result<> load(std::vector<SourceNode>& out, const std::vector<SourceLocation>& locations, bool include_shared) {
     for (const std::string& profile : std::views::reverse(profiles_)) {
       for (const SourceLocation& location : std::views::reverse(locations))
-        TRYV(load_location(into, location, profile, or_shared));
+        TRYV(load_location(out, location, profile, include_shared));
     }
     for (const SourceLocation& location : std::views::reverse(locations))
-      TRYV(load_location(into, location, {}, or_shared));
+      TRYV(load_location(out, location, {}, include_shared));
     return {};
   }
 
-  Result<> load_requested(std::vector<SourceNode>& into) {
+  Result<> load_requested(std::vector<SourceNode>& out) {
     std::vector<SourceLocation> locations;
-    for (const std::string& config : query_.configs) {
-      locations.push_back({.folders = &query_.shared, .stem = config});
-      for (const ConfigFolders& folders : query_.applications)
-        locations.push_back({.folders = &folders, .stem = config});
+    for (const std::string& config : query_.config_stems) {
+      locations.push_back({.prefixes = &query_.shared_prefixes, .stem = config});
+      for (const ConfigPrefixes& prefixes : query_.application_prefixes)
+        locations.push_back({.prefixes = &prefixes, .stem = config});
     }
-    if (!query_.names.empty()) {
+    if (!query_.extra_names.empty()) {
       std::vector<SourceLocation> named;
-      for (const std::string& name : query_.names) {
-        const auto [stem, ending] = stem_and_ending(name);
-        SourceLocation location{&query_.shared, std::string(stem), std::string(ending), true};
+      for (const std::string& name : query_.extra_names) {
+        const auto [stem, extension] = split_extension(name);
+        SourceLocation location{&query_.shared_prefixes, std::string(stem), std::string(extension), true};
         named.push_back(location);
-        for (const ConfigFolders& folders : query_.applications) {
-          location.folders = &folders;
+        for (const ConfigPrefixes& prefixes : query_.application_prefixes) {
+          location.prefixes = &prefixes;
           named.push_back(location);
         }
       }
       locations.insert(locations.begin(), named.begin(), named.end());
-      std::ranges::stable_partition(locations, [&](const auto& each) { return each.folders == &query_.shared; });
+      std::ranges::stable_partition(locations, [&](const auto& candidate) { return candidate.prefixes == &query_.shared_prefixes; });
     }
-    return load(into, locations, false);
+    return load(out, locations, false);
   }
 
-  Result<> load_imports(std::vector<SourceNode>& into, const SourceNode& node) {
-    TRY(const Names imports, names_in(node, kImportKey));
+  Result<> load_imports(std::vector<SourceNode>& out, const SourceNode& node) {
+    TRY(const Names imports, read_names(node, kImportKey));
     for (const std::string& group : std::views::reverse(imports)) {
       std::vector<SourceLocation> locations;
       for (const std::string_view location : split(group, ';')) {
-        TRYV(spend(kStepsOfNode));
-        auto named = locations_of_import(trim(location), node);
-        if (!named) return fail(error_in(node, std::move(named).error()));
+        TRYV(charge(kStepsPerNode));
+        auto named = resolve_import_locations(trim(location), node);
+        if (!named) return fail(source_error(node, std::move(named).error()));
         std::ranges::move(*named, std::back_inserter(locations));
       }
-      if (!locations.empty()) TRYV(load(into, locations, true));
+      if (!locations.empty()) TRYV(load(out, locations, true));
     }
     return {};
   }
@@ -405,11 +405,11 @@ class SourceSelector {
   // What the early imports of `node` have found for a profile wins over all its other imports.
   static std::vector<SourceNode> take_configs_for_profiles(SourceNode& node) {
     std::vector<SourceNode> taken;
-    for (SourceNode& child : node.early) {
-      std::vector<SourceNode> kept;
-      for (SourceNode& one : child.late)
-        (one.for_profile && !std::exchange(one.moved_up, true) ? taken : kept).push_back(std::move(one));
-      child.late = std::move(kept);
+    for (SourceNode& child : node.early_imports) {
+      std::vector<SourceNode> remaining;
+      for (SourceNode& imported : child.late_imports)
+        (imported.for_profile && !std::exchange(imported.moved_up, true) ? taken : remaining).push_back(std::move(imported));
+      child.late_imports = std::move(remaining);
     }
     return taken;
   }
@@ -417,16 +417,16 @@ class SourceSelector {
   // One phase for `node` and all below it.
   Result<> import_all(SourceNode& node, std::size_t depth) {
     if (profiles_known_) {
-      for (SourceNode& child : node.early)
+      for (SourceNode& child : node.early_imports)
         TRYV(import_all(child, depth + 1));
     }
     if (depth > 0 && (!is_active(node) || node.selected.document->directives.empty())) return {};
     std::vector<SourceNode> loaded;
     TRYV(depth == 0 ? load_requested(loaded) : load_imports(loaded, node));
-    if (depth > kDeepestImport && !loaded.empty()) {
-      return fail(error_in(node, errors::SpringImportsTooDeep{.limit = kDeepestImport}));
+    if (depth > kMaxImportDepth && !loaded.empty()) {
+      return fail(source_error(node, errors::SpringImportsTooDeep{.limit = kMaxImportDepth}));
     }
-    std::vector<SourceNode>& children = profiles_known_ ? node.late : node.early;
+    std::vector<SourceNode>& children = profiles_known_ ? node.late_imports : node.early_imports;
     if (profiles_known_) children = take_configs_for_profiles(node);
     const std::size_t first = children.size();
     std::ranges::move(loaded, std::back_inserter(children));
@@ -436,22 +436,22 @@ class SourceSelector {
   }
 
   const SourceQuery& query_;
-  const FindDocuments& find_;
-  const MayGoOn& may_go_on_;
+  const DocumentLookup& lookup_;
+  const ContinuePredicate& should_continue_;
   SourceNode root_;
   Names profiles_;  // empty until they are known
   bool profiles_known_ = false;
   std::map<std::string, bool> exists_;  // by key, of all configs that were searched for
   std::size_t documents_ = 0, searches_ = 0;
   std::size_t steps_ = 0, other_steps_ = 0;  // those that kMaxDirectiveSteps limits, and the rest
-  bool has_given_up_ = false;
+  bool aborted_ = false;
 };
 
 }  // namespace
 
 std::optional<std::string_view> source_stem(std::string_view name) {
-  for (const std::string_view ending : kSourceEndings)
-    if (name.ends_with(ending)) return name.substr(0, name.size() - ending.size());
+  for (const std::string_view extension : kSourceExtensions)
+    if (name.ends_with(extension)) return name.substr(0, name.size() - extension.size());
   return std::nullopt;
 }
 
@@ -460,24 +460,24 @@ bool is_main_config(std::string_view name) {
   return stem && is_main_stem(*stem);
 }
 
-std::vector<std::string> names_to_merge(std::span<const std::string> configs, std::span<const std::string> profiles) {
+std::vector<std::string> select_extra_names(std::span<const std::string> configs, std::span<const std::string> profiles) {
   const std::set<std::string_view> active(profiles.begin(), profiles.end());
   std::set<std::string> names, main_names;
   std::set<std::string_view> stems;
   for (const std::string& name : configs) {
     if (is_main_config(name)) continue;
-    auto [stem, ending] = stem_and_ending(name);
+    auto [stem, extension] = split_extension(name);
     if (is_main_stem(stem)) {
-      main_names.insert(fmt::format("{}{}", kMainStem, ending));
+      main_names.insert(fmt::format("{}{}", kMainStem, extension));
       continue;
     }
     stem = stem.substr(0, find_dash(stem, [&](std::size_t dash) { return active.contains(stem.substr(dash + 1)); }));
     stems.insert(stem);
-    names.insert(fmt::format("{}{}", stem, ending));
+    names.insert(fmt::format("{}{}", stem, extension));
   }
   std::vector<std::string> merged;
   for (const std::string& name : names) {
-    const std::string_view stem = stem_and_ending(name).first;
+    const std::string_view stem = split_extension(name).first;
     const auto follows_stem = [&](std::size_t dash) { return stems.contains(stem.substr(0, dash)); };
     if (active.empty() || find_dash(stem, follows_stem) == std::string_view::npos) merged.push_back(name);
   }
@@ -486,18 +486,18 @@ std::vector<std::string> names_to_merge(std::span<const std::string> configs, st
 }
 
 std::string source_name(const SelectedDocument& selected) {
-  return selected.of == 1 ? selected.config : fmt::format("{} (document #{})", selected.config, selected.number);
+  return selected.document_count == 1 ? selected.address : fmt::format("{} (document #{})", selected.address, selected.document_index);
 }
 
-Result<SourceSelection> select_sources(const SourceQuery& query, const FindDocuments& find) {
-  return *select_sources_while([](std::size_t) { return true; }, query, find);
+Result<SourceSelection> select_sources(const SourceQuery& query, const DocumentLookup& lookup) {
+  return *select_sources_while([](std::size_t) { return true; }, query, lookup);
 }
 
-std::optional<Result<SourceSelection>> select_sources_while(const MayGoOn& may_go_on, const SourceQuery& query,
-                                                            const FindDocuments& find) {
-  SourceSelector selector(query, find, may_go_on);
+std::optional<Result<SourceSelection>> select_sources_while(const ContinuePredicate& should_continue, const SourceQuery& query,
+                                                            const DocumentLookup& lookup) {
+  SourceSelector selector(query, lookup, should_continue);
   Result<SourceSelection> selection = selector.select();
-  if (selector.has_given_up()) return std::nullopt;
+  if (selector.is_aborted()) return std::nullopt;
   return selection;
 }
 
@@ -506,16 +506,16 @@ FlatKeys merge_documents(std::span<const FlatDocument* const> documents) {
   std::vector<FlatKeys> parts;
   for (const FlatDocument* document : documents) {
     FlatKeys& part = parts.emplace_back();
-    std::vector<std::string_view> here;
-    for (const FlatKey& one : document->keys) {
-      if (is_old_profile_key(one.key)) continue;
-      const std::string_view list = list_of_key(one.key);
-      const bool hidden = list.empty() ? lists.contains(one.key) : lists.contains(list) || known.contains(list);
-      if (hidden || !known.insert(one.key).second) continue;
-      if (!list.empty()) here.push_back(list);
-      part.push_back(one);
+    std::vector<std::string_view> new_lists;
+    for (const FlatKey& entry : document->keys) {
+      if (is_legacy_profile_key(entry.key)) continue;
+      const std::string_view list = enclosing_list_key(entry.key);
+      const bool hidden = list.empty() ? lists.contains(entry.key) : lists.contains(list) || known.contains(list);
+      if (hidden || !known.insert(entry.key).second) continue;
+      if (!list.empty()) new_lists.push_back(list);
+      part.push_back(entry);
     }
-    lists.insert(here.begin(), here.end());
+    lists.insert(new_lists.begin(), new_lists.end());
   }
   FlatKeys keys;
   for (FlatKeys& part : std::views::reverse(parts))

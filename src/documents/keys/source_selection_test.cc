@@ -19,14 +19,14 @@ class SourceSelectionTest : public testing::Test {
   void put(const std::string& key, std::string_view yaml) { configs[key] = flatten(Format::yaml, yaml).value(); }
   Result<SourceSelection> select(std::vector<std::string> profiles) {
     return select_sources(
-        {.applications = {{"shop/"}}, .shared = {"all/"}, .profiles = std::move(profiles)},
+        {.application_prefixes = {{"shop/"}}, .shared_prefixes = {"all/"}, .profiles = std::move(profiles)},
         [this](const std::string& key) { return configs.contains(key) ? &configs.at(key) : nullptr; });
   }
   std::vector<std::string> names(std::vector<std::string> profiles) {
     const SourceSelection selection = select(std::move(profiles)).value();
     std::vector<std::string> names;
-    for (const SelectedDocument& one : selection.documents)
-      names.push_back(source_name(one));
+    for (const SelectedDocument& entry : selection.documents)
+      names.push_back(source_name(entry));
     return names;
   }
 
@@ -36,10 +36,10 @@ class SourceSelectionTest : public testing::Test {
 TEST_F(SourceSelectionTest, CountsEachKindOfWork) {
   const auto is_quick = [this](const std::string& yaml) {
     put("shop/application.yml", yaml);
-    const FindDocuments find = [this](const std::string& key) {
+    const DocumentLookup find = [this](const std::string& key) {
       return configs.contains(key) ? &configs.at(key) : nullptr;
     };
-    return select_sources_while([](std::size_t steps) { return steps < 100'000; }, {.applications = {{"shop/"}}}, find)
+    return select_sources_while([](std::size_t steps) { return steps < 100'000; }, {.application_prefixes = {{"shop/"}}}, find)
         .has_value();
   };
   const auto repeated = [](std::string_view text, int count) {
@@ -117,8 +117,8 @@ TEST_F(SourceSelectionTest, LimitsItsWork) {
 TEST(FlatKeyTypes, AreThoseOfTheDocument) {
   const FlatDocuments documents = flatten(Format::yaml, "[off, 010, -0.5, '7', .inf, ~, [], {}]").value();
   std::vector<ValueType> types;
-  for (const FlatKey& one : documents.at(0).keys)
-    types.push_back(one.type);
+  for (const FlatKey& entry : documents.at(0).keys)
+    types.push_back(entry.type);
   using enum ValueType;
   EXPECT_THAT(types, ElementsAre(boolean, number, number, text, text, null, empty_list, empty_map));
 }

@@ -11,20 +11,20 @@
 namespace cc {
 namespace {
 
-constexpr std::size_t kLongestScope = 200;  // each value has a copy of its scope
-constexpr std::string_view kBlanksOfText = " \t\r\n";
-constexpr std::string_view kCharactersOfNames = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+constexpr std::size_t kMaxScopeLength = 200;  // each value has a copy of its scope
+constexpr std::string_view kTextWhitespace = " \t\r\n";
+constexpr std::string_view kTextNameChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
 
-std::string_view after_any(std::string_view text, std::string_view characters) {
+std::string_view skip_any(std::string_view text, std::string_view characters) {
   return text.substr(std::min(text.find_first_not_of(characters), text.size()));
 }
 
 std::string inner_scope(const std::string& outer, std::string_view name) {
-  return name.empty() || outer.size() + name.size() > kLongestScope ? outer : outer + std::string(name) + ".";
+  return name.empty() || outer.size() + name.size() > kMaxScopeLength ? outer : outer + std::string(name) + ".";
 }
 
-// Makes TextValue::parent. Only elements with values are counted, so that the indexes have no gaps.
-class OpenBlocks {
+// Makes TextValue::indexed_scope. Only elements with values are counted, so that the indexes have no gaps.
+class BlockStack {
  public:
   void open(std::string_view name) { names_.emplace_back(name); }
   void close() {
@@ -34,7 +34,7 @@ class OpenBlocks {
   std::string path() {
     while (paths_.size() <= names_.size()) {
       const std::string list = paths_.back() + names_[paths_.size() - 1];
-      paths_.push_back(list.size() > 2 * kLongestScope ? paths_.back()
+      paths_.push_back(list.size() > 2 * kMaxScopeLength ? paths_.back()
                                                        : list + "[" + std::to_string(counts_[list]++) + "].");
     }
     return paths_.back();
@@ -46,47 +46,47 @@ class OpenBlocks {
 };
 
 // Without quotes, a comment, and the punctuation at the end of a statement.
-std::string_view bare_value(std::string_view written) {
-  if (written.starts_with('"') || written.starts_with('\'')) {
-    const std::size_t end = written.find(written.front(), 1);
-    if (end != std::string_view::npos && !written.substr(end + 1).contains(written.front()))
-      return written.substr(1, end - 1);
+std::string_view bare_value(std::string_view raw) {
+  if (raw.starts_with('"') || raw.starts_with('\'')) {
+    const std::size_t end = raw.find(raw.front(), 1);
+    if (end != std::string_view::npos && !raw.substr(end + 1).contains(raw.front()))
+      return raw.substr(1, end - 1);
   }
-  written = trim(written.substr(0, written.find(" #")));
-  if (written.ends_with(';') || written.ends_with(',')) written.remove_suffix(1);
-  constexpr std::string_view kOfAddHeader = " always";  // of nginx
-  if (written.ends_with(kOfAddHeader)) written.remove_suffix(kOfAddHeader.size());
-  return written;
+  raw = trim(raw.substr(0, raw.find(" #")));
+  if (raw.ends_with(';') || raw.ends_with(',')) raw.remove_suffix(1);
+  constexpr std::string_view kAddHeaderSuffix = " always";  // of nginx
+  if (raw.ends_with(kAddHeaderSuffix)) raw.remove_suffix(kAddHeaderSuffix.size());
+  return raw;
 }
 
 // A line without a name, such as "10.0.0.1 db", is all value.
-TextValue value_of_line(std::string_view line) {
+TextValue parse_value_line(std::string_view line) {
   std::string_view rest = line;
   for (const std::string_view keyword : {"export ", "const ", "define(", "- "})
     if (rest.starts_with(keyword)) rest.remove_prefix(keyword.size());
-  rest = after_any(rest, " $\"'");
-  if (const std::string_view directive = directive_with_name(rest); !directive.empty()) {
+  rest = skip_any(rest, " $\"'");
+  if (const std::string_view directive = parse_directive_prefix(rest); !directive.empty()) {
     std::string name;
     for (const char c : directive)
-      if (c != '"' && c != '\'' && !(kBlanksOfText.contains(c) && name.ends_with(' ')))
-        name += kBlanksOfText.contains(c) ? ' ' : c;
-    const std::string_view written = after_any(rest.substr(directive.size()), " \t=");
-    return {.scope = {}, .name = std::move(name), .written = written, .value = bare_value(written), .entry = {}};
+      if (c != '"' && c != '\'' && !(kTextWhitespace.contains(c) && name.ends_with(' ')))
+        name += kTextWhitespace.contains(c) ? ' ' : c;
+    const std::string_view raw = skip_any(rest.substr(directive.size()), " \t=");
+    return {.scope = {}, .name = std::move(name), .raw = raw, .value = bare_value(raw), .entry = {}};
   }
-  const std::string_view name = rest.substr(0, rest.find_first_not_of(kCharactersOfNames));
-  const std::string_view after = after_any(rest.substr(name.size()), "\"'"), sign = after_any(after, " \t");
+  const std::string_view name = rest.substr(0, rest.find_first_not_of(kTextNameChars));
+  const std::string_view after = skip_any(rest.substr(name.size()), "\"'"), sign = skip_any(after, " \t");
   const bool has_sign = sign.starts_with('=') || sign.starts_with(',') || sign.starts_with(": ") ||
                         (sign.starts_with(':') && after.size() < rest.size() - name.size());
-  if (name.empty() || (!has_sign && sign.size() == after.size()) || kind_of_value("", name) != ValueKind::ordinary)
-    return {.scope = {}, .name = std::string(kUnnamedLine), .written = line, .value = line, .entry = {}};
-  const std::string_view written = has_sign ? after_any(sign.substr(sign.starts_with("=>") ? 2 : 1), " \t") : sign;
-  return {.scope = {}, .name = std::string(name), .written = written, .value = bare_value(written), .entry = {}};
+  if (name.empty() || (!has_sign && sign.size() == after.size()) || classify_value("", name) != ValueKind::ordinary)
+    return {.scope = {}, .name = std::string(kUnnamedLineKey), .raw = line, .value = line, .entry = {}};
+  const std::string_view raw = has_sign ? skip_any(sign.substr(sign.starts_with("=>") ? 2 : 1), " \t") : sign;
+  return {.scope = {}, .name = std::string(name), .raw = raw, .value = bare_value(raw), .entry = {}};
 }
 
-std::vector<TextValue> values_in_lines(std::string_view content) {
+std::vector<TextValue> extract_line_values(std::string_view content) {
   std::vector<TextValue> values;
   std::vector<std::string> scopes{""};
-  OpenBlocks blocks;
+  BlockStack blocks;
   for (std::size_t begin = 0, end = 0; begin < content.size(); begin = end + 1) {
     end = std::min(content.find('\n', begin), content.size());
     if (content.substr(begin, end - begin).contains("-----BEGIN ") &&
@@ -101,9 +101,9 @@ std::vector<TextValue> values_in_lines(std::string_view content) {
       blocks.close();
       blocks.open(line.substr(1, line.size() - 2));
     } else if (line.ends_with('{') || line.ends_with('[')) {
-      std::string_view head = after_any(line, "\"'");
+      std::string_view head = skip_any(line, "\"'");
       head = head.substr(0, head.find_last_not_of(" \t{[:=>\"'") + 1);
-      if (scopes.size() == kLongestScope) continue;
+      if (scopes.size() == kMaxScopeLength) continue;
       scopes.push_back(inner_scope(scopes.back(), head));
       blocks.open(head);
     } else if (line.starts_with('}') || line.starts_with(']')) {
@@ -111,9 +111,9 @@ std::vector<TextValue> values_in_lines(std::string_view content) {
       scopes.pop_back();
       blocks.close();
     } else {
-      TextValue& value = values.emplace_back(value_of_line(line));
+      TextValue& value = values.emplace_back(parse_value_line(line));
       value.scope = scopes.back();
-      value.parent = blocks.path();
+      value.indexed_scope = blocks.path();
       const std::size_t line_end = begin > 1 && content[begin - 2] == '\r' ? 2 : std::min<std::size_t>(begin, 1);
       value.entry = {content.data() + begin - line_end, line.data() + line.size()};
     }
@@ -121,13 +121,13 @@ std::vector<TextValue> values_in_lines(std::string_view content) {
   return values;
 }
 
-class XmlValues {
+class XmlValueScanner {
  public:
-  explicit XmlValues(std::string_view content) : content_(content) {}
+  explicit XmlValueScanner(std::string_view content) : content_(content) {}
 
   std::vector<TextValue> read() {
-    while ((at_ = content_.find('<', at_)) != std::string_view::npos) {
-      const std::string_view rest = content_.substr(at_);
+    while ((pos_ = content_.find('<', pos_)) != std::string_view::npos) {
+      const std::string_view rest = content_.substr(pos_);
       if (rest.starts_with("<!--")) {
         skip_past("-->");
       } else if (rest.starts_with("<![CDATA[")) {
@@ -135,7 +135,7 @@ class XmlValues {
       } else if (rest.starts_with("<?") || rest.starts_with("<!")) {
         skip_past(">");
       } else if (rest.starts_with("</")) {
-        const std::size_t end_of_text = at_;
+        const std::size_t end_of_text = pos_;
         skip_past(">");
         close(end_of_text);
       } else {
@@ -153,40 +153,40 @@ class XmlValues {
   };
 
   void skip_past(std::string_view end) {
-    at_ = std::min(content_.find(end, at_), content_.size() - end.size()) + end.size();
+    pos_ = std::min(content_.find(end, pos_), content_.size() - end.size()) + end.size();
   }
 
   void open() {
     Element element{.name = {}, .scope = {}, .first_value = values_.size()};
-    element.begin = content_.substr(0, at_).find_last_not_of(kBlanksOfText) + 1;
-    const std::size_t end_of_name = std::min(content_.find_first_of(" \t\r\n/>", at_), content_.size());
-    element.name = content_.substr(at_ + 1, end_of_name - at_ - 1);
-    at_ = end_of_name;
-    for (std::size_t sign = 0; (sign = content_.find_first_of("=>", at_)) < content_.size() && content_[sign] == '=';) {
+    element.begin = content_.substr(0, pos_).find_last_not_of(kTextWhitespace) + 1;
+    const std::size_t end_of_name = std::min(content_.find_first_of(" \t\r\n/>", pos_), content_.size());
+    element.name = content_.substr(pos_ + 1, end_of_name - pos_ - 1);
+    pos_ = end_of_name;
+    for (std::size_t sign = 0; (sign = content_.find_first_of("=>", pos_)) < content_.size() && content_[sign] == '=';) {
       const std::size_t quote = content_.find_first_of("\"'", sign);
       const std::size_t end = quote == std::string_view::npos ? quote : content_.find(content_[quote], quote + 1);
       if (end == std::string_view::npos) break;
-      const std::string_view name = trim(content_.substr(at_, sign - at_));
+      const std::string_view name = trim(content_.substr(pos_, sign - pos_));
       const std::string_view value = content_.substr(quote + 1, end - quote - 1);
       // <add key="DbHost" value="db"/> has the key DbHost.
-      if (is_word_in(name, "name key id") && kind_of_value("", value) == ValueKind::ordinary) {
+      if (is_in_word_list(name, "name key id") && classify_value("", value) == ValueKind::ordinary) {
         element.name = value;
       } else if (!name.starts_with("xmlns") && !name.starts_with("xsi:")) {
-        values_.push_back({{}, std::string(name), value, value, content_.substr(at_, end + 1 - at_)});
+        values_.push_back({{}, std::string(name), value, value, content_.substr(pos_, end + 1 - pos_)});
       }
-      at_ = end + 1;
+      pos_ = end + 1;
     }
     skip_past(">");
     element.scope = inner_scope(open_.back().scope, element.name);
-    element.text = at_;
+    element.text = pos_;
     blocks_.open(element.name);
     for (std::size_t i = element.first_value; i < values_.size(); ++i) {
       values_[i].scope = element.scope + "@";
-      values_[i].parent = blocks_.path() + "@";
+      values_[i].indexed_scope = blocks_.path() + "@";
     }
     open_.back().has_children = true;
     open_.push_back(std::move(element));
-    if (content_.substr(0, at_).ends_with("/>")) close(at_);
+    if (content_.substr(0, pos_).ends_with("/>")) close(pos_);
   }
 
   void close(std::size_t end_of_text) {
@@ -196,34 +196,34 @@ class XmlValues {
     blocks_.close();
     if (element.has_children) return;
     const std::string_view text = content_.substr(element.text, end_of_text - element.text);
-    const std::string_view whole = content_.substr(element.begin, at_ - element.begin);
-    if (end_of_text < at_) {
+    const std::string_view whole = content_.substr(element.begin, pos_ - element.begin);
+    if (end_of_text < pos_) {
       values_.push_back({open_.back().scope, element.name, text, trim(text), whole, blocks_.path()});
       // So does <name> name the element around it.
-      if (open_.size() > 1 && is_word_in(element.name, "name key id") && kind_of_value("", text) == ValueKind::ordinary)
+      if (open_.size() > 1 && is_in_word_list(element.name, "name key id") && classify_value("", text) == ValueKind::ordinary)
         open_.back().scope = inner_scope(open_[open_.size() - 2].scope, trim(text));
     } else if (values_.size() == element.first_value + 1 && values_.back().name == "value") {
-      values_.back() = {open_.back().scope,   element.name, values_.back().written,
+      values_.back() = {open_.back().scope,   element.name, values_.back().raw,
                         values_.back().value, whole,        blocks_.path()};
     }
   }
 
   std::string_view content_;
-  std::size_t at_ = 0;
+  std::size_t pos_ = 0;
   std::vector<Element> open_{Element{}};
-  OpenBlocks blocks_;
+  BlockStack blocks_;
   std::vector<TextValue> values_;
 };
 
 }  // namespace
 
-std::vector<TextValue> values_in_text(Format format, std::string_view content) {
+std::vector<TextValue> extract_text_values(Format format, std::string_view content) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  return format == Format::xml ? XmlValues(content).read() : values_in_lines(content);
+  return format == Format::xml ? XmlValueScanner(content).read() : extract_line_values(content);
 }
 
-std::string written_value(Format format, const TextValue& old, std::string_view value) {
-  std::string out(old.written.begin(), old.value.begin());
+std::string format_replacement(Format format, const TextValue& original, std::string_view value) {
+  std::string out(original.raw.begin(), original.value.begin());
   for (const char c : value) {
     if (format == Format::xml && std::string_view("&<>\"'").contains(c)) {
       out += "&#" + std::to_string(static_cast<int>(c)) + ";";
@@ -231,7 +231,7 @@ std::string written_value(Format format, const TextValue& old, std::string_view 
       out += c;
     }
   }
-  return out.append(old.value.data() + old.value.size(), old.written.data() + old.written.size());
+  return out.append(original.value.data() + original.value.size(), original.raw.data() + original.raw.size());
 }
 
 }  // namespace cc

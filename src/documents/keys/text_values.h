@@ -12,21 +12,21 @@
 namespace cc {
 
 // The name of a line that is all value.
-inline constexpr std::string_view kUnnamedLine = "(line)";
+inline constexpr std::string_view kUnnamedLineKey = "(line)";
 
 struct TextValue {
   std::string scope;         // the elements, blocks or section around it: "server.location /api."
   std::string name;          // scope + name is its key, which can occur several times
-  std::string_view written;  // the part of the text to replace, in a line with its quotes and comment
+  std::string_view raw;  // the part of the text to replace, in a line with its quotes and comment
   std::string_view value;    // without these
   std::string_view entry;    // the whole line, attribute or element, with the line end or blanks before it
-  std::string parent{};      // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
+  std::string indexed_scope{};      // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
 };
 
 // In the order of the text, to which the result refers. requires: `content` passes check_format()
-std::vector<TextValue> values_in_text(Format format, std::string_view content);
+std::vector<TextValue> extract_text_values(Format format, std::string_view content);
 
-// What replaces `old.written` for another value.
-std::string written_value(Format format, const TextValue& old, std::string_view value);
+// What replaces `original.written` for another value.
+std::string format_replacement(Format format, const TextValue& original, std::string_view value);
 
 }  // namespace cc

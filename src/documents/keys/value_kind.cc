@@ -20,7 +20,7 @@ constexpr std::string_view kQualifierWords =
     "internal external public private local remote dev test staging prod production v ro rw read write override";
 
 // The lists of endings also match the end of a word: "dbpassword".
-constexpr std::string_view kSecretEndings =
+constexpr std::string_view kSecretSuffixes =
     "password passwords passwd passphrase pwd secret secrets credential credentials apikey accesskey secretkey "
     "privatekey publickey appkey authkey requirepass masterauth storepass keypass bindpw rootpw";
 constexpr std::string_view kSecretNames =
@@ -30,9 +30,9 @@ constexpr std::string_view kWordsBeforeOrdinaryKey =
     "cache routing partition sort primary foreign unique shard sharding row hash index lock map group message label "
     "name field param parameter query header attribute property config cookie topology time level trace stacktrace "
     "id context prefix short hot generated max";
-constexpr std::string_view kMapsOfCredentials = "passwords secrets tokens credentials apikeys";
+constexpr std::string_view kCredentialMapNames = "passwords secrets tokens credentials apikeys";
 
-constexpr std::string_view kAccountEndings =
+constexpr std::string_view kAccountSuffixes =
     "username userid clientid appid tenantid accountid mchid corpid entityid binddn";
 constexpr std::string_view kAccountNames = "user usr account login principal sid tenant realm dn";
 constexpr std::string_view kWordsBeforeAccountId =
@@ -40,7 +40,7 @@ constexpr std::string_view kWordsBeforeAccountId =
     "project subscription "
     "team org organization agent realm entity";
 
-constexpr std::string_view kAddressEndings = "url urls hostname hostnames address addresses addr addrs endpoint dbname";
+constexpr std::string_view kAddressSuffixes = "url urls hostname hostnames address addresses addr addrs endpoint dbname";
 constexpr std::string_view kAddressNames =
     "socket authority email emails uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace region "
     "connectionstring";
@@ -51,38 +51,38 @@ constexpr std::string_view kPossibleAddressNames =
     "issuer quorum proxies relays schema";
 constexpr std::string_view kDatabaseWords = "db database mysql postgres mongo mongodb redis";
 constexpr std::string_view kWordsBeforeAddressName = "container cluster region hub bucket host domain server schema";
-constexpr std::string_view kMapsOfAddresses = "connectionstrings hosts urls addresses serviceurl";
+constexpr std::string_view kAddressMapNames = "connectionstrings hosts urls addresses serviceurl";
 // The ports on which the application itself listens are the same in all environments.
-constexpr std::string_view kWordsBeforeOwnPort =
+constexpr std::string_view kWordsBeforeListenPort =
     "server management app application service http https grpc listen web container target metrics debug health "
     "metric admin bind listener exporter probe actuator";
 // Links to documents are the same in all environments.
-constexpr std::string_view kWordsOfLinks = "runbook doc docs documentation license";
-constexpr std::string_view kNamesOfRules = "targeting conditions constraints strategies";
+constexpr std::string_view kLinkWords = "runbook doc docs documentation license";
+constexpr std::string_view kRuleNames = "targeting conditions constraints strategies";
 // Directives that end with these are followed by a name and its value: proxy_set_header, SetEnv, header_up.
-constexpr std::string_view kEndingsOfDirectives = "header param env setenv arg set define value up down";
-constexpr std::string_view kVerbsOfDirectives = "set add append merge always setifempty -x -g -gx";
+constexpr std::string_view kDirectiveSuffixes = "header param env setenv arg set define value up down";
+constexpr std::string_view kDirectiveVerbs = "set add append merge always setifempty -x -g -gx";
 
 // --- parts of values ---
 
 constexpr std::string_view kTopLevelDomains =
     "com net org io cn co ai cloud dev edu gov de uk fr nl ru jp kr br eu ch au ca us tw hk xyz tech local localdomain "
     "internal intranet lan corp svc consul";
-constexpr std::string_view kFirstWordsOfPackages = "com org net io cn java javax";
+constexpr std::string_view kPackagePrefixes = "com org net io cn java javax";
 // These name something within the application, or by service discovery.
 constexpr std::string_view kSchemesWithoutHost = "classpath file lb forward";
 // URLs that are names of schemas and licenses.
-constexpr std::string_view kHostsOfStandards =
+constexpr std::string_view kStandardsHosts =
     "www.w3.org json-schema.org json.schemastore.org www.apache.org opensource.org schemas.microsoft.com "
     "schemas.xmlsoap.org www.springframework.org java.sun.com flagd.dev";
-constexpr std::string_view kBeginningsOfTokens =
+constexpr std::string_view kTokenPrefixes =
     "AKIA LTAI AIza eyJ sk_live_ sk_test_ ghp_ glpat- xoxb- $2a$ $2b$ $2y$";
-constexpr std::string_view kMarksOfEncryption = "SEALED( ENC( ENC[ {cipher}";
-constexpr std::string_view kBeginOfPem = "-----BEGIN ";
-constexpr std::string_view kExtensionsOfKeys = "key pem crt cer pub p8 p12 pfx jks keytab htpasswd pgpass netrc";
+constexpr std::string_view kEncryptionMarkers = "SEALED( ENC( ENC[ {cipher}";
+constexpr std::string_view kPemHeader = "-----BEGIN ";
+constexpr std::string_view kKeyFileExtensions = "key pem crt cer pub p8 p12 pfx jks keytab htpasswd pgpass netrc";
 
-constexpr std::string_view kDigitsOfValues = "0123456789";
-constexpr std::string_view kBetweenParts = " \t\r\n,;\"'`()[]{}<>|&?";
+constexpr std::string_view kValueDigits = "0123456789";
+constexpr std::string_view kPartSeparators = " \t\r\n,;\"'`()[]{}<>|&?";
 
 // Whether `test` is true for one of the parts between the separators.
 template <class Test>
@@ -96,8 +96,8 @@ bool any_part(std::string_view text, std::string_view separators, const Test& te
   return false;
 }
 
-bool ends_with_one_of(std::string_view word, std::string_view list) {
-  return any_part(list, " ", [&](std::string_view ending) { return word.ends_with(ending); });
+bool ends_with_any(std::string_view word, std::string_view list) {
+  return any_part(list, " ", [&](std::string_view suffix) { return word.ends_with(suffix); });
 }
 
 bool is_lower_letter(char c) {
@@ -107,14 +107,14 @@ bool is_upper_letter(char c) {
   return c >= 'A' && c <= 'Z';
 }
 bool is_any_letter(char c) {
-  return is_lower_letter(lower(c));
+  return is_lower_letter(to_ascii_lower(c));
 }
 bool is_all_digits(std::string_view text) {
-  return !text.empty() && text.find_first_not_of(kDigitsOfValues) == std::string_view::npos;
+  return !text.empty() && text.find_first_not_of(kValueDigits) == std::string_view::npos;
 }
-bool has_only_letters_digits_and(std::string_view text, std::string_view others) {
+bool is_alnum_or(std::string_view text, std::string_view others) {
   return std::ranges::all_of(
-      text, [&](char c) { return is_any_letter(c) || kDigitsOfValues.contains(c) || others.contains(c); });
+      text, [&](char c) { return is_any_letter(c) || kValueDigits.contains(c) || others.contains(c); });
 }
 
 // "3", "0.5", "30s", "10MB".
@@ -136,14 +136,14 @@ bool is_ipv6_address(std::string_view text) {
 // "db.example.com", but not "com.example.cloud" or "logback.xml".
 bool is_domain_name(std::string_view text) {
   const std::size_t dot = text.rfind('.');
-  return dot != std::string_view::npos && dot > 0 && has_only_letters_digits_and(text, ".-_*") &&
-         std::ranges::none_of(text, is_upper_letter) && is_word_in(text.substr(dot + 1), kTopLevelDomains) &&
-         !is_word_in(text.substr(0, text.find('.')), kFirstWordsOfPackages);
+  return dot != std::string_view::npos && dot > 0 && is_alnum_or(text, ".-_*") &&
+         std::ranges::none_of(text, is_upper_letter) && is_in_word_list(text.substr(dot + 1), kTopLevelDomains) &&
+         !is_in_word_list(text.substr(0, text.find('.')), kPackagePrefixes);
 }
 
 // A small number is rather the tag of an image, such as "node:20".
 bool is_port_number(std::string_view text) {
-  return is_all_digits(text) && ((text.size() >= 3 && text.size() <= 5) || is_word_in(text, "21 22 25 53 80"));
+  return is_all_digits(text) && ((text.size() >= 3 && text.size() <= 5) || is_in_word_list(text, "21 22 25 53 80"));
 }
 
 // HOST[:PORT][/PATH], where a host without a port must be a domain name or an IP address.
@@ -157,7 +157,7 @@ bool is_host_with_path(std::string_view text) {
   if (colon == std::string_view::npos) return false;
   const std::string_view after = text.substr(colon + 1);
   return is_ipv4_address(after) || is_domain_name(after) ||
-         (is_port_number(after) && has_only_letters_digits_and(host, ".-_") &&
+         (is_port_number(after) && is_alnum_or(host, ".-_") &&
           std::ranges::any_of(host, is_any_letter));
 }
 
@@ -167,34 +167,34 @@ bool is_uuid_value(std::string_view text) {
 }
 
 // Generated text changes often between digits, small letters and capitals; names and paths do not.
-bool looks_generated(std::string_view text, std::size_t shortest) {
-  if (text.size() < shortest || !has_only_letters_digits_and(text, "+/=_-")) return false;
-  std::size_t numbers = 0, capitals = 0;
+bool looks_generated(std::string_view text, std::size_t min_length) {
+  if (text.size() < min_length || !is_alnum_or(text, "+/=_-")) return false;
+  std::size_t numbers = 0, case_changes = 0;
   for (std::size_t i = 1; i < text.size(); ++i) {
-    numbers += kDigitsOfValues.contains(text[i - 1]) && is_any_letter(text[i]) ? 1 : 0;
-    capitals += is_lower_letter(text[i - 1]) && is_upper_letter(text[i]) ? 1 : 0;
+    numbers += kValueDigits.contains(text[i - 1]) && is_any_letter(text[i]) ? 1 : 0;
+    case_changes += is_lower_letter(text[i - 1]) && is_upper_letter(text[i]) ? 1 : 0;
   }
-  return numbers >= 2 && (numbers + capitals) * 8 >= text.size();
+  return numbers >= 2 && (numbers + case_changes) * 8 >= text.size();
 }
 
 // All interfaces of the own host: "0.0.0.0", "[::]:8080", "http://0.0.0.0:80", ":8080".
 bool is_listen_address(std::string_view text) {
   if (const std::size_t slashes = text.find("://"); slashes != std::string_view::npos) text.remove_prefix(slashes + 3);
-  const auto is_any_host = [](std::string_view host) { return is_word_in(host, "0.0.0.0 :: [::]"); };
+  const auto is_any_host = [](std::string_view host) { return is_in_word_list(host, "0.0.0.0 :: [::]"); };
   const std::size_t colon = text.rfind(':');
   if (is_any_host(text)) return true;
   if (colon == std::string_view::npos || !is_all_digits(text.substr(colon + 1))) return false;
-  return colon == 0 || is_any_host(text.substr(0, colon)) || is_word_in(text.substr(0, colon), "* +");
+  return colon == 0 || is_any_host(text.substr(0, colon)) || is_in_word_list(text.substr(0, colon), "* +");
 }
 
 // One word of a value.
-ValueKind kind_of_part(std::string_view part) {
-  constexpr std::size_t kShortestToken = 20;
+ValueKind classify_part(std::string_view part) {
+  constexpr std::size_t kMinToken = 20;
   if (is_listen_address(part)) return ValueKind::ordinary;
   if (is_uuid_value(part)) return ValueKind::account;
   const auto begins = [&](std::string_view beginning) { return part.starts_with(beginning); };
-  if (looks_generated(part, kShortestToken) ||
-      (part.size() >= kShortestToken && any_part(kBeginningsOfTokens, " ", begins)))
+  if (looks_generated(part, kMinToken) ||
+      (part.size() >= kMinToken && any_part(kTokenPrefixes, " ", begins)))
     return ValueKind::secret;
   // jdbc:oracle:thin:USER/PASSWORD@HOST
   if (begins("jdbc:oracle:") && part.contains('@') && part.find('/') < part.find('@')) return ValueKind::secret;
@@ -213,10 +213,10 @@ ValueKind kind_of_part(std::string_view part) {
   if (is_url) {
     std::string_view scheme = part.substr(0, slashes);
     scheme.remove_prefix(scheme.rfind(':') + 1);
-    if (is_word_in(scheme, kSchemesWithoutHost) || begins("lb:") || is_word_in(authority, kHostsOfStandards))
+    if (is_in_word_list(scheme, kSchemesWithoutHost) || begins("lb:") || is_in_word_list(authority, kStandardsHosts))
       return ValueKind::ordinary;
     // The path of a webhook is its password.
-    const auto is_token = [](std::string_view segment) { return looks_generated(segment, kShortestToken); };
+    const auto is_token = [](std::string_view segment) { return looks_generated(segment, kMinToken); };
     return any_part(rest.substr(authority.size()), "/", is_token) ? ValueKind::secret : ValueKind::address;
   }
   const bool is_address = any_part("jdbc: arn: unix:", " ", begins) || part == "localhost" || part.ends_with(".sock") ||
@@ -225,89 +225,89 @@ ValueKind kind_of_part(std::string_view part) {
 }
 
 // The last words of a key.
-struct KeyEnding {
+struct KeySuffix {
   std::string last, before;
   std::string map;                 // the name of the map that contains the key, as one word
-  bool is_member_of_item = false;  // one word after a list index, as in "labels[0].key"
+  bool is_item_member = false;  // one word after a list index, as in "labels[0].key"
   bool is_in_databases = false;
 };
 
-KeyEnding ending_of_key(std::string_view key) {
-  constexpr std::size_t kLongestEnding = 200;
-  key.remove_prefix(key.size() - std::min(key.size(), kLongestEnding));
-  KeyEnding ending;
+KeySuffix parse_key_suffix(std::string_view key) {
+  constexpr std::size_t kMaxSuffixLength = 200;
+  key.remove_prefix(key.size() - std::min(key.size(), kMaxSuffixLength));
+  KeySuffix suffix;
   if (const std::size_t dot = key.rfind('.'); dot != std::string_view::npos) {
     const std::string_view path = key.substr(0, dot);
-    ending.is_member_of_item = path.ends_with(']') && words_of_key(key.substr(dot)).size() == 1;
-    ending.is_in_databases = equal_ignoring_case(path.substr(0, path.find('.')), "databases");
-    for (const std::string& word : words_of_key(path.substr(path.rfind('.') + 1)))
-      ending.map += word;
+    suffix.is_item_member = path.ends_with(']') && split_key_words(key.substr(dot)).size() == 1;
+    suffix.is_in_databases = equals_ignore_case(path.substr(0, path.find('.')), "databases");
+    for (const std::string& word : split_key_words(path.substr(path.rfind('.') + 1)))
+      suffix.map += word;
   }
-  std::vector<std::string> words = words_of_key(key);
-  while (words.size() > 1 && is_word_in(words.back(), kQualifierWords)) {
+  std::vector<std::string> words = split_key_words(key);
+  while (words.size() > 1 && is_in_word_list(words.back(), kQualifierWords)) {
     const std::string word = std::move(words.back());
     words.pop_back();
-    if (word == "string" && is_word_in(words.back(), "connection conn connect")) words.back() = "connectionstring";
+    if (word == "string" && is_in_word_list(words.back(), "connection conn connect")) words.back() = "connectionstring";
   }
-  if (!words.empty()) ending.last = words.back();
-  if (words.size() > 1) ending.before = words[words.size() - 2];
-  return ending;
+  if (!words.empty()) suffix.last = words.back();
+  if (words.size() > 1) suffix.before = words[words.size() - 2];
+  return suffix;
 }
 
-bool names_secret(const KeyEnding& key, std::string_view value) {
-  constexpr std::size_t kShortestKey = 12;
+bool is_secret_key(const KeySuffix& key, std::string_view value) {
+  constexpr std::size_t kMinKey = 12;
   if (key.last == "pass" && value.contains("://")) return false;  // proxy_pass of nginx
-  if (ends_with_one_of(key.last, kSecretEndings) || is_word_in(key.last, kSecretNames)) return true;
+  if (ends_with_any(key.last, kSecretSuffixes) || is_in_word_list(key.last, kSecretNames)) return true;
   if (is_amount(value) && value.size() < 6) return false;  // "max-tokens: 4096"
-  if (ends_with_one_of(key.last, "token tokens") || is_word_in(key.map, kMapsOfCredentials)) return true;
-  if (key.last == "auth") return value.contains(':') || is_word_in(key.before, "redis basic");
-  if (!ends_with_one_of(key.last, "key keys")) return false;
+  if (ends_with_any(key.last, "token tokens") || is_in_word_list(key.map, kCredentialMapNames)) return true;
+  if (key.last == "auth") return value.contains(':') || is_in_word_list(key.before, "redis basic");
+  if (!ends_with_any(key.last, "key keys")) return false;
   const bool is_named =
-      !key.before.empty() && !key.is_member_of_item && !is_word_in(key.before, kWordsBeforeOrdinaryKey);
-  return is_named || looks_generated(value, kShortestKey);
+      !key.before.empty() && !key.is_item_member && !is_in_word_list(key.before, kWordsBeforeOrdinaryKey);
+  return is_named || looks_generated(value, kMinKey);
 }
 
-bool names_account(const KeyEnding& key, std::string_view value) {
+bool is_account_key(const KeySuffix& key, std::string_view value) {
   if (key.last == "id" && value.size() >= 9 && is_all_digits(value)) return true;
-  if (is_word_in(key.before, "per max") || value.starts_with('/')) return false;
-  return ends_with_one_of(key.last, kAccountEndings) || is_word_in(key.last, kAccountNames) ||
-         (key.last == "name" && is_word_in(key.before, "user account login")) ||
-         (is_word_in(key.last, "id ids identifier") && is_word_in(key.before, kWordsBeforeAccountId));
+  if (is_in_word_list(key.before, "per max") || value.starts_with('/')) return false;
+  return ends_with_any(key.last, kAccountSuffixes) || is_in_word_list(key.last, kAccountNames) ||
+         (key.last == "name" && is_in_word_list(key.before, "user account login")) ||
+         (is_in_word_list(key.last, "id ids identifier") && is_in_word_list(key.before, kWordsBeforeAccountId));
 }
 
-bool names_address(const KeyEnding& key, std::string_view value) {
+bool is_address_key(const KeySuffix& key, std::string_view value) {
   if (key.last == "vhost" || (key.last == "host" && key.before == "virtual")) return true;
   // A path is the same in all environments; a URL has been judged by its value.
   if (value.starts_with('/') || value.contains("://") || value.starts_with("classpath:")) return false;
   if (key.last == "endpoint" && value.contains(':') && (value.contains(":/") || value.contains('*')))
     return false;  // "get:/a"
-  if ((key.last == "name" && (key.is_in_databases || is_word_in(key.before, kDatabaseWords))) ||
-      (key.last == "root" && is_word_in(key.before, "api url")))
+  if ((key.last == "name" && (key.is_in_databases || is_in_word_list(key.before, kDatabaseWords))) ||
+      (key.last == "root" && is_in_word_list(key.before, "api url")))
     return true;
-  if (key.last == "port" && is_word_in(key.map, "ftp smtp mail ldap redis")) return true;
-  if (key.last == "port") return !key.before.empty() && !is_word_in(key.before, kWordsBeforeOwnPort);
-  if (is_word_in(key.last, kDatabaseWords) || (key.last == "index" && is_word_in(key.before, kDatabaseWords)))
+  if (key.last == "port" && is_in_word_list(key.map, "ftp smtp mail ldap redis")) return true;
+  if (key.last == "port") return !key.before.empty() && !is_in_word_list(key.before, kWordsBeforeListenPort);
+  if (is_in_word_list(key.last, kDatabaseWords) || (key.last == "index" && is_in_word_list(key.before, kDatabaseWords)))
     return true;
   if (is_amount(value)) return false;
-  if (ends_with_one_of(key.last, kAddressEndings) || is_word_in(key.last, kAddressNames) ||
-      is_word_in(key.map, kMapsOfAddresses) ||
-      (key.last == "name" && is_word_in(key.before, kWordsBeforeAddressName)) ||
+  if (ends_with_any(key.last, kAddressSuffixes) || is_in_word_list(key.last, kAddressNames) ||
+      is_in_word_list(key.map, kAddressMapNames) ||
+      (key.last == "name" && is_in_word_list(key.before, kWordsBeforeAddressName)) ||
       (key.last == "points" && key.before == "contact"))
     return true;
-  return is_word_in(key.last, kPossibleAddressNames) && has_only_letters_digits_and(value, ".-_,:${}");
+  return is_in_word_list(key.last, kPossibleAddressNames) && is_alnum_or(value, ".-_,:${}");
 }
 
-ValueKind kind_by_name(std::string_view key, std::string_view value) {
-  if (is_word_in(value, kSwitchValues)) return ValueKind::ordinary;
-  const KeyEnding ending = ending_of_key(key);
-  if (is_word_in(ending.before, "level") || key.starts_with("logging.level.")) return ValueKind::ordinary;
-  if (names_secret(ending, value)) return ValueKind::secret;
-  if (names_account(ending, value)) return ValueKind::account;
-  return names_address(ending, value) ? ValueKind::address : ValueKind::ordinary;
+ValueKind classify_by_name(std::string_view key, std::string_view value) {
+  if (is_in_word_list(value, kBooleanWords)) return ValueKind::ordinary;
+  const KeySuffix suffix = parse_key_suffix(key);
+  if (is_in_word_list(suffix.before, "level") || key.starts_with("logging.level.")) return ValueKind::ordinary;
+  if (is_secret_key(suffix, value)) return ValueKind::secret;
+  if (is_account_key(suffix, value)) return ValueKind::account;
+  return is_address_key(suffix, value) ? ValueKind::address : ValueKind::ordinary;
 }
 
 // Whether a directive only passes on what the server knows: "$remote_addr", "Bearer $TOKEN", "%[src]", or nothing.
-bool is_variable_of_directive(std::string_view value) {
+bool is_directive_variable(std::string_view value) {
   if (value.starts_with("Bearer ") || value.starts_with("Basic ")) value.remove_prefix(value.find(' ') + 1);
   if (!value.starts_with('$')) return value.empty() || value.starts_with("%[") || value.starts_with("%{");
   const auto has_only = [&](bool (*is_letter)(char)) {
@@ -321,7 +321,7 @@ bool has_bearer_token(std::string_view text) {
   bool follows_scheme = false;
   return text.contains("Bearer ") && any_part(text, " \n\"';", [&](std::string_view word) {
            return std::exchange(follows_scheme, word == "Bearer") && word.size() >= 8 &&
-                  has_only_letters_digits_and(word, "+/=_-.") && word.find_first_of(kDigitsOfValues) < word.size();
+                  is_alnum_or(word, "+/=_-.") && word.find_first_of(kValueDigits) < word.size();
          });
 }
 
@@ -332,43 +332,43 @@ bool has_password_entry(std::string_view text) {
     part.remove_prefix(std::min(part.find_first_not_of(kAround), part.size()));
     return part.substr(0, part.find_last_not_of(kAround) + 1);
   };
-  constexpr std::string_view kOfJaas = " password=\"";  // as in sasl.jaas.config of Kafka
-  if (const std::size_t at = text.find(kOfJaas);
-      at != std::string_view::npos && text.find_first_not_of("\"${", at + kOfJaas.size()) == at + kOfJaas.size())
+  constexpr std::string_view kJaasPassword = " password=\"";  // as in sasl.jaas.config of Kafka
+  if (const std::size_t at = text.find(kJaasPassword);
+      at != std::string_view::npos && text.find_first_not_of("\"${", at + kJaasPassword.size()) == at + kJaasPassword.size())
     return true;
   if (!text.contains('\n') && !text.contains("\":")) return false;
   return any_part(text, "\n,{", [&](std::string_view entry) {
     // Within a line only JSON counts, and not a label as in up{secret="a"}.
     const bool begins_line = entry.data() == text.data() || *(entry.data() - 1) == '\n';
     entry = trim(entry);
-    const std::string_view directive = begins_line ? directive_with_name(entry) : std::string_view();
+    const std::string_view directive = begins_line ? parse_directive_prefix(entry) : std::string_view();
     const std::size_t sign = directive.empty() ? entry.find_first_of(":=") : directive.size();
     if (sign == std::string_view::npos || !(begins_line || entry.starts_with('"'))) return false;
     const std::string_view name = bare(entry.substr(0, sign)), value = bare(entry.substr(sign + 1));
     if (value.empty() || std::string_view("/#<$").contains(value.front()) ||
-        is_word_in(value.substr(0, value.find_first_of(" \"'")), kSwitchValues) || is_word_in(value, "null ~") ||
-        (directive.empty() ? !has_only_letters_digits_and(name, ".-_") : is_variable_of_directive(value)))
+        is_in_word_list(value.substr(0, value.find_first_of(" \"'")), kBooleanWords) || is_in_word_list(value, "null ~") ||
+        (directive.empty() ? !is_alnum_or(name, ".-_") : is_directive_variable(value)))
       return false;
-    const KeyEnding ending = ending_of_key(name);
-    return ends_with_one_of(ending.before + ending.last, kSecretEndings) ||
-           (ending.last == "token" && !is_amount(value)) || (ending.last == "authorization" && !directive.empty());
+    const KeySuffix suffix = parse_key_suffix(name);
+    return ends_with_any(suffix.before + suffix.last, kSecretSuffixes) ||
+           (suffix.last == "token" && !is_amount(value)) || (suffix.last == "authorization" && !directive.empty());
   });
 }
 
 // The highest kind of the value's words, and of the pairs in it: "Server=db;Password=x", "-Ddb.host=db".
-ValueKind kind_by_content(std::string_view value) {
-  if (is_encrypted_value(value) || value.contains(kBeginOfPem) || (value.starts_with("Bearer ") && value.size() > 7) ||
+ValueKind classify_by_content(std::string_view value) {
+  if (is_encrypted_value(value) || value.contains(kPemHeader) || (value.starts_with("Bearer ") && value.size() > 7) ||
       (value.starts_with("Basic ") && looks_generated(value.substr(6), 8)) || has_bearer_token(value) ||
       has_password_entry(value))
     return ValueKind::secret;
   ValueKind kind = ValueKind::ordinary;
-  any_part(value, kBetweenParts, [&](std::string_view part) {
+  any_part(value, kPartSeparators, [&](std::string_view part) {
     const std::size_t equals = part.find('=');
     if (equals != std::string_view::npos && part.find_first_not_of('=', equals) != std::string_view::npos) {
       const std::string_view name = part.substr(0, equals), inner = part.substr(equals + 1);
-      kind = std::max({kind, kind_by_name(name, inner), kind_of_part(name), kind_of_part(inner)});
+      kind = std::max({kind, classify_by_name(name, inner), classify_part(name), classify_part(inner)});
     } else {
-      kind = std::max(kind, kind_of_part(part));
+      kind = std::max(kind, classify_part(part));
     }
     return kind == ValueKind::secret;
   });
@@ -376,16 +376,16 @@ ValueKind kind_by_content(std::string_view value) {
 }
 
 // A sentence, an expression or an embedded file: it has several words that are no options, pairs or addresses.
-bool is_running_text(std::string_view value) {
+bool is_free_text(std::string_view value) {
   if (!value.contains('\n') && value.contains(';') && value.contains('=')) return false;  // a connection string
   std::size_t words = 0, plain = 0;
   bool follows_option = false;
   any_part(value, " \t\r\n", [&](std::string_view word) {
-    if (words++ == 0 && kind_of_part(word.substr(0, word.find(','))) != ValueKind::ordinary) return true;
+    if (words++ == 0 && classify_part(word.substr(0, word.find(','))) != ValueKind::ordinary) return true;
     const bool is_option = word.size() > 1 && word.starts_with('-');
     const bool is_pair = word.contains('=') && is_any_letter(word.front());
     if (!is_option && !follows_option && !is_pair && !word.ends_with(',') &&
-        kind_by_content(word) == ValueKind::ordinary)
+        classify_by_content(word) == ValueKind::ordinary)
       ++plain;
     follows_option = is_option && !word.contains('=');
     return words >= 3 && plain >= 2;
@@ -395,16 +395,16 @@ bool is_running_text(std::string_view value) {
 
 bool is_link_to_document(std::string_view key, std::string_view value) {
   if (!value.starts_with("https://")) return false;
-  const KeyEnding ending = ending_of_key(key);
-  return is_word_in(ending.last, "url link") && is_word_in(ending.before, kWordsOfLinks) && !key.ends_with(".url");
+  const KeySuffix suffix = parse_key_suffix(key);
+  return is_in_word_list(suffix.last, "url link") && is_in_word_list(suffix.before, kLinkWords) && !key.ends_with(".url");
 }
 
-std::set<std::string_view> addresses_in(std::string_view text) {
+std::set<std::string_view> extract_addresses(std::string_view text) {
   std::set<std::string_view> addresses;
-  any_part(text, kBetweenParts, [&](std::string_view part) {
+  any_part(text, kPartSeparators, [&](std::string_view part) {
     part.remove_prefix(part.find('=') + 1);
     if (part.ends_with('.')) part.remove_suffix(1);
-    if (kind_of_part(part) != ValueKind::ordinary) addresses.insert(part);
+    if (classify_part(part) != ValueKind::ordinary) addresses.insert(part);
     return false;
   });
   return addresses;
@@ -412,76 +412,76 @@ std::set<std::string_view> addresses_in(std::string_view text) {
 
 }  // namespace
 
-ValueKind kind_of_value(std::string_view key, std::string_view value) {
+ValueKind classify_value(std::string_view key, std::string_view value) {
   value = trim(value);
   ValueKind kind = ValueKind::ordinary;
-  if (is_variable_of_directive(value) && key.substr(key.rfind('.') + 1).contains(' ')) return kind;
+  if (is_directive_variable(value) && key.substr(key.rfind('.') + 1).contains(' ')) return kind;
   // "${DB_HOST:db}" is judged like DB_HOST=db.
   const std::size_t colon = value.find(':');
   if (value.starts_with("${") && colon != std::string_view::npos && value.find('}') == value.size() - 1) {
     const std::string_view variable = value.substr(2, colon - 2);
     value = value.substr(colon + 1, value.size() - colon - 2);
     if (value.starts_with('-')) value.remove_prefix(1);
-    kind = kind_by_name(variable, value);
+    kind = classify_by_name(variable, value);
   }
-  kind = std::max(kind, kind_by_name(key, value));
+  kind = std::max(kind, classify_by_name(key, value));
   if (kind == ValueKind::secret) return kind;
   // These have values like addresses and tokens: "1.2.3.4", "registry.example.com/shop:1024".
   if (!is_encrypted_value(value) && !value.contains("://") &&
-      is_word_in(ending_of_key(key).last, "version image tag commit revision checksum digest sha md"))
+      is_in_word_list(parse_key_suffix(key).last, "version image tag commit revision checksum digest sha md"))
     return kind;
-  const ValueKind content = kind_by_content(value);
+  const ValueKind content = classify_by_content(value);
   if (content != ValueKind::secret &&
-      (is_listen_address(value) || is_running_text(value) || is_link_to_document(key, value)))
+      (is_listen_address(value) || is_free_text(value) || is_link_to_document(key, value)))
     return ValueKind::ordinary;
   // Ids are generated, too.
   return kind != ValueKind::ordinary && looks_generated(value, 0) ? kind : std::max(kind, content);
 }
 
-ValuesByKey values_by_key(const FlatKeys& keys) {
+ValuesByKey index_by_key(const FlatKeys& keys) {
   ValuesByKey values;
-  for (const FlatKey& one : keys)
-    values.emplace(one.key, one.value);
+  for (const FlatKey& entry : keys)
+    values.emplace(entry.key, entry.value);
   return values;
 }
 
-std::string name_for_judging(const ValuesByKey& values, const std::string& key) {
-  constexpr std::size_t kLongestName = 200;
-  const auto value_of = [&](const std::string& wanted) {
-    const auto found = values.find(wanted);
+std::string classification_key(const ValuesByKey& values, const std::string& key) {
+  constexpr std::size_t kMaxName = 200;
+  const auto lookup = [&](const std::string& lookup_key) {
+    const auto found = values.find(lookup_key);
     return found == values.end() ? std::string_view() : found->second;
   };
   if (key.ends_with("].value")) {
     const std::string item = key.substr(0, key.rfind('.') + 1);
     for (const char* member : {"name", "key"})
-      if (const std::string_view name = value_of(item + member); !name.empty())
-        return item + std::string(name.substr(0, kLongestName));
+      if (const std::string_view name = lookup(item + member); !name.empty())
+        return item + std::string(name.substr(0, kMaxName));
   }
-  if (const std::string_view option = option_before(values, key).substr(0, kLongestName);
-      !option.empty() && kind_by_name(option, value_of(key)) == ValueKind::secret)
+  if (const std::string_view option = find_preceding_option(values, key).substr(0, kMaxName);
+      !option.empty() && classify_by_name(option, lookup(key)) == ValueKind::secret)
     return key + "." + std::string(option);
   if (key.ends_with(".port") || key.ends_with(".Port")) {
     const std::string map = key.substr(0, key.rfind('.') + 1);
-    if (is_listen_address(value_of(map + "host")) || is_listen_address(value_of(map + "Host")))
+    if (is_listen_address(lookup(map + "host")) || is_listen_address(lookup(map + "Host")))
       return map + "listen.port";
   }
   // An embedded file is judged by its content.
   const bool is_data = key.starts_with("data.") || key.starts_with("stringData.");
-  return is_data && value_of("kind") == "Secret" && !trim(value_of(key)).contains('\n') ? key + "_secret" : key;
+  return is_data && lookup("kind") == "Secret" && !trim(lookup(key)).contains('\n') ? key + "_secret" : key;
 }
 
-std::string_view option_before(const ValuesByKey& values, std::string_view key) {
+std::string_view find_preceding_option(const ValuesByKey& values, std::string_view key) {
   const std::size_t at = key.rfind('[');
   if (at == std::string_view::npos || !key.ends_with(']')) return {};
   const std::string digits(key.substr(at + 1, key.size() - at - 2));
   if (!is_all_digits(digits) || digits.size() > 9 || digits.starts_with('0')) return {};
-  const auto own = values.find(key);
+  const auto it = values.find(key);
   const auto before = values.find(std::string(key.substr(0, at + 1)) + std::to_string(std::stoul(digits) - 1) + "]");
-  if (own == values.end() || before == values.end() || own->second.starts_with('-')) return {};
+  if (it == values.end() || before == values.end() || it->second.starts_with('-')) return {};
   return before->second.starts_with('-') && !before->second.contains('=') ? before->second : std::string_view();
 }
 
-std::string_view directive_with_name(std::string_view line) {
+std::string_view parse_directive_prefix(std::string_view line) {
   constexpr std::size_t kMaxWords = 4;
   bool name_follows = false;
   std::string_view rest = line;
@@ -489,86 +489,86 @@ std::string_view directive_with_name(std::string_view line) {
     const std::string_view word = rest.substr(0, rest.find_first_of(name_follows ? " \t=" : " \t"));
     const std::string_view directive(line.begin(), word.end());
     rest = trim(rest.substr(word.size()));
-    if (word.empty() || rest.empty() || !has_only_letters_digits_and(word, name_follows ? "._-$\"'" : "._-") ||
-        std::ranges::count(word, '"') == 1 || std::ranges::count(word, '\'') == 1 || is_word_in(word, "bearer basic") ||
-        kind_of_part(word) != ValueKind::ordinary)
+    if (word.empty() || rest.empty() || !is_alnum_or(word, name_follows ? "._-$\"'" : "._-") ||
+        std::ranges::count(word, '"') == 1 || std::ranges::count(word, '\'') == 1 || is_in_word_list(word, "bearer basic") ||
+        classify_part(word) != ValueKind::ordinary)
       break;
     if (name_follows) {
-      if (is_word_in(word, kVerbsOfDirectives)) continue;
+      if (is_in_word_list(word, kDirectiveVerbs)) continue;
       return directive;
     }
     // Any other directive can name a password: `stats auth admin:x`. A sentence begins with a capital or goes on.
-    if (kind_by_name(word, "x:x") == ValueKind::secret) {
+    if (classify_by_name(word, "x:x") == ValueKind::secret) {
       const bool is_one_value = rest.starts_with('"') || (!rest.contains(' ') && !rest.ends_with('.'));
       return i > 0 && is_lower_letter(line.front()) && is_one_value ? directive : std::string_view();
     }
-    const std::vector<std::string> words = words_of_key(word);
-    name_follows = (i == 0 || word.contains('-')) && !words.empty() && is_word_in(words.back(), kEndingsOfDirectives);
+    const std::vector<std::string> words = split_key_words(word);
+    name_follows = (i == 0 || word.contains('-')) && !words.empty() && is_in_word_list(words.back(), kDirectiveSuffixes);
   }
   return {};
 }
 
-bool have_other_addresses(std::string_view one, std::string_view other) {
-  if (one == other || !is_running_text(one) || !is_running_text(other)) return false;
-  const auto first = addresses_in(one), second = addresses_in(other);
+bool contain_different_addresses(std::string_view a, std::string_view b) {
+  if (a == b || !is_free_text(a) || !is_free_text(b)) return false;
+  const auto first = extract_addresses(a), second = extract_addresses(b);
   return !std::ranges::includes(first, second) && !std::ranges::includes(second, first);
 }
 
-std::string_view rule_around(std::string_view key) {
+std::string_view enclosing_rule_key(std::string_view key) {
   bool is_evaluator = false;  // flagd names its shared rules below "$evaluators"
   std::string_view rule;
   any_part(key, ".[", [&](std::string_view name) {
-    if (is_evaluator || is_word_in(name, kNamesOfRules)) rule = {key.begin(), name.end()};
+    if (is_evaluator || is_in_word_list(name, kRuleNames)) rule = {key.begin(), name.end()};
     is_evaluator = name == "$evaluators";
     return !rule.empty();
   });
   // Elsewhere than in flags, these words also name maps of ordinary settings.
-  const bool is_of_flag = key.starts_with("flags") || key.starts_with("features") || key.starts_with("$evaluators");
-  return is_of_flag || rule.ends_with("targeting") ? rule : std::string_view();
+  const bool is_flag_key = key.starts_with("flags") || key.starts_with("features") || key.starts_with("$evaluators");
+  return is_flag_key || rule.ends_with("targeting") ? rule : std::string_view();
 }
 
 bool is_encrypted_value(std::string_view value) {
-  return any_part(kMarksOfEncryption, " ", [&](std::string_view mark) { return value.contains(mark); });
+  return any_part(kEncryptionMarkers, " ", [&](std::string_view mark) { return value.contains(mark); });
 }
 
-bool is_plain_secret(std::string_view key, std::string_view value) {
+bool is_plaintext_secret(std::string_view key, std::string_view value) {
   return !trim(value).empty() && !value.contains("${") && !value.contains("{{") && !is_encrypted_value(value) &&
-         kind_of_value(key, value) == ValueKind::secret;
+         classify_value(key, value) == ValueKind::secret;
 }
 
 bool is_placeholder_value(std::string_view value) {
-  return value.starts_with("${") && !value.contains(':') && kind_by_content(value) == ValueKind::ordinary;
+  return value.starts_with("${") && !value.contains(':') && classify_by_content(value) == ValueKind::ordinary;
 }
 
 bool is_credential_file(std::string_view name, std::string_view content) {
   name.remove_prefix(name.rfind('/') + 1);
   if (name.ends_with(".txt")) name.remove_suffix(4);
   content = trim(content);
-  return is_word_in(name.substr(name.rfind('.') + 1), kExtensionsOfKeys) || content.starts_with(kBeginOfPem) ||
-         content.contains(std::string("\n").append(kBeginOfPem)) ||
-         (!content.contains('\n') && kind_by_name(name, content) != ValueKind::ordinary);
+  return is_in_word_list(name.substr(name.rfind('.') + 1), kKeyFileExtensions) || content.starts_with(kPemHeader) ||
+         content.contains(std::string("\n").append(kPemHeader)) ||
+         (!content.contains('\n') && classify_by_name(name, content) != ValueKind::ordinary);
 }
 
-std::vector<std::string> words_of_key(std::string_view key) {
+std::vector<std::string> split_key_words(std::string_view key) {
   std::vector<std::string> words;
   char before = ' ';
   for (std::size_t i = 0; i < key.size(); before = key[i++]) {
     const char c = key[i];
     if (!is_any_letter(c)) continue;
-    const bool small_follows = i + 1 < key.size() && is_lower_letter(key[i + 1]);
-    if (!is_any_letter(before) || (is_upper_letter(c) && (is_lower_letter(before) || small_follows)))
+    const bool lowercase_follows = i + 1 < key.size() && is_lower_letter(key[i + 1]);
+    if (!is_any_letter(before) || (is_upper_letter(c) && (is_lower_letter(before) || lowercase_follows)))
       words.emplace_back();
-    words.back() += lower(c);
+    words.back() += to_ascii_lower(c);
   }
   return words;
 }
 
-bool is_word_in(std::string_view word, std::string_view list) {
+bool is_in_word_list(std::string_view word, std::string_view list) {
   if (word.empty() || word.size() > list.size() || word.contains(' ')) return false;
-  std::string small(word);
-  std::ranges::transform(small, small.begin(), lower);
-  for (std::size_t at = list.find(small); at != std::string_view::npos; at = list.find(small, at + 1)) {
-    const std::size_t end = at + small.size();
+  std::string lowercase(word);
+  std::ranges::transform(lowercase, lowercase.begin(), to_ascii_lower);
+  for (std::size_t at = list.find(lowercase); at != std::string_view::npos; at = list.find(lowercase, at + 1)) {
+    const std::size_t end = at + lowercase.size();
     if ((at == 0 || list[at - 1] == ' ') && (end == list.size() || list[end] == ' ')) return true;
   }
   return false;

@@ -11,7 +11,7 @@
 
 namespace cc {
 
-inline constexpr std::string_view kSwitchValues = "true false on off yes no enabled disabled";
+inline constexpr std::string_view kBooleanWords = "true false on off yes no enabled disabled";
 
 enum class ValueKind {
   ordinary,
@@ -22,34 +22,34 @@ enum class ValueKind {
 
 // `key` can have any notation: "spring.datasource.url", "DB_HOST", "accessKeyId". This is a guess; in doubt, the value
 // is not ordinary.
-ValueKind kind_of_value(std::string_view key, std::string_view value);
+ValueKind classify_value(std::string_view key, std::string_view value);
 
 using ValuesByKey = std::map<std::string_view, std::string_view>;
-ValuesByKey values_by_key(const FlatKeys& keys);  // refers to them
+ValuesByKey index_by_key(const FlatKeys& keys);  // refers to them
 
-// The key for kind_of_value(), where other values of the document say what a value is: "env[0].DB_HOST" for the value
+// The key for classify_value(), where other values of the document say what a value is: "env[0].DB_HOST" for the value
 // of {name: DB_HOST, value: db}. Also for x in [--password, x], and for the data of a Secret of Kubernetes.
-std::string name_for_judging(const ValuesByKey& values, const std::string& key);
+std::string classification_key(const ValuesByKey& values, const std::string& key);
 // "--host" for the key of db in the list [--host, db]; "" for other keys.
-std::string_view option_before(const ValuesByKey& values, std::string_view key);
+std::string_view find_preceding_option(const ValuesByKey& values, std::string_view key);
 
 // The words before the value in a line that sets a named value: "SetEnv DB_HOST" for `SetEnv DB_HOST db`. "" for other
 // lines.
-std::string_view directive_with_name(std::string_view line);
+std::string_view parse_directive_prefix(std::string_view line);
 
 // Whether both texts contain addresses, but not the same ones. A sentence, an expression or an embedded file is an
 // ordinary value until this is true.
-bool have_other_addresses(std::string_view one, std::string_view other);
+bool contain_different_addresses(std::string_view a, std::string_view b);
 
 // The rule that contains the key, or "": "flags.a.targeting" for "flags.a.targeting.if[1]". The parts of a rule have a
 // meaning only together.
-std::string_view rule_around(std::string_view key);
+std::string_view enclosing_rule_key(std::string_view key);
 
 // Whether the value has an encrypted part, such as SEALED(…) or ENC(…).
 bool is_encrypted_value(std::string_view value);
 
 // Whether the value is a secret that can be read there: it is not empty, not encrypted and no placeholder.
-bool is_plain_secret(std::string_view key, std::string_view value);
+bool is_plaintext_secret(std::string_view key, std::string_view value);
 
 // Whether the value only refers to another one, without a default: "${DB_URL}", "${gateway}/orders".
 bool is_placeholder_value(std::string_view value);
@@ -58,9 +58,9 @@ bool is_placeholder_value(std::string_view value);
 bool is_credential_file(std::string_view name, std::string_view content);
 
 // The words of ASCII letters, in lower case: "pool.maxIdleMS" has pool, max, idle and ms.
-std::vector<std::string> words_of_key(std::string_view key);
+std::vector<std::string> split_key_words(std::string_view key);
 
 // Whether the word is in a list of words that are separated by blanks. Ignores case.
-bool is_word_in(std::string_view word, std::string_view list);
+bool is_in_word_list(std::string_view word, std::string_view list);
 
 }  // namespace cc

@@ -7,13 +7,13 @@
 namespace cc {
 namespace {
 
-void expect_kind_of_all(ValueKind kind, const std::vector<std::pair<std::string, std::string>>& keys) {
+void expect_kind(ValueKind kind, const std::vector<std::pair<std::string, std::string>>& keys) {
   for (const auto& [key, value] : keys)
-    EXPECT_EQ(kind_of_value(key, value), kind) << key << ": " << value;
+    EXPECT_EQ(classify_value(key, value), kind) << key << ": " << value;
 }
 
 TEST(KindOfValue, RecognisesAddressesByNameOrByValue) {
-  expect_kind_of_all(ValueKind::address, {{"DB_HOST", "db"},
+  expect_kind(ValueKind::address, {{"DB_HOST", "db"},
                                           {"redis.port", "6379"},
                                           {"redis.database", "2"},
                                           {"rabbitmq.virtual-host", "/shop"},
@@ -33,11 +33,11 @@ TEST(KindOfValue, RecognisesAddressesByNameOrByValue) {
 }
 
 TEST(KindOfValue, RecognisesAccounts) {
-  expect_kind_of_all(ValueKind::account, {{"db.user", "shop"}, {"oss.accessKeyId", "id"}, {"OIDC_CLIENT_ID", "shop"}});
+  expect_kind(ValueKind::account, {{"db.user", "shop"}, {"oss.accessKeyId", "id"}, {"OIDC_CLIENT_ID", "shop"}});
 }
 
 TEST(KindOfValue, RecognisesSecretsByNameOrByValue) {
-  expect_kind_of_all(ValueKind::secret, {{"db.pwd", "1"},
+  expect_kind(ValueKind::secret, {{"db.pwd", "1"},
                                          {"mail.pass", "x"},
                                          {"encrypt.key", "x"},
                                          {"SECRET_KEY_BASE", "x"},
@@ -51,7 +51,7 @@ TEST(KindOfValue, RecognisesSecretsByNameOrByValue) {
 }
 
 TEST(KindOfValue, LeavesOtherValuesOrdinary) {
-  expect_kind_of_all(ValueKind::ordinary, {{"server.port", "8080"},
+  expect_kind(ValueKind::ordinary, {{"server.port", "8080"},
                                            {"password.min-length", "8"},
                                            {"max-tokens", "4096"},
                                            {"require-password", "true"},
@@ -66,30 +66,30 @@ TEST(KindOfValue, LeavesOtherValuesOrdinary) {
 }
 
 TEST(KindOfValue, ListenAddressesAndTextsThatContainAnAddressAreOrdinary) {
-  expect_kind_of_all(ValueKind::ordinary, {{"server.host", "0.0.0.0"},
+  expect_kind(ValueKind::ordinary, {{"server.host", "0.0.0.0"},
                                            {"addr", "[::]:8080"},
                                            {"expr", "up{instance=\"shop.example.com\"} == 0"},
                                            {"expr", "sum(\n  age{secret=\"tls\"}\n)"},
                                            {"file", "password: ${PASSWORD}\ntoken: $TOKEN\n"},
                                            {"dumpUrl", "The dump is at {0}"},
                                            {"runbook_url", "https://runbooks.example.com/disk"}});
-  expect_kind_of_all(ValueKind::address, {{"a", "10.0.0.1:80 backup down"}, {"a", "--host db.example.com -p 1 -n 2"}});
-  expect_kind_of_all(ValueKind::secret, {{"a", "connect to redis://:pw@cache at once"}});
+  expect_kind(ValueKind::address, {{"a", "10.0.0.1:80 backup down"}, {"a", "--host db.example.com -p 1 -n 2"}});
+  expect_kind(ValueKind::secret, {{"a", "connect to redis://:pw@cache at once"}});
 }
 
 TEST(KindOfValue, ThePortOfAListenAddressIsOrdinary) {
   const auto kind_beside = [](std::string_view host) {
     const ValuesByKey values{{"Prometheus.Host", host}, {"Prometheus.Port", "9091"}};
-    return kind_of_value(name_for_judging(values, "Prometheus.Port"), "9091");
+    return classify_value(classification_key(values, "Prometheus.Port"), "9091");
   };
   EXPECT_EQ(kind_beside("0.0.0.0"), ValueKind::ordinary);
   EXPECT_EQ(kind_beside("metrics.example.com"), ValueKind::address);
 }
 
 TEST(PlainSecret, IsNeitherEncryptedNorAPlaceholder) {
-  EXPECT_TRUE(is_plain_secret("db.password", "hunter2"));
+  EXPECT_TRUE(is_plaintext_secret("db.password", "hunter2"));
   for (const char* value : {"", "${DB_PASSWORD}", "SEALED(x)", "{cipher}x"})
-    EXPECT_FALSE(is_plain_secret("db.password", value)) << value;
+    EXPECT_FALSE(is_plaintext_secret("db.password", value)) << value;
 }
 
 TEST(CredentialFile, IsRecognisedByNameOrByContent) {

@@ -14,23 +14,23 @@
 
 namespace cc {
 
-using WrittenPaths = std::map<std::string, std::string, std::less<>>;  // by flat key
+using VerbatimPaths = std::map<std::string, std::string, std::less<>>;  // by flat key
 
-struct WrittenKeys {
+struct VerbatimKeys {
   // The keys and lines of flatten_with_lines(). A value has its notation and its tag: "1.10", "!Ref x". Each value that
   // is not a text for all readers has the type number. A repeated key has all its values: "1, then 2". The tag of a
   // list or map is among FlatDocument::empty_maps.
   FlatDocuments documents;
   // For each document, the paths that the flat key does not show: `labels."app.name"` for labels.app.name.
-  std::vector<WrittenPaths> paths{};
+  std::vector<VerbatimPaths> paths{};
 };
 
 // Fails like flatten(). requires: `content` passes check_format()
-Result<WrittenKeys> flatten_as_written(Format format, std::string_view content);
+Result<VerbatimKeys> flatten_verbatim(Format format, std::string_view content);
 
 // Whether all readers of YAML take this for a text, if it has no quotes.
-bool is_text_without_quotes(std::string_view text);
+bool is_safe_unquoted_string(std::string_view text);
 // The value of flatten() for such a notation: "true" for "yes".
-std::string value_of_notation(std::string_view notation);
+std::string normalize_literal(std::string_view literal);
 
 }  // namespace cc

@@ -38,8 +38,8 @@ std::vector<Case> all_cases() {
     // In documents that are not UTF-8, \u0080 to \u00ff represent single bytes.
     std::string content = member("content");
     if (value.as_object().contains("is_latin1")) {
-      for (std::size_t at = 0; at < content.size(); ++at) {
-        if (content[at] == '\xC3') content.replace(at, 2, 1, static_cast<char>(content[at + 1] | 0x40));
+      for (std::size_t pos = 0; pos < content.size(); ++pos) {
+        if (content[pos] == '\xC3') content.replace(pos, 2, 1, static_cast<char>(content[pos + 1] | 0x40));
       }
     }
     std::set<std::string> named;
@@ -60,19 +60,19 @@ TEST(LintCases, MatchTheExpectedDecisions) {
   const std::vector<Case> cases = all_cases();
   ASSERT_GE(cases.size(), 392);
   std::vector<std::string> otherwise;
-  for (const Case& each : cases) {
-    if (to_string(verdict_of(check(each.format, each.content))) != each.center) otherwise.push_back(each.name);
+  for (const Case& test_case : cases) {
+    if (to_string(compute_verdict(check(test_case.format, test_case.content))) != test_case.center) otherwise.push_back(test_case.name);
   }
   EXPECT_THAT(otherwise, testing::UnorderedElementsAreArray(kOtherwise));
 }
 
 TEST(LintCases, WarnInChineseToo) {
-  for (const Case& each : all_cases()) {
-    for (const Problem& problem : check(each.format, each.content)) {
-      if (problem.code == kSyntax) continue;
-      const std::string chinese = sentence_of(description(problem), ErrorLanguage::chinese);
-      EXPECT_THAT(chinese, testing::HasSubstr("请")) << each.name;
-      EXPECT_THAT(chinese, testing::Not(testing::ContainsRegex(" [a-z]+ [a-z]+|refused"))) << each.name;
+  for (const Case& test_case : all_cases()) {
+    for (const Problem& problem : check(test_case.format, test_case.content)) {
+      if (problem.code == kSyntaxErrorCode) continue;
+      const std::string chinese = format_message(to_error_value(problem), ErrorLanguage::chinese);
+      EXPECT_THAT(chinese, testing::HasSubstr("请")) << test_case.name;
+      EXPECT_THAT(chinese, testing::Not(testing::ContainsRegex(" [a-z]+ [a-z]+|refused"))) << test_case.name;
     }
   }
 }
@@ -80,32 +80,32 @@ TEST(LintCases, WarnInChineseToo) {
 // Most parsers keep these keys, so the warnings are only for parsers that are named.
 TEST(LintCases, WarnNamedParsersThatMergeOrDropKeys) {
   const std::set<std::string_view> codes{"yaml-case", "toml-case", "properties-parent-key"};
-  for (const Case& each : all_cases()) {
+  for (const Case& test_case : all_cases()) {
     std::set<std::string> named;
-    for (const char* const reader :
+    for (const char* const parser :
          {"go-yaml", "go-toml", "go-toml-burntsushi", "typesafe-config", "jackson-properties"}) {
-      for (const Problem& problem : check(each.format, each.content, {*parse_reader(reader)})) {
-        if (codes.contains(problem.code)) named.insert(reader);
+      for (const Problem& problem : check(test_case.format, test_case.content, {*resolve_parser(parser)})) {
+        if (codes.contains(problem.code)) named.insert(parser);
       }
     }
-    EXPECT_EQ(named, each.named) << each.name;
+    EXPECT_EQ(named, test_case.named) << test_case.name;
   }
 }
 
 // script/readers --fixed compares how each parser reads the result. A correction may fix more than its own problem.
 TEST(LintCases, HaveNoNewProblemsAfterCorrection) {
-  for (const Case& each : all_cases()) {
-    const Corrected corrected = correct(each.format, each.content);
+  for (const Case& test_case : all_cases()) {
+    const FixResult corrected = apply_fixes(test_case.format, test_case.content);
     std::multiset<std::string_view> before, after;
-    for (const Problem& problem : check(each.format, each.content)) {
+    for (const Problem& problem : check(test_case.format, test_case.content)) {
       if (!problem.fix) before.insert(problem.code);
     }
-    for (const Problem& problem : corrected.problems)
+    for (const Problem& problem : corrected.remaining_problems)
       after.insert(problem.code);
     // The closing bracket is in the first column. That is reported only after the tabs are removed.
-    if (each.name == "yaml/tab-flow-value") before.insert("yaml-indentation");
-    EXPECT_TRUE(std::ranges::includes(before, after)) << each.name;
-    EXPECT_EQ(corrected.changes == 0, corrected.content == each.content) << each.name;
+    if (test_case.name == "yaml/tab-flow-value") before.insert("yaml-indentation");
+    EXPECT_TRUE(std::ranges::includes(before, after)) << test_case.name;
+    EXPECT_EQ(corrected.fix_count == 0, corrected.content == test_case.content) << test_case.name;
   }
 }
 

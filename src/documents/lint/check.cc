@@ -15,7 +15,7 @@
 namespace cc::lint {
 namespace {
 
-constexpr std::string_view kFirstMark = "\xEF\xBB\xBF";
+constexpr std::string_view kLeadingBom = "\xEF\xBB\xBF";
 
 const Rule kByteOrderMarkRule{"byte-order-mark",
                               errors::LintByteOrderMark{},
@@ -30,37 +30,37 @@ const Rule kByteOrderMarkRule{"byte-order-mark",
                                {"go-toml"}}};
 
 // After a byte order mark serde_yaml counts columns wrongly, and refuses the next unindented line.
-const Rule kYamlMark{kByteOrderMarkRule.code, kByteOrderMarkRule.message, kByteOrderMarkRule.write, {{"serde_yaml"}}};
+const Rule kYamlBomRule{kByteOrderMarkRule.code, kByteOrderMarkRule.message, kByteOrderMarkRule.suggestion, {{"serde_yaml"}}};
 
-bool is_indented_by_mark(std::string_view content) {
+bool is_indented_by_bom(std::string_view content) {
   if (content.empty() || std::string_view("# \t\r\n{[").contains(content[0])) return false;
-  for (std::size_t at = content.find('\n'); at != std::string_view::npos; at = content.find('\n', at + 1)) {
-    if (at + 1 < content.size() && !std::string_view("# \t\r\n").contains(content[at + 1])) return true;
+  for (std::size_t pos = content.find('\n'); pos != std::string_view::npos; pos = content.find('\n', pos + 1)) {
+    if (pos + 1 < content.size() && !std::string_view("# \t\r\n").contains(content[pos + 1])) return true;
   }
   return false;
 }
 
-Problem problem_of(const Error& error) {
-  Problem problem{.severity = Severity::error, .code = kSyntax, .message = error.message};
+Problem error_to_problem(const Error& error) {
+  Problem problem{.severity = Severity::error, .code = kSyntaxErrorCode, .message = error.message};
   if (!error.is<errors::SyntaxError>()) return problem;
   problem.line = error.values.at("line").to_number<std::size_t>();
   problem.column = error.values.at("column").to_number<std::size_t>();
   const boost::json::value& named = error.values.at("problem");
   Error cause = restore_error(error.code, named.at("reason").as_string(), named.at("values").as_object());
   problem.message = std::move(cause.message);
-  problem.phrase = Phrase{.reason = cause.reason, .values = std::move(cause.values)};
+  problem.localized_message = LocalizedMessage{.reason = cause.reason, .values = std::move(cause.values)};
   return problem;
 }
 
 // What Git leaves in place of a content. Properties and text would accept it, and other formats give no useful error.
 // This is no part of check_format(), which contents that were published must pass.
-std::optional<Problem> leftover_of_git(std::string_view content) {
-  const auto problem = [](std::size_t offset, const Phrase& why) {
+std::optional<Problem> find_git_artifact(std::string_view content) {
+  const auto problem = [](std::size_t offset, const LocalizedMessage& reason) {
     return Problem{.severity = Severity::error,
-                   .code = kSyntax,
+                   .code = kSyntaxErrorCode,
                    .offset = offset,
-                   .message = sentence_of(why, ErrorLanguage::english),
-                   .phrase = why};
+                   .message = format_message(reason, ErrorLanguage::english),
+                   .localized_message = reason};
   };
   if (content.starts_with("version https://git-lfs.github.com/spec/")) return problem(0, errors::GitLfsPointer{});
   if (!content.contains("<<<<<<<") && !content.contains(">>>>>>>")) return std::nullopt;
@@ -69,20 +69,20 @@ std::optional<Problem> leftover_of_git(std::string_view content) {
     if (trim(line).find_first_not_of('=') == std::string_view::npos) separators.insert(trim(line).size());
   }
   for (const std::string_view marker : {"<<<<<<<", ">>>>>>>"}) {
-    for (std::size_t at = content.find(marker); at != std::string_view::npos; at = content.find(marker, at + 1)) {
-      if (at != 0 && content[at - 1] != '\n') continue;
-      const std::size_t end = std::min(content.find_first_not_of(marker.front(), at), content.size());
+    for (std::size_t pos = content.find(marker); pos != std::string_view::npos; pos = content.find(marker, pos + 1)) {
+      if (pos != 0 && content[pos - 1] != '\n') continue;
+      const std::size_t end = std::min(content.find_first_not_of(marker.front(), pos), content.size());
       // A longer one (conflict-marker-size) can be a banner, so it counts only with its label and its separator.
-      const bool is_marker = end - at == marker.size()
+      const bool is_marker = end - pos == marker.size()
                                  ? end == content.size() || std::string_view(" \r\n").contains(content[end])
-                                 : content.substr(end).starts_with(' ') && separators.contains(end - at);
-      if (is_marker) return problem(at, errors::GitConflictMarker{});
+                                 : content.substr(end).starts_with(' ') && separators.contains(end - pos);
+      if (is_marker) return problem(pos, errors::GitConflictMarker{});
     }
   }
   return std::nullopt;
 }
 
-Result<> lint_format(Format format, Problems& problems) {
+Result<> lint_format(Format format, ProblemCollector& problems) {
   if (format == Format::yaml) {
     TRYV(lint_yaml(problems));
     lint_key_case(format, problems);
@@ -115,37 +115,37 @@ Result<> lint_format(Format format, Problems& problems) {
   return {};
 }
 
-// The line at `at`, shortened to kLongestText bytes.
-std::string line_around(std::string_view content, std::size_t at) {
-  constexpr std::size_t kBefore = 80, kLongestText = 160;
+// The line at `pos`, shortened to kMaxText bytes.
+std::string line_excerpt(std::string_view content, std::size_t pos) {
+  constexpr std::size_t kBefore = 80, kMaxText = 160;
   const auto is_inside = [&](std::size_t i) { return (static_cast<unsigned char>(content[i]) & 0xC0) == 0x80; };
-  at = std::min(at, content.size());
-  std::size_t begin = at, end = at;
+  pos = std::min(pos, content.size());
+  std::size_t begin = pos, end = pos;
   while (begin > 0 && content[begin - 1] != '\n' && content[begin - 1] != '\r' &&
-         (at - begin < kBefore || is_inside(begin)))
+         (pos - begin < kBefore || is_inside(begin)))
     --begin;
   while (end < content.size() && content[end] != '\n' && content[end] != '\r' &&
-         (end - begin < kLongestText || is_inside(end)))
+         (end - begin < kMaxText || is_inside(end)))
     ++end;
   return std::string(content.substr(begin, end - begin));
 }
 
-std::size_t make_changes(std::string& content, const std::vector<Problem>& problems) {
+std::size_t apply_replacements(std::string& content, const std::vector<Problem>& problems) {
   std::vector<const Replacement*> fixes;
   for (const Problem& problem : problems) {
     if (problem.fix) fixes.push_back(&*problem.fix);
   }
   std::ranges::sort(fixes, {}, &Replacement::offset);
   std::string out;
-  std::size_t at = 0, changes = 0;
+  std::size_t pos = 0, changes = 0;
   for (const Replacement* fix : fixes) {
-    if (fix->offset < at) continue;  // overlaps the previous change
-    out.append(content, at, fix->offset - at);
+    if (fix->offset < pos) continue;  // overlaps the previous change
+    out.append(content, pos, fix->offset - pos);
     out += fix->text;
-    at = fix->offset + fix->size;
+    pos = fix->offset + fix->size;
     ++changes;
   }
-  content = out.append(content, at);
+  content = out.append(content, pos);
   return changes;
 }
 
@@ -157,27 +157,27 @@ std::string_view to_string(Verdict verdict) noexcept {
       return "ok";
     case Verdict::warn:
       return "warn";
-    case Verdict::refuse:
+    case Verdict::reject:
       break;
   }
   return "refuse";
 }
 
-Verdict verdict_of(const std::vector<Problem>& problems) noexcept {
+Verdict compute_verdict(const std::vector<Problem>& problems) noexcept {
   Verdict verdict = Verdict::ok;
   for (const Problem& problem : problems) {
-    if (problem.severity == Severity::error) return Verdict::refuse;
+    if (problem.severity == Severity::error) return Verdict::reject;
     if (problem.severity == Severity::warning) verdict = Verdict::warn;
   }
   return verdict;
 }
 
-void find_lines(std::string_view content, std::vector<Problem>& problems) {
-  std::size_t at = 0, line = 1, column = 1;
+void fill_line_info(std::string_view content, std::vector<Problem>& problems) {
+  std::size_t pos = 0, line = 1, column = 1;
   for (Problem& problem : problems) {
-    for (; at < problem.offset && at < content.size(); ++at) {
-      const char c = content[at];
-      if (c == '\n' || (c == '\r' && !content.substr(at + 1).starts_with('\n'))) {
+    for (; pos < problem.offset && pos < content.size(); ++pos) {
+      const char c = content[pos];
+      if (c == '\n' || (c == '\r' && !content.substr(pos + 1).starts_with('\n'))) {
         ++line;
         column = 1;
       } else if ((static_cast<unsigned char>(c) & 0xC0) != 0x80) {
@@ -186,31 +186,31 @@ void find_lines(std::string_view content, std::vector<Problem>& problems) {
     }
     problem.line = line;
     problem.column = column;
-    problem.text = line_around(content, problem.offset);
+    problem.line_text = line_excerpt(content, problem.offset);
   }
 }
 
-std::vector<Problem> check(Format format, std::string_view content, const Readers& readers) {
-  const std::size_t mark = content.starts_with(kFirstMark) ? kFirstMark.size() : 0;
-  if (auto leftover = leftover_of_git(content.substr(mark))) {
+std::vector<Problem> check(Format format, std::string_view content, const Parsers& parsers) {
+  const std::size_t bom_size = content.starts_with(kLeadingBom) ? kLeadingBom.size() : 0;
+  if (auto leftover = find_git_artifact(content.substr(bom_size))) {
     std::vector<Problem> only{*std::move(leftover)};
-    find_lines(content.substr(mark), only);
+    fill_line_info(content.substr(bom_size), only);
     return only;
   }
-  Problems problems(content.substr(mark), readers_of(format, readers));
-  if (auto checked = lint_format(format, problems); !checked) return {problem_of(checked.error())};
+  ProblemCollector problems(content.substr(bom_size), filter_parsers(format, parsers));
+  if (auto checked = lint_format(format, problems); !checked) return {error_to_problem(checked.error())};
   std::vector<Problem> found = problems.take();
   std::ranges::sort(found, {}, [](const Problem& problem) { return std::pair(problem.offset, problem.code); });
-  find_lines(problems.content(), found);
+  fill_line_info(problems.content(), found);
   for (Problem& problem : found) {
-    problem.offset += mark;
-    if (problem.fix) problem.fix->offset += mark;
+    problem.offset += bom_size;
+    if (problem.fix) problem.fix->offset += bom_size;
   }
   const bool is_yaml = format == Format::yaml;
-  if (mark != 0 && format != Format::xml && format != Format::text &&
-      (!is_yaml || is_indented_by_mark(problems.content()))) {
-    Problems first(content, readers_of(format, readers));
-    first.add(is_yaml ? kYamlMark : kByteOrderMarkRule, 0, Replacement{0, mark, ""});
+  if (bom_size != 0 && format != Format::xml && format != Format::text &&
+      (!is_yaml || is_indented_by_bom(problems.content()))) {
+    ProblemCollector first(content, filter_parsers(format, parsers));
+    first.add(is_yaml ? kYamlBomRule : kByteOrderMarkRule, 0, Replacement{0, bom_size, ""});
     std::vector<Problem> begin = first.take();
     found.insert(found.begin(), std::make_move_iterator(begin.begin()), std::make_move_iterator(begin.end()));
   }
@@ -220,27 +220,27 @@ std::vector<Problem> check(Format format, std::string_view content, const Reader
 std::vector<Problem> check_passwords(Format format, std::string_view content) {
   std::vector<Problem> found;
   if (!check_format(format, content)) return found;
-  for (const TextMatch& match : plain_secrets_in(format, content)) {
-    const Phrase why =
-        match.key.empty() ? Phrase(errors::PlainPassword{}) : errors::PlainPasswordOfKey{.key = match.key};
+  for (const TextMatch& match : find_plaintext_secrets(format, content)) {
+    const LocalizedMessage reason =
+        match.key.empty() ? LocalizedMessage(errors::PlainPassword{}) : errors::PlainPasswordOfKey{.key = match.key};
     found.push_back({.code = "plain-password",
-                     .message = sentence_of(why, ErrorLanguage::english),
+                     .message = format_message(reason, ErrorLanguage::english),
                      .line = match.line,
-                     .phrase = why});
+                     .localized_message = reason});
   }
   return found;
 }
 
-Corrected correct(Format format, std::string_view content, const Readers& readers) {
-  const Corrected unchanged{.content = std::string(content), .problems = check(format, content, readers)};
-  Corrected corrected = unchanged;
+FixResult apply_fixes(Format format, std::string_view content, const Parsers& parsers) {
+  const FixResult unchanged{.content = std::string(content), .remaining_problems = check(format, content, parsers)};
+  FixResult result = unchanged;
   // check() reports a limited number of problems, and changes may overlap.
-  while (std::ranges::any_of(corrected.problems, [](const Problem& problem) { return problem.fix.has_value(); })) {
-    corrected.changes += make_changes(corrected.content, corrected.problems);
-    corrected.problems = check(format, corrected.content, readers);
+  while (std::ranges::any_of(result.remaining_problems, [](const Problem& problem) { return problem.fix.has_value(); })) {
+    result.fix_count += apply_replacements(result.content, result.remaining_problems);
+    result.remaining_problems = check(format, result.content, parsers);
   }
   // Removing the byte order mark can make a key a duplicate.
-  return verdict_of(corrected.problems) > verdict_of(unchanged.problems) ? unchanged : corrected;
+  return compute_verdict(result.remaining_problems) > compute_verdict(unchanged.remaining_problems) ? unchanged : result;
 }
 
 }  // namespace cc::lint

@@ -12,27 +12,27 @@
 namespace cc::lint {
 
 // The most severe problem; ok when there are none, or only notes.
-enum class Verdict { ok, warn, refuse };
+enum class Verdict { ok, warn, reject };
 std::string_view to_string(Verdict verdict) noexcept;
-Verdict verdict_of(const std::vector<Problem>& problems) noexcept;
+Verdict compute_verdict(const std::vector<Problem>& problems) noexcept;
 
 // Sorted by position. When check_format() refuses the document, or it has markers of a merge conflict or is a pointer
 // of Git LFS, only that error. Takes O(n log n).
-std::vector<Problem> check(Format format, std::string_view content, const Readers& readers = common_readers());
+std::vector<Problem> check(Format format, std::string_view content, const Parsers& parsers = default_parsers());
 
 // A warning for each password in clear text (documents/keys/plain_secrets.h), without the text of its line.
 std::vector<Problem> check_passwords(Format format, std::string_view content);
 
 // Fills in line, column and text of problems, which are in the order of their offsets. `content`: without a byte order
 // mark.
-void find_lines(std::string_view content, std::vector<Problem>& problems);
+void fill_line_info(std::string_view content, std::vector<Problem>& problems);
 
-// Applies all available fixes. `problems`: those that remain.
-struct Corrected {
+// Applies all available fixes. `remaining_problems`: those that remain.
+struct FixResult {
   std::string content;
-  std::size_t changes = 0;
-  std::vector<Problem> problems;
+  std::size_t fix_count = 0;
+  std::vector<Problem> remaining_problems;
 };
-Corrected correct(Format format, std::string_view content, const Readers& readers = common_readers());
+FixResult apply_fixes(Format format, std::string_view content, const Parsers& parsers = default_parsers());
 
 }  // namespace cc::lint

@@ -14,16 +14,16 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-Readers named(std::initializer_list<std::string_view> names) {
-  Readers readers;
+Parsers named(std::initializer_list<std::string_view> names) {
+  Parsers parsers;
   for (const std::string_view name : names)
-    readers.push_back(*parse_reader(name));
-  return readers;
+    parsers.push_back(*resolve_parser(name));
+  return parsers;
 }
 
-std::vector<std::string> codes(Format format, std::string_view content, const Readers& readers = common_readers()) {
+std::vector<std::string> codes(Format format, std::string_view content, const Parsers& parsers = default_parsers()) {
   std::vector<std::string> out;
-  for (const Problem& problem : check(format, content, readers))
+  for (const Problem& problem : check(format, content, parsers))
     out.push_back(fmt::format("{}:{} {}", problem.line, problem.column, problem.code));
   return out;
 }
@@ -33,37 +33,37 @@ TEST(LintCheck, ReportsWhatEachParserReads) {
   ASSERT_EQ(problems.size(), 1);
   EXPECT_EQ(problems[0].line, 2);
   EXPECT_EQ(problems[0].column, 9);
-  std::vector<std::string> readings;
-  for (const Reading& reading : problems[0].readings)
-    readings.push_back(fmt::format("{}: {}", fmt::join(reading.readers, ", "), reading.reads));
-  EXPECT_THAT(readings,
+  std::vector<std::string> interpretations;
+  for (const Interpretation& interpretation : problems[0].interpretations)
+    interpretations.push_back(fmt::format("{}: {}", fmt::join(interpretation.parsers, ", "), interpretation.value));
+  EXPECT_THAT(interpretations,
               ElementsAre("Spring Boot, PyYAML, go-yaml: 420", "js-yaml 4, js-yaml 5: 644", "serde_yaml: \"0644\""));
 }
 
 TEST(LintCheck, SaysWhoReadsWhatAndWhatToDo) {
-  const auto said = [](std::string_view content, const Readers& readers) {
-    return check(Format::yaml, content, readers).at(0).message;
+  const auto lint_message = [](std::string_view content, const Parsers& parsers) {
+    return check(Format::yaml, content, parsers).at(0).message;
   };
-  const std::string quote_it = message_for(errors::FixQuoteString{});
-  EXPECT_EQ(said("a: NO\n", named({"spring-boot"})),
+  const std::string quote_it = english_message(errors::FixQuoteString{});
+  EXPECT_EQ(lint_message("a: NO\n", named({"spring-boot"})),
             fmt::format("{}. {}",
-                        message_for(errors::ParsersReadText{
+                        english_message(errors::ParsersReadText{
                             .parsers = "Spring Boot", .count = 1, .text = "NO", .value = "false"}),
                         quote_it));
   const ErrorValue both = errors::SeveralParsers{.others = "Spring Boot", .last = "PyYAML"};
   EXPECT_EQ(
-      said("a: NO\n", named({"spring-boot", "pyyaml", "go-yaml"})),
-      fmt::format("{}: {}; {}. {}", message_for(errors::LintAmbiguousValue{.text = "NO"}),
-                  message_for(errors::ParsersReadIt{.parsers = both, .count = 2, .value = "false"}),
-                  message_for(errors::ParsersReadIt{.parsers = "go-yaml", .count = 1, .value = "\"NO\""}), quote_it));
-  EXPECT_EQ(said("a:\t1\n", named({"pyyaml"})),
-            fmt::format("{}: {}. {}", message_for(errors::LintTabAfterColon{}),
-                        message_for(errors::ParsersRejectIt{.parsers = "PyYAML", .count = 1}),
-                        message_for(errors::FixUseSpace{})));
+      lint_message("a: NO\n", named({"spring-boot", "pyyaml", "go-yaml"})),
+      fmt::format("{}: {}; {}. {}", english_message(errors::LintAmbiguousValue{.text = "NO"}),
+                  english_message(errors::ParsersReadIt{.parsers = both, .count = 2, .value = "false"}),
+                  english_message(errors::ParsersReadIt{.parsers = "go-yaml", .count = 1, .value = "\"NO\""}), quote_it));
+  EXPECT_EQ(lint_message("a:\t1\n", named({"pyyaml"})),
+            fmt::format("{}: {}. {}", english_message(errors::LintTabAfterColon{}),
+                        english_message(errors::ParsersRejectIt{.parsers = "PyYAML", .count = 1}),
+                        english_message(errors::FixUseSpace{})));
 }
 
 TEST(LintCheck, ReportsProfileKeysThatSpringBootRefuses) {
-  const Readers boot = named({"spring-boot"});
+  const Parsers boot = named({"spring-boot"});
   EXPECT_THAT(codes(Format::yaml, "a: 1\n---\nspring:\n  profiles: dev\n", boot),
               ElementsAre("4:3 spring-old-profile-key"));
   EXPECT_THAT(codes(Format::properties, "a=1\nspring.profiles=dev\n"), ElementsAre("2:1 spring-old-profile-key"));
@@ -83,7 +83,7 @@ TEST(LintCheck, ReportsOnlyProblemsOfTheParsersOfAnApplication) {
 }
 
 TEST(LintCheck, ReportsAllChangedValuesForAGivenParser) {
-  const Readers spring = named({"spring-boot"});
+  const Parsers spring = named({"spring-boot"});
   EXPECT_THAT(codes(Format::yaml, "p: 0644\nq: 12:30\nr: NO\ns: 08:30\nt: 0x1F\n", spring),
               ElementsAre("1:4 yaml-leading-zero", "2:4 yaml-base-60", "3:4 yaml-yes-no"));
   EXPECT_THAT(codes(Format::yaml, "p:\n  /api/**: x\n  \"[/api]\": y\n  my_key-1: z\n", spring),
@@ -92,7 +92,7 @@ TEST(LintCheck, ReportsAllChangedValuesForAGivenParser) {
 }
 
 TEST(LintCheck, RefusesYamlThatOnlyOurParserAcceptsAndKeepsItReadable) {
-  for (const auto& [content, wanted] : std::initializer_list<std::pair<std::string_view, std::string>>{
+  for (const auto& [content, expected] : std::initializer_list<std::pair<std::string_view, std::string>>{
            {"text: \"it\\'s\"\n", "1:10 yaml-escape"},
            {"hosts:\n&all\n- a\n", "2:1 yaml-not-indented"},
            {"pool: &p\n!!map\n  size: 1\n", "2:1 yaml-not-indented"},
@@ -102,8 +102,8 @@ TEST(LintCheck, RefusesYamlThatOnlyOurParserAcceptsAndKeepsItReadable) {
            {"a: {b: : c}\n", "1:8 yaml-nested-on-line"},
            {"password: !x^y\n", "1:11 yaml-tag-name"},
            {"%TAG !a! tag:a,2026:\n--- !a!b\nc: 1\n--- !a!b\nc: 2\n", "4:5 yaml-tag-handle"}}) {
-    EXPECT_THAT(codes(Format::yaml, content), testing::Contains(wanted)) << content;
-    EXPECT_EQ(verdict_of(check(Format::yaml, content, named({"go-yaml"}))), Verdict::refuse) << content;
+    EXPECT_THAT(codes(Format::yaml, content), testing::Contains(expected)) << content;
+    EXPECT_EQ(compute_verdict(check(Format::yaml, content, named({"go-yaml"}))), Verdict::reject) << content;
     EXPECT_TRUE(check_format(Format::yaml, content)) << content;
   }
 }
@@ -113,7 +113,7 @@ TEST(LintCheck, AcceptsYamlThatLooksLikeAForbiddenStructure) {
        {"a: \"\\\\'\"\nb: '\\'\n", "hosts: &all\n- a\n", "hosts:\n  &all\n- a\n", "a: !!map\n  &k b:\n   c\n",
         "a: !!str\n&k b: 1\n", "- !\n- a\n", "a:\n|\n text\n", "? a\n: b: c\n", "?\n: b: c\n", "? a\n:\n b\n",
         "a: [b: c, {d: &e {f: g}}]\n", "a: [!b c,!d e]\n", "%TAG !a! tag:a,2026:\n# b\n\n--- !a!b\nc: 1\n", "? !a "})
-    EXPECT_NE(verdict_of(check(Format::yaml, content)), Verdict::refuse) << content;
+    EXPECT_NE(compute_verdict(check(Format::yaml, content)), Verdict::reject) << content;
 }
 
 TEST(LintCheck, KnowsVersionsOfParsers) {
@@ -128,9 +128,9 @@ TEST(LintCheck, KnowsVersionsOfParsers) {
 }
 
 TEST(LintCheck, RejectsAnUnknownParser) {
-  EXPECT_FALSE(parse_reader("spring"));
-  EXPECT_FALSE(parse_reader("spring-boot@new"));
-  EXPECT_EQ(parse_reader("js-yaml@4")->version, (Version{4, 3}));
+  EXPECT_FALSE(resolve_parser("spring"));
+  EXPECT_FALSE(resolve_parser("spring-boot@new"));
+  EXPECT_EQ(resolve_parser("js-yaml@4")->version, (ParserVersion{4, 3}));
 }
 
 TEST(LintCheck, ReportsOnlyTheErrorOfAnInvalidDocument) {
@@ -150,7 +150,7 @@ TEST(LintCheck, KeepsTabsInTextsWithATagOrAnIndentation) {
            "a:\n- b: !!str |2-\n        first\n    all:\n    \tmake\n  c: 1\n",
        }) {
     EXPECT_THAT(codes(Format::yaml, content), IsEmpty()) << content;
-    EXPECT_EQ(correct(Format::yaml, content).content, content);
+    EXPECT_EQ(apply_fixes(Format::yaml, content).content, content);
   }
   EXPECT_THAT(codes(Format::yaml, "a: |2\n    x\n  y\nb:\t1\n"), ElementsAre("4:3 yaml-tab-value"));
 }
@@ -206,28 +206,28 @@ TEST(LintCheck, FindsListsOfSpringBootThatDoNotBeginAtZero) {
 }
 
 TEST(LintCheck, CorrectsOnlyUnambiguousProblems) {
-  const Corrected yaml = correct(Format::yaml,
+  const FixResult yaml = apply_fixes(Format::yaml,
                                  "\xEF\xBB\xBF# 0o644\nmode: 0o644  # now\nday:\t2026-12-18\r\nat: 12:30:45\nurl: "
                                  "\"http:\\/\\/a \\ud83d\\ude00\"\n");
   EXPECT_EQ(yaml.content,
             "\xEF\xBB\xBF# 0o644\nmode: 420  # now\nday: \"2026-12-18\"\r\nat: \"12:30:45\"\nurl: \"http://a 😀\"\n");
-  EXPECT_EQ(yaml.changes, 7);
-  EXPECT_THAT(yaml.problems, IsEmpty());
-  EXPECT_EQ(correct(Format::json, "\xEF\xBB\xBF{ }").content, "{ }");
+  EXPECT_EQ(yaml.fix_count, 7);
+  EXPECT_THAT(yaml.remaining_problems, IsEmpty());
+  EXPECT_EQ(apply_fixes(Format::json, "\xEF\xBB\xBF{ }").content, "{ }");
 }
 
 TEST(LintCheck, ReportsMergeKeysAnchorsAndKeysForEachParser) {
   const auto reads = [](std::string_view content) {
     std::string all;
     for (const Problem& problem : check(Format::yaml, content)) {
-      for (const Reading& reading : problem.readings)
-        all += fmt::format("{}: {}; ", fmt::join(reading.readers, ", "), reading.reads);
+      for (const Interpretation& interpretation : problem.interpretations)
+        all += fmt::format("{}: {}; ", fmt::join(interpretation.parsers, ", "), interpretation.value);
     }
     return all;
   };
   EXPECT_EQ(reads("a: &ä 1\n"), "PyYAML, go-yaml, serde_yaml: refused; ");
   EXPECT_EQ(reads("a: &a:b 1\n"),
-            "Spring Boot, PyYAML, go-yaml, serde_yaml: " + message_for(errors::AsStartOfValue{}) + "; ");
+            "Spring Boot, PyYAML, go-yaml, serde_yaml: " + english_message(errors::AsStartOfValue{}) + "; ");
   EXPECT_EQ(reads("a: -.5\n"), "Spring Boot, go-yaml, js-yaml 5, serde_yaml: -0.5; PyYAML, js-yaml 4: \"-.5\"; ");
   EXPECT_THAT(reads("yes: 1\ntrue: 2\n"), testing::HasSubstr("Spring Boot: refused; PyYAML: the last one counts; "));
   EXPECT_EQ(reads("a:\t\n  b: 1\n"), "Spring Boot, PyYAML: refused; ");
@@ -246,7 +246,7 @@ TEST(LintCheck, FindsEachKindOfProblemAfterManyOthers) {
   const std::vector<Problem> problems = check(Format::yaml, content + "b: NO\nc:\n  <<: x\n");
   EXPECT_LT(problems.size(), 1100);
   EXPECT_THAT(problems, testing::Contains(testing::Field(&Problem::code, "yaml-yes-no")));
-  EXPECT_EQ(verdict_of(problems), Verdict::refuse);
+  EXPECT_EQ(compute_verdict(problems), Verdict::reject);
 }
 
 TEST(LintCheck, RecognisesVersionNumbers) {
@@ -257,33 +257,33 @@ TEST(LintCheck, RecognisesVersionNumbers) {
 }
 
 TEST(LintCheck, KnowsTheLatestVersionsOfParsers) {
-  EXPECT_EQ(newest_major("go-yaml"), 3);
-  EXPECT_EQ(newest_major("js-yaml"), 5);
-  EXPECT_EQ(newest_major("spring-boot"), 4);
+  EXPECT_EQ(latest_major_version("go-yaml"), 3);
+  EXPECT_EQ(latest_major_version("js-yaml"), 5);
+  EXPECT_EQ(latest_major_version("spring-boot"), 4);
 }
 
 TEST(LintCheck, KeepsAmbiguousValues) {
   for (const std::string_view content : {"a: NO\n", "a: 0644\n", "a: 1e3\n", "a: 1.10\n", "a: 12345678901234567890\n"})
-    EXPECT_EQ(correct(Format::yaml, content).content, content);
-  EXPECT_EQ(correct(Format::json, "[12345678901234567890]").changes, 0);
+    EXPECT_EQ(apply_fixes(Format::yaml, content).content, content);
+  EXPECT_EQ(apply_fixes(Format::json, "[12345678901234567890]").fix_count, 0);
 }
 
 TEST(LintCheck, KeepsADocumentThatWouldBecomeInvalid) {
   constexpr std::string_view kContent =
       "a: 1\n\xEF\xBB\xBF"
       "a: 2\n";
-  const Corrected corrected = correct(Format::yaml, kContent);
+  const FixResult corrected = apply_fixes(Format::yaml, kContent);
   EXPECT_EQ(corrected.content, kContent);
-  EXPECT_EQ(verdict_of(corrected.problems), Verdict::warn);
+  EXPECT_EQ(compute_verdict(corrected.remaining_problems), Verdict::warn);
 }
 
 TEST(LintCheck, CorrectsMoreProblemsThanItReportsAtOnce) {
   std::string content = "a:\n";
   for (int i = 0; i < 2500; ++i)
     content += "- 12:30\n";
-  const Corrected corrected = correct(Format::yaml, content);
-  EXPECT_EQ(corrected.changes, 2500);
-  EXPECT_THAT(corrected.problems, IsEmpty());
+  const FixResult corrected = apply_fixes(Format::yaml, content);
+  EXPECT_EQ(corrected.fix_count, 2500);
+  EXPECT_THAT(corrected.remaining_problems, IsEmpty());
 }
 
 TEST(LintCheck, KeysThatDifferOnlyInCaseAreReportedForNamedGoParsers) {
@@ -295,8 +295,8 @@ TEST(LintCheck, KeysThatDifferOnlyInCaseAreReportedForNamedGoParsers) {
   EXPECT_THAT(codes(Format::yaml, kYaml), IsEmpty());
 
   constexpr std::string_view kToml = "port = 1\nPort = 2\n[pool]\nsize = 1\n[Pool]\nSize = 2\n";
-  for (const std::string_view reader : {"go-toml", "go-toml-burntsushi"})
-    EXPECT_THAT(codes(Format::toml, kToml, named({reader})), ElementsAre("2:1 toml-case", "5:2 toml-case"));
+  for (const std::string_view parser : {"go-toml", "go-toml-burntsushi"})
+    EXPECT_THAT(codes(Format::toml, kToml, named({parser})), ElementsAre("2:1 toml-case", "5:2 toml-case"));
   EXPECT_THAT(codes(Format::toml, kToml, named({"tomllib"})), IsEmpty());
   EXPECT_THAT(codes(Format::toml, kToml), IsEmpty());
 }
@@ -304,8 +304,8 @@ TEST(LintCheck, KeysThatDifferOnlyInCaseAreReportedForNamedGoParsers) {
 // findings/properties-parent-key.sh
 TEST(LintCheck, PropertiesWithAValueAndKeysBelowItAreReportedForParsersThatLoseTheValue) {
   constexpr std::string_view kLevels = "log.level=info\nlog=x\nlogs=y\n#---\nlog.level.web=debug\n";
-  for (const std::string_view reader : {"typesafe-config", "jackson-properties"}) {
-    EXPECT_THAT(codes(Format::properties, kLevels, named({reader})),
+  for (const std::string_view parser : {"typesafe-config", "jackson-properties"}) {
+    EXPECT_THAT(codes(Format::properties, kLevels, named({parser})),
                 ElementsAre("1:1 properties-parent-key", "2:1 properties-parent-key"));
   }
   EXPECT_THAT(codes(Format::properties, "log.level=info\nlog.level.web=debug\n"), IsEmpty());

@@ -30,8 +30,8 @@ constexpr std::string_view kFlagdVariant = "flagd-variant";
 constexpr std::size_t kMaxFlagErrors = 100;
 constexpr std::size_t kMaxVariantsInMessage = 10;
 // References and aliases repeat parts of a document, so the work is limited by its size. A step is a node, or
-// kBytesOfFlagStep bytes of its text.
-constexpr std::size_t kLeastFlagSteps = 20'000, kFlagStepsPerByte = 2, kBytesOfFlagStep = 16;
+// kBytesPerFlagStep bytes of its text.
+constexpr std::size_t kMinFlagSteps = 20'000, kFlagStepsPerByte = 2, kBytesPerFlagStep = 16;
 
 using Words = std::vector<std::string_view>;
 
@@ -46,12 +46,12 @@ const Words kValueOperators = split(
     "if ?: and or var missing missing_some fractional cat substr merge map filter reduce set min max abs + - * / %",
     ' ');
 
-bool is_among(const Words& words, std::string_view word) {
+bool contains_word(const Words& words, std::string_view word) {
   return std::ranges::find(words, word) != words.end();
 }
 
 // Null if `map` is not a map, has no such key, or its value is null: flagd treats these alike.
-const TreeNode* member_named(const TreeNode& map, std::string_view name) {
+const TreeNode* find_member(const TreeNode& map, std::string_view name) {
   if (map.kind != TreeKind::map) return nullptr;
   for (const auto& [key, value] : map.items) {
     if (key->text == name) return value->kind == TreeKind::null ? nullptr : value.get();
@@ -71,13 +71,13 @@ bool is_boolean_node(const TreeNode& node) {
   return node.kind == TreeKind::value && (node.text == "true" || node.text == "false");
 }
 
-bool have_same_type(const TreeNode& one, const TreeNode& other) {
-  if (is_map_or_list(one)) return is_map_or_list(other);
-  return one.kind == other.kind && is_boolean_node(one) == is_boolean_node(other);
+bool have_same_type(const TreeNode& a, const TreeNode& b) {
+  if (is_map_or_list(a)) return is_map_or_list(b);
+  return a.kind == b.kind && is_boolean_node(a) == is_boolean_node(b);
 }
 
 // The operator of a rule such as {"var": "plan"}; empty for other nodes.
-std::string_view operator_of(const TreeNode& node) {
+std::string_view rule_operator(const TreeNode& node) {
   if (node.kind != TreeKind::map || node.items.size() != 1) return {};
   return node.items[0].first->text;
 }
@@ -108,41 +108,41 @@ bool is_flagd_weight(const TreeNode& node) {
 
 // Other tools also have `flags` with `variants`, but not with flagd's `state`.
 bool looks_like_flag(const TreeNode& node) {
-  const TreeNode* const state = member_named(node, "state");
-  if (state == nullptr || !has_members(member_named(node, "variants"))) return false;
-  return state->text == "ENABLED" || state->text == "DISABLED" || member_named(node, "defaultVariant") != nullptr;
+  const TreeNode* const state = find_member(node, "state");
+  if (state == nullptr || !has_members(find_member(node, "variants"))) return false;
+  return state->text == "ENABLED" || state->text == "DISABLED" || find_member(node, "defaultVariant") != nullptr;
 }
 
 bool is_flagd_document(const TreeNode& root) {
-  if (const TreeNode* const schema = member_named(root, "$schema");
+  if (const TreeNode* const schema = find_member(root, "$schema");
       schema != nullptr && schema->text.starts_with("https://flagd.dev/schema/"))
     return !schema->text.ends_with("/targeting.json");
-  const TreeNode* const flags = member_named(root, "flags");
+  const TreeNode* const flags = find_member(root, "flags");
   return flags != nullptr &&
          std::ranges::any_of(flags->items, [](const auto& item) { return looks_like_flag(*item.second); });
 }
 
-class FlagdLint {
+class FlagdLinter {
  public:
-  FlagdLint(Format format, Problems& problems)
+  FlagdLinter(Format format, ProblemCollector& problems)
       : format_(format),
         problems_(problems),
-        steps_left_(kLeastFlagSteps + kFlagStepsPerByte * problems.content().size()) {}
+        steps_left_(kMinFlagSteps + kFlagStepsPerByte * problems.content().size()) {}
 
   void check_document(const TreeNode& root) {
-    if (const TreeNode* const evaluators = member_named(root, "$evaluators")) read_evaluators(*evaluators);
-    check_metadata(member_named(root, "metadata"));
-    const TreeNode* const flags = member_named(root, "flags");
-    if (flags == nullptr || !is_map_or_list(*flags)) return refuse(flags ? *flags : root, errors::FlagdNoFlags{});
+    if (const TreeNode* const evaluators = find_member(root, "$evaluators")) read_evaluators(*evaluators);
+    check_metadata(find_member(root, "metadata"));
+    const TreeNode* const flags = find_member(root, "flags");
+    if (flags == nullptr || !is_map_or_list(*flags)) return reject(flags ? *flags : root, errors::FlagdNoFlags{});
     if (flags->kind == TreeKind::list) warn(kFlagdProviders, *flags, errors::FlagdFlagsInList{});
     for (const auto& [key, value] : flags->items) {
-      const TreeNode& flag = resolved(*value);
-      if (!spend(flag, 1 + flag.items.size())) return;
-      const TreeNode* const name = key ? key.get() : member_named(flag, "key");
+      const TreeNode& flag = resolve(*value);
+      if (!charge(flag, 1 + flag.items.size())) return;
+      const TreeNode* const name = key ? key.get() : find_member(flag, "key");
       if (name == nullptr || name->text.empty() || (!key && name->kind != TreeKind::text)) {
-        refuse(key ? *key : flag, errors::FlagdNoKey{});
+        reject(key ? *key : flag, errors::FlagdNoKey{});
       } else if (flag.kind != TreeKind::map) {
-        refuse(*name, errors::FlagdNotObject{.name = shortened(name->text)});
+        reject(*name, errors::FlagdNotObject{.name = abbreviate(name->text)});
       } else {
         check_flag(*name, flag, !key);
       }
@@ -156,69 +156,69 @@ class FlagdLint {
 
     std::vector<std::string> variants_for_message() const {
       std::vector<std::string> names;
-      for (const std::string_view each : variants | std::views::take(kMaxVariantsInMessage))
-        names.push_back(shortened(each));
+      for (const std::string_view variant : variants | std::views::take(kMaxVariantsInMessage))
+        names.push_back(abbreviate(variant));
       if (variants.size() > names.size()) names.emplace_back("…");
       return names;
     }
   };
 
   void read_evaluators(const TreeNode& evaluators) {
-    if (evaluators.kind != TreeKind::map) return refuse(evaluators, errors::FlagdNotObject{.name = "$evaluators"});
+    if (evaluators.kind != TreeKind::map) return reject(evaluators, errors::FlagdNotObject{.name = "$evaluators"});
     for (const auto& [name, rule] : evaluators.items) {
-      if (!spend(*name)) return;
+      if (!charge(*name)) return;
       evaluators_.emplace(name->text, rule.get());
       // flagd calls an evaluator empty if its JSON has fewer than three characters.
       const bool is_empty = rule->kind == TreeKind::value
                                 ? rule->text.size() < 3
                                 : rule->kind != TreeKind::null && rule->text.empty() && rule->items.empty();
-      if (is_empty) refuse(*name, errors::FlagdEmptyEvaluator{.name = shortened(name->text)});
+      if (is_empty) reject(*name, errors::FlagdEmptyEvaluator{.name = abbreviate(name->text)});
     }
   }
 
   // The evaluator if `node` is {"$ref": its name}, otherwise `node`. flagd replaces references anywhere in a document.
-  const TreeNode& resolved(const TreeNode& node) {
+  const TreeNode& resolve(const TreeNode& node) {
     // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): always a node of the document
-    if (operator_of(node) != "$ref") return node;
+    if (rule_operator(node) != "$ref") return node;
     const TreeNode& name = *node.items[0].second;
-    spend(name);
+    charge(name);
     const auto found = evaluators_.find(name.text);
     return found == evaluators_.end() ? node : *found->second;
   }
 
-  const TreeNode* resolved_member(const TreeNode& map, std::string_view name) {
-    const TreeNode* const member = member_named(map, name);
-    return member == nullptr ? nullptr : &resolved(*member);
+  const TreeNode* resolve_member(const TreeNode& map, std::string_view name) {
+    const TreeNode* const member = find_member(map, name);
+    return member == nullptr ? nullptr : &resolve(*member);
   }
 
   void check_metadata(const TreeNode* metadata) {
     if (metadata == nullptr || !checked_metadata_.insert(metadata).second) return;
-    if (metadata->kind != TreeKind::map) return refuse(*metadata, errors::FlagdNotObject{.name = "metadata"});
+    if (metadata->kind != TreeKind::map) return reject(*metadata, errors::FlagdNotObject{.name = "metadata"});
     for (const auto& [key, value] : metadata->items) {
-      if (!spend(*key)) return;
+      if (!charge(*key)) return;
       if (value->kind != TreeKind::text && value->kind != TreeKind::value)
-        warn(kFlagdProviders, *key, errors::FlagdMetadataValue{.name = shortened(key->text)});
+        warn(kFlagdProviders, *key, errors::FlagdMetadataValue{.name = abbreviate(key->text)});
     }
   }
 
   void check_flag(const TreeNode& name, const TreeNode& node, bool is_in_list) {
-    Flag flag{.name = shortened(name.text)};
+    Flag flag{.name = abbreviate(name.text)};
     for (const auto& [key, value] : node.items) {
-      if (is_among(kFlagMembers, key->text) || (is_in_list && key->text == "key")) continue;
+      if (contains_word(kFlagMembers, key->text) || (is_in_list && key->text == "key")) continue;
       if (!problems_.is_full(Severity::warning, kFlagdProviders))
-        warn(kFlagdProviders, *key, errors::FlagdUnknownMember{.flag = flag.name, .name = shortened(key->text)});
+        warn(kFlagdProviders, *key, errors::FlagdUnknownMember{.flag = flag.name, .name = abbreviate(key->text)});
     }
-    check_metadata(resolved_member(node, "metadata"));
-    const TreeNode* const state = resolved_member(node, "state");
+    check_metadata(resolve_member(node, "metadata"));
+    const TreeNode* const state = resolve_member(node, "state");
     const bool is_disabled = state != nullptr && state->text == "DISABLED";
     if (!is_disabled && (state == nullptr || state->text != "ENABLED"))
-      refuse(state ? *state : name, errors::FlagdWrongState{.flag = flag.name});
-    const TreeNode* const variants = resolved_member(node, "variants");
-    if (!has_members(variants)) return refuse(variants ? *variants : name, errors::FlagdNoVariants{.flag = flag.name});
+      reject(state ? *state : name, errors::FlagdWrongState{.flag = flag.name});
+    const TreeNode* const variants = resolve_member(node, "variants");
+    if (!has_members(variants)) return reject(variants ? *variants : name, errors::FlagdNoVariants{.flag = flag.name});
     if (!read_variants(*variants, flag)) return;
-    if (const TreeNode* const chosen = resolved_member(node, "defaultVariant")) check_default(*chosen, flag);
+    if (const TreeNode* const default_variant = resolve_member(node, "defaultVariant")) check_default(*default_variant, flag);
     // A flag with a broken rule can always be disabled: flagd does not evaluate it then.
-    if (const TreeNode* const targeting = member_named(node, "targeting"); targeting != nullptr && !is_disabled) {
+    if (const TreeNode* const targeting = find_member(node, "targeting"); targeting != nullptr && !is_disabled) {
       check_rule(*targeting, false);
       check_results(*targeting, flag, false);
     }
@@ -228,25 +228,25 @@ class FlagdLint {
   bool read_variants(const TreeNode& variants, Flag& flag) {
     const auto& [first_name, first] = variants.items.front();
     for (const auto& [name, value] : variants.items) {
-      if (!spend(*name)) return false;
+      if (!charge(*name)) return false;
       flag.variants.insert(name->text);
-      if (have_same_type(resolved(*first), resolved(*value))) continue;
-      refuse(*name, errors::FlagdMixedTypes{
-                        .one = shortened(first_name->text), .other = shortened(name->text), .flag = flag.name});
+      if (have_same_type(resolve(*first), resolve(*value))) continue;
+      reject(*name, errors::FlagdMixedTypes{
+                        .one = abbreviate(first_name->text), .other = abbreviate(name->text), .flag = flag.name});
     }
     return true;
   }
 
-  void check_default(const TreeNode& chosen, const Flag& flag) {
-    if (chosen.kind != TreeKind::text) return refuse(chosen, errors::FlagdDefaultNotText{.flag = flag.name});
-    if (!spend(chosen) || chosen.text.empty() || flag.variants.contains(chosen.text)) return;
-    refuse(chosen, errors::FlagdUnknownDefault{
-                       .name = shortened(chosen.text), .flag = flag.name, .names = flag.variants_for_message()});
+  void check_default(const TreeNode& default_variant, const Flag& flag) {
+    if (default_variant.kind != TreeKind::text) return reject(default_variant, errors::FlagdDefaultNotText{.flag = flag.name});
+    if (!charge(default_variant) || default_variant.text.empty() || flag.variants.contains(default_variant.text)) return;
+    reject(default_variant, errors::FlagdUnknownDefault{
+                       .name = abbreviate(default_variant.text), .flag = flag.name, .names = flag.variants_for_message()});
   }
 
   // Operators, their arguments and references. Each node is checked once.
   void check_rule(const TreeNode& node, bool is_in_evaluator) {
-    if (node.items.empty() || !checked_rules_.insert(&node).second || !spend(node, node.items.size())) return;
+    if (node.items.empty() || !checked_rules_.insert(&node).second || !charge(node, node.items.size())) return;
     if (node.kind == TreeKind::list) {
       for (const auto& item : node.items)
         check_rule(*item.second, is_in_evaluator);
@@ -255,13 +255,13 @@ class FlagdLint {
     if (node.items.size() > 1) return warn(kFlagdRule, node, errors::FlagdSeveralOperators{});
     const auto& [name, arguments] = node.items.front();
     if (name->text == "$ref") {
-      if (is_in_evaluator) return refuse(*name, errors::FlagdNestedReference{});
-      const TreeNode& evaluator = resolved(node);
-      if (&evaluator == &node) return refuse(*name, errors::FlagdUnknownReference{.name = shortened(arguments->text)});
+      if (is_in_evaluator) return reject(*name, errors::FlagdNestedReference{});
+      const TreeNode& evaluator = resolve(node);
+      if (&evaluator == &node) return reject(*name, errors::FlagdUnknownReference{.name = abbreviate(arguments->text)});
       return check_rule(evaluator, true);
     }
-    if (!is_among(kConditionOperators, name->text) && !is_among(kValueOperators, name->text))
-      return refuse(*name, errors::FlagdUnknownOperator{.name = shortened(name->text)});
+    if (!contains_word(kConditionOperators, name->text) && !contains_word(kValueOperators, name->text))
+      return reject(*name, errors::FlagdUnknownOperator{.name = abbreviate(name->text)});
     if (arguments->kind != TreeKind::map) check_arguments(*name, *arguments);
     check_rule(*arguments, is_in_evaluator);
   }
@@ -269,14 +269,14 @@ class FlagdLint {
   // With wrong arguments, flagd's own operators return null, and log nothing. Arguments that are rules are not known.
   void check_arguments(const TreeNode& name, const TreeNode& arguments) {
     const auto& items = arguments.items;
-    if (!spend(arguments, items.size())) return;
+    if (!charge(arguments, items.size())) return;
     if (name.text == "sem_ver") {
       const auto is_version = [this](const TreeNode& node) {
-        return node.kind != TreeKind::text || !spend(node) || is_flagd_version(node.text);
+        return node.kind != TreeKind::text || !charge(node) || is_flagd_version(node.text);
       };
       const bool is_valid =
           items.size() == 3 && is_version(*items[0].second) && is_version(*items[2].second) &&
-          (items[1].second->kind == TreeKind::map || is_among(kVersionComparisons, items[1].second->text));
+          (items[1].second->kind == TreeKind::map || contains_word(kVersionComparisons, items[1].second->text));
       if (!is_valid) warn(kFlagdRule, name, errors::FlagdSemVerArguments{.comparisons = kVersionComparisons});
     } else if (name.text == "starts_with" || name.text == "ends_with") {
       const auto is_text = [](const auto& item) {
@@ -289,7 +289,7 @@ class FlagdLint {
         const TreeNode& share = *item.second;
         if (share.kind != TreeKind::list) return share.kind == TreeKind::map;
         if (share.items.size() < 2) return share.items.size() == 1;
-        return !spend(*share.items[1].second) || is_flagd_weight(*share.items[1].second);
+        return !charge(*share.items[1].second) || is_flagd_weight(*share.items[1].second);
       };
       // The first argument may be the value by which users are divided.
       const bool has_input = !items.empty() && items[0].second->kind != TreeKind::list;
@@ -301,19 +301,19 @@ class FlagdLint {
 
   // The results that a rule can have, as far as they are written in it, must be variants of the flag.
   void check_results(const TreeNode& node, const Flag& flag, bool is_in_evaluator) {
-    if (!spend(node)) return;
+    if (!charge(node)) return;
     if (node.kind == TreeKind::text || node.kind == TreeKind::value) return check_result(node, node.text, flag);
     if (node.kind == TreeKind::list || node.items.size() > 1)
-      return refuse(node, errors::FlagdResultNotName{.flag = flag.name});
-    const std::string_view name = operator_of(node);
+      return reject(node, errors::FlagdResultNotName{.flag = flag.name});
+    const std::string_view name = rule_operator(node);
     if (name.empty()) return;
     const TreeNode& arguments = *node.items[0].second;
     const auto& items = arguments.items;
     if (name == "$ref") {
-      if (!is_in_evaluator) check_results(resolved(node), flag, true);
-    } else if (is_among(kConditionOperators, name)) {
+      if (!is_in_evaluator) check_results(resolve(node), flag, true);
+    } else if (contains_word(kConditionOperators, name)) {
       check_result(node, flag.variants.contains("true") ? "false" : "true", flag);
-    } else if (arguments.kind != TreeKind::list || !spend(arguments, items.size())) {
+    } else if (arguments.kind != TreeKind::list || !charge(arguments, items.size())) {
       return;
     } else if (name == "if" || name == "?:") {
       // condition, result, condition, result, …, and perhaps the result for all others
@@ -329,39 +329,39 @@ class FlagdLint {
     }
   }
 
-  void check_result(const TreeNode& at, std::string_view result, const Flag& flag) {
+  void check_result(const TreeNode& node, std::string_view result, const Flag& flag) {
     if (flag.variants.contains(result) || problems_.is_full(Severity::warning, kFlagdVariant)) return;
     warn(
-        kFlagdVariant, at,
-        errors::FlagdUnknownResult{.flag = flag.name, .name = shortened(result), .names = flag.variants_for_message()});
+        kFlagdVariant, node,
+        errors::FlagdUnknownResult{.flag = flag.name, .name = abbreviate(result), .names = flag.variants_for_message()});
   }
 
   // False if the check has stopped: the verdict is known, or the steps are used up.
-  bool spend(const TreeNode& node, std::size_t steps = 1) {
+  bool charge(const TreeNode& node, std::size_t steps = 1) {
     if (steps_left_ == 0 || errors_ >= kMaxFlagErrors) return false;
-    steps_left_ -= std::min(steps_left_, steps + node.text.size() / kBytesOfFlagStep);
+    steps_left_ -= std::min(steps_left_, steps + node.text.size() / kBytesPerFlagStep);
     if (steps_left_ == 0) warn(kFlagdUnchecked, node, errors::FlagdTooManyRepetitions{});
     return steps_left_ > 0;
   }
 
-  void refuse(const TreeNode& at, const Phrase& why) {
+  void reject(const TreeNode& node, const LocalizedMessage& reason) {
     ++errors_;
-    add(Severity::error, kFlagdError, at, why);
+    add(Severity::error, kFlagdError, node, reason);
   }
 
-  void warn(std::string_view code, const TreeNode& at, const Phrase& why) { add(Severity::warning, code, at, why); }
+  void warn(std::string_view code, const TreeNode& node, const LocalizedMessage& reason) { add(Severity::warning, code, node, reason); }
 
-  void add(Severity severity, std::string_view code, const TreeNode& at, const Phrase& why) {
+  void add(Severity severity, std::string_view code, const TreeNode& node, const LocalizedMessage& reason) {
     if (problems_.is_full(severity, code)) return;
     problems_.add({.severity = severity,
                    .code = code,
-                   .offset = offset_of(format_, problems_.content(), at.place),
-                   .message = sentence_of(why, ErrorLanguage::english),
-                   .phrase = why});
+                   .offset = node_offset(format_, problems_.content(), node.position),
+                   .message = format_message(reason, ErrorLanguage::english),
+                   .localized_message = reason});
   }
 
   const Format format_;
-  Problems& problems_;
+  ProblemCollector& problems_;
   std::size_t steps_left_, errors_ = 0;
   std::map<std::string_view, const TreeNode*> evaluators_;
   std::unordered_set<const TreeNode*> checked_rules_, checked_metadata_;
@@ -369,17 +369,17 @@ class FlagdLint {
 
 }  // namespace
 
-void lint_flagd(Format format, Problems& problems) {
+void lint_flagd(Format format, ProblemCollector& problems) {
   const std::string_view content = problems.content();
   // Most configs need no tree.
   if (!content.contains("flagd.dev") && !(content.contains("variants") && content.contains("flags"))) return;
   // flagd reads the first document, with go-yaml: `on` and `off` are texts.
-  static const Reader go_yaml = *parse_reader("go-yaml@3");
-  const DocumentTree tree = read_tree(format, content, [](std::string_view text, std::uint64_t place) {
-    return node_as_read_by(go_yaml, text, place);
+  static const Parser go_yaml = *resolve_parser("go-yaml@3");
+  const DocumentTree tree = parse_document_tree(format, content, [](std::string_view text, std::uint64_t position) {
+    return make_scalar_node(go_yaml, text, position);
   });
   if (tree.documents.empty() || !is_flagd_document(*tree.documents.front())) return;
-  FlagdLint(format, problems).check_document(*tree.documents.front());
+  FlagdLinter(format, problems).check_document(*tree.documents.front());
 }
 
 }  // namespace cc::lint

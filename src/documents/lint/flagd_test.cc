@@ -52,7 +52,7 @@ TEST(Flagd, StopsAfterAHundredErrors) {
 TEST(Flagd, ManyWarningsDoNotHideAnError) {
   std::string content = flagd_document(1500, R"("state": "ENABLED", "variants": {"a": 1}, "note": "")");
   content.replace(content.rfind("ENABLED"), 7, "enabled");
-  EXPECT_EQ(verdict_of(check(Format::json, content)), Verdict::refuse);
+  EXPECT_EQ(compute_verdict(check(Format::json, content)), Verdict::reject);
 }
 
 }  // namespace

@@ -7,20 +7,20 @@
 
 namespace cc::lint {
 
-Result<> lint_yaml(Problems& problems);
-void lint_properties(Problems& problems);
-void lint_json(Problems& problems);
-void lint_toml(Problems& problems);
-void lint_xml(Problems& problems);
+Result<> lint_yaml(ProblemCollector& problems);
+void lint_properties(ProblemCollector& problems);
+void lint_json(ProblemCollector& problems);
+void lint_toml(ProblemCollector& problems);
+void lint_xml(ProblemCollector& problems);
 
 // Keys in YAML and TOML that differ only in case. Only for Go parsers that are set for the application, because others
 // distinguish them.
-void lint_key_case(Format format, Problems& problems);
+void lint_key_case(Format format, ProblemCollector& problems);
 
 // The keys of YAML and properties that say for which profiles a document is.
-void lint_spring_profiles(Format format, Problems& problems);
+void lint_spring_profiles(Format format, ProblemCollector& problems);
 
 // JSON and YAML that is recognised as feature flags for flagd, whatever the parsers are.
-void lint_flagd(Format format, Problems& problems);
+void lint_flagd(Format format, ProblemCollector& problems);
 
 }  // namespace cc::lint

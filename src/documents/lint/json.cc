@@ -26,21 +26,21 @@ const Rule kJsonHuge{"json-huge-number",
                       {"javascript-json", errors::AsInfinity{}}}};
 const Rule kJsonCase{"json-case", errors::LintKeyCase{}, errors::FixKeepOne{}, {{"go-json", errors::AsSameField{}}}};
 
-void lint_number(Problems& problems, std::size_t at, std::string_view number) {
+void lint_number(ProblemCollector& problems, std::size_t pos, std::string_view number) {
   if (number.size() < 16 && !number.contains('e') && !number.contains('E')) return;
   const bool is_integer = number.find_first_of(".eE") == std::string_view::npos;
   const std::string text(number);
   const double value = std::strtod(text.c_str(), nullptr);
-  if (std::isinf(value)) return problems.add(kJsonHuge, at);
-  if (is_integer && std::abs(value) >= 9007199254740992.0) problems.add(kJsonInteger, at);
+  if (std::isinf(value)) return problems.add(kJsonHuge, pos);
+  if (is_integer && std::abs(value) >= 9007199254740992.0) problems.add(kJsonInteger, pos);
 }
 
-bool is_of_number(char c) {
-  return (c >= '0' && c <= '9') || c == '.' || c == '+' || c == '-' || lower(c) == 'e';
+bool is_number_char(char c) {
+  return (c >= '0' && c <= '9') || c == '.' || c == '+' || c == '-' || to_ascii_lower(c) == 'e';
 }
 
 // The position of the closing quotation mark.
-std::size_t end_of_string(std::string_view content, std::size_t begin) {
+std::size_t find_string_end(std::string_view content, std::size_t begin) {
   for (std::size_t end = content.find('"', begin);; end = content.find('"', end + 1)) {
     std::size_t backslashes = 0;
     while (content[end - backslashes - 1] == '\\')
@@ -56,27 +56,27 @@ struct JsonKey {
 };
 
 // FNV-1a. Letters beyond ASCII are hashed as they are.
-std::uint64_t hash_of_lower_case_ascii(std::string_view key) {
+std::uint64_t hash_lowercase_ascii(std::string_view key) {
   std::uint64_t hash = 0xCBF29CE484222325;
   for (const char c : key)
-    hash = (hash ^ static_cast<unsigned char>(lower(c))) * 0x100000001B3;
+    hash = (hash ^ static_cast<unsigned char>(to_ascii_lower(c))) * 0x100000001B3;
   return hash;
 }
 
-std::uint64_t hash_of_lower_case(std::string_view key) {
+std::uint64_t hash_lowercase(std::string_view key) {
   const bool is_ascii = std::ranges::all_of(key, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
-  if (!is_ascii) return hash_of_lower_case_ascii(to_lower_case(key));
-  return hash_of_lower_case_ascii(key);
+  if (!is_ascii) return hash_lowercase_ascii(to_unicode_lower(key));
+  return hash_lowercase_ascii(key);
 }
 
 }  // namespace
 
-void lint_json(Problems& problems) {
+void lint_json(ProblemCollector& problems) {
   const std::string_view content = problems.content();
   std::vector<JsonKey> keys;      // keys of all open objects
   std::vector<std::size_t> open;  // index of the first key of each open object or list
-  for (std::size_t at = 0; at < content.size(); ++at) {
-    const char c = content[at];
+  for (std::size_t pos = 0; pos < content.size(); ++pos) {
+    const char c = content[pos];
     if (c == ' ') continue;
     if (c == '{' || c == '[') {
       open.push_back(keys.size());
@@ -89,20 +89,20 @@ void lint_json(Problems& problems) {
       keys.erase(first, keys.end());
       open.pop_back();
     } else if (c == '"') {
-      const std::size_t begin = at + 1;
-      at = end_of_string(content, begin);
-      std::size_t next = at + 1;
+      const std::size_t begin = pos + 1;
+      pos = find_string_end(content, begin);
+      std::size_t next = pos + 1;
       while (next < content.size() && static_cast<unsigned char>(content[next]) <= ' ')
         ++next;
       if (next < content.size() && content[next] == ':') {
-        keys.push_back({hash_of_lower_case(content.substr(begin, at - begin)), begin - 1});
+        keys.push_back({hash_lowercase(content.substr(begin, pos - begin)), begin - 1});
       }
     } else if (c == '-' || (c >= '0' && c <= '9')) {
-      std::size_t end = at + 1;
-      while (end < content.size() && is_of_number(content[end]))
+      std::size_t end = pos + 1;
+      while (end < content.size() && is_number_char(content[end]))
         ++end;
-      lint_number(problems, at, content.substr(at, end - at));
-      at = end - 1;
+      lint_number(problems, pos, content.substr(pos, end - pos));
+      pos = end - 1;
     }
   }
 }

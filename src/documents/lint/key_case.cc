@@ -31,41 +31,41 @@ class KeyCaseFinder {
     std::vector<std::pair<std::string, std::uint64_t>> keys;           // in lower case, with their places
     for (const auto& [key, value] : node.items) {
       // Numbers, true and null are no texts. The tree has them in one form, so `NO` beside `no` is not found.
-      if (key != nullptr && key->kind == TreeKind::text) keys.emplace_back(to_lower_case(key->text), key->place);
+      if (key != nullptr && key->kind == TreeKind::text) keys.emplace_back(to_unicode_lower(key->text), key->position);
       visit(*value);
     }
     std::ranges::sort(keys);
     for (std::size_t i = 1; i < keys.size(); ++i) {
-      if (keys[i].first == keys[i - 1].first) places_.push_back(keys[i].second);
+      if (keys[i].first == keys[i - 1].first) positions_.push_back(keys[i].second);
     }
   }
 
   // Places as in TreeNode, in the order of the text. A key that is merged into several mappings has one.
   std::vector<std::uint64_t> take() {
-    std::ranges::sort(places_);
-    const auto repeated = std::ranges::unique(places_);
-    places_.erase(repeated.begin(), repeated.end());
-    return std::move(places_);
+    std::ranges::sort(positions_);
+    const auto repeated = std::ranges::unique(positions_);
+    positions_.erase(repeated.begin(), repeated.end());
+    return std::move(positions_);
   }
 
  private:
   std::unordered_set<const TreeNode*> visited_;
-  std::vector<std::uint64_t> places_;
+  std::vector<std::uint64_t> positions_;
 };
 
 }  // namespace
 
-void lint_key_case(Format format, Problems& problems) {
+void lint_key_case(Format format, ProblemCollector& problems) {
   const Rule& rule = format == Format::toml ? kTomlCase : kYamlCase;
-  if (std::ranges::none_of(problems.readers(), &Reader::is_named) || !problems.concerns(rule)) return;
-  const DocumentTree tree = read_tree(format, problems.content());
+  if (std::ranges::none_of(problems.parsers(), &Parser::is_explicit) || !problems.is_applicable(rule)) return;
+  const DocumentTree tree = parse_document_tree(format, problems.content());
   KeyCaseFinder finder;
   for (const TreePtr& document : tree.documents)
     finder.visit(*document);
-  std::vector<std::uint64_t> places = finder.take();
-  if (places.size() > kMaxCaseProblems) places.resize(kMaxCaseProblems);
-  for (const std::uint64_t place : places)
-    problems.add(rule, offset_of(format, problems.content(), place));
+  std::vector<std::uint64_t> positions = finder.take();
+  if (positions.size() > kMaxCaseProblems) positions.resize(kMaxCaseProblems);
+  for (const std::uint64_t position : positions)
+    problems.add(rule, node_offset(format, problems.content(), position));
 }
 
 }  // namespace cc::lint

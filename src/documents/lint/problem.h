@@ -16,19 +16,19 @@ namespace cc::lint {
 enum class Severity { note, warning, error };  // a note does not change the verdict; an error refuses the document
 std::string_view to_string(Severity severity) noexcept;
 
-struct Reading {
-  std::vector<std::string> readers;  // "Spring Boot"
-  std::string reads;                 // a literal, such as `420` or `"0644"`, or one of the words below
+struct Interpretation {
+  std::vector<std::string> parsers;  // "Spring Boot"
+  std::string value;                 // a literal, such as `420` or `"0644"`, or one of the words below
 };
 
 // The API sends these words, so they never change. Messages have a phrase for each (rule.cc).
-inline constexpr const char* kReadsRefused = "refused";
-inline constexpr const char* kReadsDate = "a date";
-inline constexpr const char* kReadsOtherDate = "another date";
-inline constexpr const char* kReadsLargeNumber = "a large number";
-inline constexpr const char* kReadsOctal = "octal";
-inline constexpr const char* kReadsEmpty = "empty";
-inline constexpr const char* kReadsSameKey = "the last one counts";
+inline constexpr const char* kParseRejected = "refused";
+inline constexpr const char* kParsedAsDate = "a date";
+inline constexpr const char* kParsedAsOtherDate = "another date";
+inline constexpr const char* kParsedAsLargeNumber = "a large number";
+inline constexpr const char* kParsedAsOctal = "octal";
+inline constexpr const char* kParsedAsEmpty = "empty";
+inline constexpr const char* kParsedAsDuplicateKey = "the last one counts";
 
 struct Replacement {
   std::size_t offset = 0, size = 0;  // in bytes of the content
@@ -40,22 +40,22 @@ struct Problem {
   std::string_view code;   // of the rule: "yaml-octal"
   std::size_t offset = 0;  // in bytes of the content
   std::string message;     // what is wrong, what each parser reads, and what to do
-  std::vector<Reading> readings{};
-  std::string write{};               // how to write it so that all parsers agree; may be empty
+  std::vector<Interpretation> interpretations{};
+  std::string suggestion{};               // how to write it so that all parsers agree; may be empty
   std::optional<Replacement> fix{};  // the same as a text change, if there is only one way
   std::size_t line = 1, column = 1;  // from 1, columns in code points
-  std::string text{};                // the line; shortened to the part around the column
-  std::optional<Phrase> phrase{};    // the message in any language
+  std::string line_text{};                // the line; shortened to the part around the column
+  std::optional<LocalizedMessage> localized_message{};    // the message in any language
 };
 
 // Code of a syntax error.
-inline constexpr std::string_view kSyntax = "syntax";
+inline constexpr std::string_view kSyntaxErrorCode = "syntax";
 
 // The message as a value of an error. It has a translation if the problem has a phrase.
-ErrorValue description(const Problem& problem);
+ErrorValue to_error_value(const Problem& problem);
 
 // "<message> (<remark>)"
-void add_remark(Problem& problem, const Phrase& remark);
+void add_remark(Problem& problem, const LocalizedMessage& remark);
 
 // {"severity","code","line","column","text","message","readings":[{"readers","reads"}],"write","fixable"}
 boost::json::object to_json(const Problem& problem);

@@ -11,7 +11,7 @@ namespace cc::lint {
 namespace {
 
 const Rule kNoKey{"properties-no-key", errors::LintNoKey{}, errors::FixAddKey{}, {{"spring-boot", errors::AsAbsent{}}}};
-const Rule kTrailingBlank{"properties-trailing-blank", errors::LintTrailingBlank{}, errors::FixRemoveOrEscapeSpace{}};
+const Rule kTrailingWhitespace{"properties-trailing-blank", errors::LintTrailingBlank{}, errors::FixRemoveOrEscapeSpace{}};
 const Rule kUrlKey{"properties-url-key", errors::LintUrlKey{}, errors::FixEscapeColon{}};
 const Rule kPath{"properties-path", errors::LintPath{}, errors::FixEscapeBackslash{}};
 const Rule kPathEnd{"properties-path-end", errors::LintPathEnd{}, errors::FixEscapeBackslash{}};
@@ -43,12 +43,12 @@ const Rule kParentKey{"properties-parent-key",
                       {{"typesafe-config", errors::AsNoValue{}}, {"jackson-properties", errors::AsNestedValue{}}}};
 // log and log[0]. Typesafe Config has no lists in properties.
 const Rule kListParent{
-    kParentKey.code, errors::LintListParent{}, kParentKey.write, {{"jackson-properties", errors::AsFirstItem{}}}};
+    kParentKey.code, errors::LintListParent{}, kParentKey.suggestion, {{"jackson-properties", errors::AsFirstItem{}}}};
 
 const Rule kListGap{
     "spring-list-gap", errors::LintListGap{}, errors::FixCloseGap{}, {{"spring-boot", errors::AsInvalidList{}}}};
 
-constexpr std::uint64_t kHashOfNothing = 0xCBF29CE484222325;
+constexpr std::uint64_t kFnvOffsetBasis = 0xCBF29CE484222325;
 
 bool is_blank(char c) {
   return c == ' ' || c == '\t' || c == '\f';
@@ -60,46 +60,46 @@ bool ends_key(char c) {
 
 class PropertiesLinter {
  public:
-  explicit PropertiesLinter(Problems& problems)
+  explicit PropertiesLinter(ProblemCollector& problems)
       : problems_(problems),
         content_(problems.content()),
-        is_named_(std::ranges::any_of(problems.readers(), &Reader::is_named)),
-        reads_tree_(problems.concerns(kParentKey)),
+        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_explicit)),
+        reads_tree_(problems.is_applicable(kParentKey)),
         has_cr_(content_.contains('\r')),
         is_ascii_(std::ranges::all_of(content_, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {}
 
   void run() {
-    while (at_ < content_.size()) {
-      const std::size_t line = at_;
+    while (pos_ < content_.size()) {
+      const std::size_t line = pos_;
       const std::size_t first = std::min(content_.find_first_not_of(" \t\f", line), content_.size());
       const std::size_t end = line_end(first);
       if (first == end) {
         after_comment_ = false;
       } else if (content_[first] == '#' || content_[first] == '!') {
-        comment(line, first, end);
+        check_comment(line, first, end);
       } else {
-        property(first);
+        check_property(first);
         after_comment_ = false;
         continue;
       }
-      at_ = after_line(end);
+      pos_ = after_line(end);
     }
-    find_repeated();
-    find_parents();
+    check_duplicates();
+    check_parent_keys();
   }
 
  private:
-  void find_repeated() {
+  void check_duplicates() {
     std::ranges::sort(keys_);
     for (std::size_t i = 1; i < keys_.size(); ++i) {
       if (keys_[i].first == keys_[i - 1].first) problems_.add(kRepeated, keys_[i].second);
     }
     keys_.clear();
-    find_gaps();
+    check_index_gaps();
   }
 
   // Values of keys that are also the beginning of others: log and log.level. #--- is a comment for these parsers.
-  void find_parents() {
+  void check_parent_keys() {
     std::ranges::sort(parents_);
     std::ranges::sort(lists_);
     for (const Key& key : values_) {
@@ -112,7 +112,7 @@ class PropertiesLinter {
   }
 
   // Missing indexes: p[0] and p[2], or only p[1]. Larger gaps are keys of a Map: status[404].
-  void find_gaps() {
+  void check_index_gaps() {
     std::ranges::sort(items_);
     for (std::size_t i = 0; i < items_.size(); ++i) {
       const bool is_first = i == 0 || items_[i - 1].list != items_[i].list;
@@ -122,12 +122,12 @@ class PropertiesLinter {
     items_.clear();
   }
 
-  std::size_t line_end(std::size_t at) const {
-    return std::min(has_cr_ ? content_.find_first_of("\r\n", at) : content_.find('\n', at), content_.size());
+  std::size_t line_end(std::size_t pos) const {
+    return std::min(has_cr_ ? content_.find_first_of("\r\n", pos) : content_.find('\n', pos), content_.size());
   }
   std::size_t after_line(std::size_t end) const { return end + (content_.substr(end).starts_with("\r\n") ? 2 : 1); }
 
-  void comment(std::size_t line, std::size_t first, std::size_t end) {
+  void check_comment(std::size_t line, std::size_t first, std::size_t end) {
     const std::string_view text = content_.substr(first + 1, end - first - 1);
     const bool was_after_comment = std::exchange(after_comment_, true);
     if (first != line || !text.starts_with("---") || text.starts_with("----")) return;
@@ -137,12 +137,12 @@ class PropertiesLinter {
       problems_.add(kNoSeparator, first);
     } else {
       problems_.add(kDocuments, first);
-      find_repeated();
+      check_duplicates();
     }
   }
 
   // A property with its continuation lines.
-  void property(std::size_t start) {
+  void check_property(std::size_t start) {
     std::size_t separator = start;
     while (separator < content_.size() && !ends_key(content_[separator]))
       separator += content_[separator] == '\\' ? 2 : 1;
@@ -159,26 +159,26 @@ class PropertiesLinter {
         ++value;
     }
     if (key.ends_with("[]")) problems_.add(kBrackets, start);
-    if (is_named_) lint_spring_key(problems_, key, start);
-    remember(key, start);
-    lines(start, value);
+    if (has_explicit_parsers_) lint_spring_key(problems_, key, start);
+    record_key(key, start);
+    check_lines(start, value);
   }
 
-  void remember(std::string_view key, std::size_t start) {
-    std::uint64_t hash = kHashOfNothing;  // of the key up to `at`, so that a key with many parts takes one pass
-    for (std::size_t at = 0; at < key.size(); ++at) {
+  void record_key(std::string_view key, std::size_t start) {
+    std::uint64_t hash = kFnvOffsetBasis;  // of the key up to `pos`, so that a key with many parts takes one pass
+    for (std::size_t pos = 0; pos < key.size(); ++pos) {
       // log\.level is log.level.
-      if (key[at] == '\\' && at + 1 < key.size() && !std::string_view("tnrfu").contains(key[at + 1])) ++at;
-      if (key[at] == '[') remember_item(hash, key.substr(at + 1), start);
-      if (key[at] == '.' && reads_tree_) parents_.push_back(hash);
-      hash = (hash ^ static_cast<unsigned char>(key[at])) * 0x100000001B3;
+      if (key[pos] == '\\' && pos + 1 < key.size() && !std::string_view("tnrfu").contains(key[pos + 1])) ++pos;
+      if (key[pos] == '[') record_item(hash, key.substr(pos + 1), start);
+      if (key[pos] == '.' && reads_tree_) parents_.push_back(hash);
+      hash = (hash ^ static_cast<unsigned char>(key[pos])) * 0x100000001B3;
     }
     keys_.emplace_back(hash, start);
     if (reads_tree_) values_.emplace_back(hash, start);
   }
 
   // `index`: the key after the opening bracket.
-  void remember_item(std::uint64_t list, std::string_view index, std::size_t start) {
+  void record_item(std::uint64_t list, std::string_view index, std::size_t start) {
     std::uint32_t number = 0;
     const char* const end = index.data() + index.size();
     const auto [last, error] = std::from_chars(index.data(), index.data() + index.size(), number);
@@ -187,7 +187,7 @@ class PropertiesLinter {
     if (reads_tree_) lists_.push_back(list);
   }
 
-  void lines(std::size_t start, std::size_t value) {
+  void check_lines(std::size_t start, std::size_t value) {
     const std::string_view rest = content_.substr(value);
     const bool is_path = rest.size() > 3 && std::isalpha(static_cast<unsigned char>(rest[0])) != 0 &&
                          rest.substr(1, 2) == ":\\" && rest[3] != '\\';
@@ -203,15 +203,15 @@ class PropertiesLinter {
       if (!is_first && text.starts_with('#')) problems_.add(kCommentInside, line);
       const std::size_t last = text.find_last_not_of('\\');
       const std::size_t backslashes = text.size() - (last == std::string_view::npos ? 0 : last + 1);
-      at_ = after_line(end);
-      if (backslashes % 2 == 1 && at_ < content_.size()) {
-        if (is_path && is_first) return go_on_from_path(end);
-        line = std::min(content_.find_first_not_of(" \t\f", at_), content_.size());
+      pos_ = after_line(end);
+      if (backslashes % 2 == 1 && pos_ < content_.size()) {
+        if (is_path && is_first) return report_path_continuation(end);
+        line = std::min(content_.find_first_not_of(" \t\f", pos_), content_.size());
         continue;
       }
       if (!text.empty() && is_blank(text.back()) && end > value && !text.ends_with("\\ ")) {
-        const std::size_t blanks = line + text.find_last_not_of(" \t\f") + 1;
-        problems_.add(kTrailingBlank, blanks);
+        const std::size_t whitespace_start = line + text.find_last_not_of(" \t\f") + 1;
+        problems_.add(kTrailingWhitespace, whitespace_start);
       }
       if (is_path && is_first) {
         const std::string_view path = content_.substr(value, end - value);
@@ -224,15 +224,15 @@ class PropertiesLinter {
     }
   }
 
-  void go_on_from_path(std::size_t end) {
+  void report_path_continuation(std::size_t end) {
     problems_.add(kPathEnd, end - 1);
-    at_ = after_line(line_end(at_));
+    pos_ = after_line(line_end(pos_));
   }
 
-  Problems& problems_;
+  ProblemCollector& problems_;
   std::string_view content_;
-  bool is_named_, reads_tree_, has_cr_, is_ascii_;
-  std::size_t at_ = 0;
+  bool has_explicit_parsers_, reads_tree_, has_cr_, is_ascii_;
+  std::size_t pos_ = 0;
   bool after_comment_ = false;
   using Key = std::pair<std::uint64_t, std::size_t>;  // hash, offset
   std::vector<Key> keys_;                             // of this document
@@ -250,7 +250,7 @@ class PropertiesLinter {
 
 }  // namespace
 
-void lint_properties(Problems& problems) {
+void lint_properties(ProblemCollector& problems) {
   PropertiesLinter(problems).run();
 }
 

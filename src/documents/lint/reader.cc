@@ -11,17 +11,17 @@ namespace {
 
 // With those that are checked only when they are named. Libraries that read properties as a tree lose values in many
 // files that are correct for all others.
-const Readers& known_readers() {
-  static const Readers all = [] {
-    Readers known = common_readers();
+const Parsers& known_parsers() {
+  static const Parsers parsers = [] {
+    Parsers known = default_parsers();
     known.push_back({"typesafe-config", "Typesafe Config", {1, 4}, {Format::properties}});
     known.push_back({"jackson-properties", "Jackson", {2, 21}, {Format::properties}});
     return known;
   }();
-  return all;
+  return parsers;
 }
 
-std::optional<int> version_number(std::string_view text) {
+std::optional<int> parse_version_number(std::string_view text) {
   int number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
@@ -31,9 +31,9 @@ std::optional<int> version_number(std::string_view text) {
 }  // namespace
 
 // The newest versions whose behaviour was tested.
-const Readers& common_readers() {
+const Parsers& default_parsers() {
   using enum Format;
-  static const Readers all = {
+  static const Parsers parsers = {
       {"spring-boot", "Spring Boot", {3, 5}, {yaml, properties}},
       {"pyyaml", "PyYAML", {6, 0}, {yaml}},
       {"go-yaml", "go-yaml", {3, 0}, {yaml}},
@@ -55,58 +55,58 @@ const Readers& common_readers() {
       {"tomlplusplus", "toml++", {3, 3}, {toml}},
       {"smol-toml", "smol-toml", {1, 9}, {toml}},
   };
-  return all;
+  return parsers;
 }
 
-Result<Reader> parse_reader(std::string_view text) {
-  const std::size_t at = text.find('@');
-  const std::string_view name = text.substr(0, at);
+Result<Parser> resolve_parser(std::string_view spec) {
+  const std::size_t pos = spec.find('@');
+  const std::string_view name = spec.substr(0, pos);
   std::set<std::string_view> names;
-  const Reader* newest = nullptr;
-  for (const Reader& reader : known_readers()) {
-    names.insert(reader.name);
-    if (reader.name == name) newest = &reader;
+  const Parser* latest = nullptr;
+  for (const Parser& parser : known_parsers()) {
+    names.insert(parser.name);
+    if (parser.name == name) latest = &parser;
   }
-  if (newest == nullptr) {
+  if (latest == nullptr) {
     return fail(errors::ReaderUnknown{.name = name, .names = names});
   }
-  Reader reader = *newest;
-  reader.is_named = true;
-  if (at == std::string_view::npos) return reader;
-  const std::string_view version = text.substr(at + 1);
+  Parser parser = *latest;
+  parser.is_explicit = true;
+  if (pos == std::string_view::npos) return parser;
+  const std::string_view version = spec.substr(pos + 1);
   const std::size_t dot = version.find('.');
-  const std::optional<int> major = version_number(version.substr(0, dot));
+  const std::optional<int> major = parse_version_number(version.substr(0, dot));
   std::optional<int> minor;
   if (dot != std::string_view::npos)
-    minor = version_number(version.substr(dot + 1, version.find('.', dot + 1) - dot - 1));
+    minor = parse_version_number(version.substr(dot + 1, version.find('.', dot + 1) - dot - 1));
   if (!major || (dot != std::string_view::npos && !minor)) {
     return fail(errors::ReaderVersionInvalid{.version = version, .name = name});
   }
-  for (const Reader& each : known_readers()) {
-    if (each.name == name && each.version.major == *major) {
-      reader = each;
-      reader.is_named = true;
+  for (const Parser& candidate : known_parsers()) {
+    if (candidate.name == name && candidate.version.major == *major) {
+      parser = candidate;
+      parser.is_explicit = true;
     }
   }
   // For an unknown major version without a minor one, assume the last minor version.
-  reader.version = {*major, minor.value_or(reader.version.major == *major ? reader.version.minor : 999)};
-  return reader;
+  parser.version = {*major, minor.value_or(parser.version.major == *major ? parser.version.minor : 999)};
+  return parser;
 }
 
-int newest_major(std::string_view name) {
-  int newest = name == "spring-boot" ? 4 : 0;  // 3.5 is the usual one
-  for (const Reader& reader : known_readers()) {
-    if (reader.name == name) newest = std::max(newest, reader.version.major);
+int latest_major_version(std::string_view parser_name) {
+  int latest = parser_name == "spring-boot" ? 4 : 0;  // 3.5 is the usual one
+  for (const Parser& parser : known_parsers()) {
+    if (parser.name == parser_name) latest = std::max(latest, parser.version.major);
   }
-  return newest;
+  return latest;
 }
 
-Readers readers_of(Format format, const Readers& all) {
-  Readers some;
-  std::ranges::copy_if(all, std::back_inserter(some), [&](const Reader& reader) {
-    return std::ranges::find(reader.formats, format) != reader.formats.end();
+Parsers filter_parsers(Format format, const Parsers& parsers) {
+  Parsers matching;
+  std::ranges::copy_if(parsers, std::back_inserter(matching), [&](const Parser& parser) {
+    return std::ranges::find(parser.formats, format) != parser.formats.end();
   });
-  return some;
+  return matching;
 }
 
 }  // namespace cc::lint

@@ -11,30 +11,30 @@
 
 namespace cc::lint {
 
-struct Version {
+struct ParserVersion {
   int major = 0, minor = 0;
-  auto operator<=>(const Version&) const = default;
+  auto operator<=>(const ParserVersion&) const = default;
 };
 
-struct Reader {
-  std::string_view name, title;  // "spring-boot", "Spring Boot"
-  Version version;
+struct Parser {
+  std::string_view name, display_name;  // "spring-boot", "Spring Boot"
+  ParserVersion version;
   std::vector<Format> formats;
-  bool is_named = false;  // set for an application, which enables more warnings
+  bool is_explicit = false;  // set for an application, which enables more warnings
 };
-using Readers = std::vector<Reader>;
+using Parsers = std::vector<Parser>;
 
 // The parsers to check for when an application has none set.
-const Readers& common_readers();
+const Parsers& default_parsers();
 
 // "spring-boot", "spring-boot@3.5", "js-yaml@4"; also parsers that are not common. The default is the newest known
 // version, or the newest known minor version. invalid_argument lists the known names.
-Result<Reader> parse_reader(std::string_view text);
+Result<Parser> resolve_parser(std::string_view spec);
 
 // The newest major version whose behaviour was tested. Later ones are treated like it.
-int newest_major(std::string_view name);
+int latest_major_version(std::string_view parser_name);
 
-// Those parsers of `all` that read this format.
-Readers readers_of(Format format, const Readers& all);
+// Those parsers of `parsers` that read this format.
+Parsers filter_parsers(Format format, const Parsers& parsers);
 
 }  // namespace cc::lint

@@ -15,43 +15,43 @@ namespace {
 // limits memory; more than a person reads
 constexpr std::size_t kMaxProblems = 1000;
 
-bool is_about(const Exception& exception, const Reader& reader) {
-  return exception.reader == reader.name && reader.version >= exception.since && reader.version < exception.before;
+bool applies_to(const ParserQuirk& quirk, const Parser& parser) {
+  return quirk.parser == parser.name && parser.version >= quirk.since_version && parser.version < quirk.before_version;
 }
 
 // nullopt for a literal.
-std::optional<Phrase> phrase_of_word(std::string_view reads) {
-  if (reads == kReadsDate) return errors::AsDate{};
-  if (reads == kReadsOtherDate) return errors::AsOtherDate{};
-  if (reads == kReadsLargeNumber) return errors::AsLargeNumber{};
-  if (reads == kReadsOctal) return errors::AsOctal{};
-  if (reads == kReadsEmpty) return errors::AsEmpty{};
-  if (reads == kReadsSameKey) return errors::AsSameKey{};
+std::optional<LocalizedMessage> describe_special_value(std::string_view value) {
+  if (value == kParsedAsDate) return errors::AsDate{};
+  if (value == kParsedAsOtherDate) return errors::AsOtherDate{};
+  if (value == kParsedAsLargeNumber) return errors::AsLargeNumber{};
+  if (value == kParsedAsOctal) return errors::AsOctal{};
+  if (value == kParsedAsEmpty) return errors::AsEmpty{};
+  if (value == kParsedAsDuplicateKey) return errors::AsSameKey{};
   return std::nullopt;
 }
 
-ErrorValue parsers_of(const Reading& reading) {
-  const std::span<const std::string> all = reading.readers;
-  if (all.size() == 1) return all.front();
-  return errors::SeveralParsers{.others = all.first(all.size() - 1), .last = all.back()};
+ErrorValue format_parser_names(const Interpretation& interpretation) {
+  const std::span<const std::string> names = interpretation.parsers;
+  if (names.size() == 1) return names.front();
+  return errors::SeveralParsers{.others = names.first(names.size() - 1), .last = names.back()};
 }
 
-Phrase clause_of(const Reading& reading, const std::optional<Phrase>& treated_as) {
-  const ErrorValue parsers = parsers_of(reading);
-  const std::size_t count = reading.readers.size();
+LocalizedMessage format_clause(const Interpretation& interpretation, const std::optional<LocalizedMessage>& treated_as) {
+  const ErrorValue parsers = format_parser_names(interpretation);
+  const std::size_t count = interpretation.parsers.size();
   if (treated_as) return errors::ParsersTreatIt{.parsers = parsers, .count = count, .what = *treated_as};
-  if (reading.reads == kReadsRefused) return errors::ParsersRejectIt{.parsers = parsers, .count = count};
-  return errors::ParsersReadIt{.parsers = parsers, .count = count, .value = shortened(reading.reads)};
+  if (interpretation.value == kParseRejected) return errors::ParsersRejectIt{.parsers = parsers, .count = count};
+  return errors::ParsersReadIt{.parsers = parsers, .count = count, .value = abbreviate(interpretation.value)};
 }
 
 // `treated_as`: one for each reading.
-Phrase with_clauses(const Phrase& what, const std::vector<Reading>& readings,
-                    const std::vector<std::optional<Phrase>>& treated_as) {
-  if (readings.empty()) return what;
-  Phrase all = clause_of(readings[0], treated_as[0]);
-  for (std::size_t i = 1; i < readings.size(); ++i)
-    all = errors::SeveralReadings{.others = all, .last = clause_of(readings[i], treated_as[i])};
-  return errors::ProblemWithReadings{.problem = what, .readings = all};
+LocalizedMessage append_clauses(const LocalizedMessage& summary, const std::vector<Interpretation>& interpretations,
+                    const std::vector<std::optional<LocalizedMessage>>& treated_as) {
+  if (interpretations.empty()) return summary;
+  LocalizedMessage clauses = format_clause(interpretations[0], treated_as[0]);
+  for (std::size_t i = 1; i < interpretations.size(); ++i)
+    clauses = errors::SeveralReadings{.others = clauses, .last = format_clause(interpretations[i], treated_as[i])};
+  return errors::ProblemWithReadings{.problem = summary, .readings = clauses};
 }
 
 }  // namespace
@@ -68,109 +68,109 @@ std::string_view to_string(Severity severity) noexcept {
   return "error";
 }
 
-ErrorValue description(const Problem& problem) {
-  return problem.phrase ? ErrorValue(*problem.phrase) : ErrorValue(problem.message);
+ErrorValue to_error_value(const Problem& problem) {
+  return problem.localized_message ? ErrorValue(*problem.localized_message) : ErrorValue(problem.message);
 }
 
-void add_remark(Problem& problem, const Phrase& remark) {
-  problem.message += fmt::format(" ({})", sentence_of(remark, ErrorLanguage::english));
-  if (problem.phrase) problem.phrase = errors::ProblemWithRemark{.problem = *problem.phrase, .remark = remark};
+void add_remark(Problem& problem, const LocalizedMessage& remark) {
+  problem.message += fmt::format(" ({})", format_message(remark, ErrorLanguage::english));
+  if (problem.localized_message) problem.localized_message = errors::ProblemWithRemark{.problem = *problem.localized_message, .remark = remark};
 }
 
 boost::json::object to_json(const Problem& problem) {
-  boost::json::array readings;
-  for (const Reading& reading : problem.readings) {
-    readings.push_back(
-        boost::json::object{{"readers", boost::json::value_from(reading.readers)}, {"reads", reading.reads}});
+  boost::json::array interpretations;
+  for (const Interpretation& interpretation : problem.interpretations) {
+    interpretations.push_back(
+        boost::json::object{{"readers", boost::json::value_from(interpretation.parsers)}, {"reads", interpretation.value}});
   }
   return {{"severity", to_string(problem.severity)},
           {"code", problem.code},
           {"line", problem.line},
           {"column", problem.column},
-          {"text", printable(problem.text)},
+          {"text", escape_unprintable(problem.line_text)},
           {"message", problem.message},
-          {"readings", std::move(readings)},
-          {"write", problem.write},
+          {"readings", std::move(interpretations)},
+          {"write", problem.suggestion},
           {"fixable", problem.fix.has_value()}};
 }
 
-std::string shortened(std::string_view text) {
-  constexpr std::size_t kLongest = 80;
-  return text.size() <= kLongest ? std::string(text) : printable(text, kLongest);
+std::string abbreviate(std::string_view text) {
+  constexpr std::size_t kMaxBytes = 80;
+  return text.size() <= kMaxBytes ? std::string(text) : escape_unprintable(text, kMaxBytes);
 }
 
-Phrase with_readings(const Phrase& what, const std::vector<Reading>& readings) {
-  std::vector<std::optional<Phrase>> treated_as;
-  treated_as.reserve(readings.size());
-  for (const Reading& reading : readings)
-    treated_as.push_back(phrase_of_word(reading.reads));
-  return with_clauses(what, readings, treated_as);
+LocalizedMessage append_interpretations(const LocalizedMessage& summary, const std::vector<Interpretation>& interpretations) {
+  std::vector<std::optional<LocalizedMessage>> treated_as;
+  treated_as.reserve(interpretations.size());
+  for (const Interpretation& interpretation : interpretations)
+    treated_as.push_back(describe_special_value(interpretation.value));
+  return append_clauses(summary, interpretations, treated_as);
 }
 
-std::optional<Phrase> read_as_literal(std::string_view text, const Reading& reading) {
-  if (reading.reads == kReadsRefused || phrase_of_word(reading.reads)) return std::nullopt;
-  return errors::ParsersReadText{.parsers = parsers_of(reading),
-                                 .count = reading.readers.size(),
-                                 .text = shortened(text),
-                                 .value = shortened(reading.reads)};
+std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text, const Interpretation& interpretation) {
+  if (interpretation.value == kParseRejected || describe_special_value(interpretation.value)) return std::nullopt;
+  return errors::ParsersReadText{.parsers = format_parser_names(interpretation),
+                                 .count = interpretation.parsers.size(),
+                                 .text = abbreviate(text),
+                                 .value = abbreviate(interpretation.value)};
 }
 
-Problem explained(Problem problem, const Phrase& what, const Phrase& write) {
-  Phrase whole = errors::ProblemWithFix{.problem = what, .fix = write};
-  problem.message = sentence_of(whole, ErrorLanguage::english);
-  problem.write = sentence_of(write, ErrorLanguage::english);
-  problem.phrase = std::move(whole);
+Problem with_message(Problem problem, const LocalizedMessage& summary, const LocalizedMessage& suggestion) {
+  LocalizedMessage message = errors::ProblemWithFix{.problem = summary, .fix = suggestion};
+  problem.message = format_message(message, ErrorLanguage::english);
+  problem.suggestion = format_message(suggestion, ErrorLanguage::english);
+  problem.localized_message = std::move(message);
   return problem;
 }
 
-void Problems::add(Problem problem) {
+void ProblemCollector::add(Problem problem) {
   if (is_full(problem.severity, problem.code)) return;
-  for (Reading& reading : problem.readings)
-    reading.reads = shortened(reading.reads);
-  keep(std::move(problem));
+  for (Interpretation& interpretation : problem.interpretations)
+    interpretation.value = abbreviate(interpretation.value);
+  store(std::move(problem));
 }
 
-void Problems::keep(Problem problem) {
+void ProblemCollector::store(Problem problem) {
   kinds_.emplace(problem.severity, problem.code);
-  found_.push_back(std::move(problem));
+  problems_.push_back(std::move(problem));
 }
 
-bool Problems::is_full(Severity severity, std::string_view code) const {
-  return found_.size() >= kMaxProblems && kinds_.contains({severity, code});
+bool ProblemCollector::is_full(Severity severity, std::string_view code) const {
+  return problems_.size() >= kMaxProblems && kinds_.contains({severity, code});
 }
 
-bool Problems::concerns(const Rule& rule) const {
-  return std::ranges::any_of(readers_, [&](const Reader& reader) {
-    return std::ranges::any_of(rule.exceptions,
-                               [&](const Exception& exception) { return is_about(exception, reader); });
+bool ProblemCollector::is_applicable(const Rule& rule) const {
+  return std::ranges::any_of(parsers_, [&](const Parser& parser) {
+    return std::ranges::any_of(rule.quirks,
+                               [&](const ParserQuirk& quirk) { return applies_to(quirk, parser); });
   });
 }
 
-void Problems::add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix) {
+void ProblemCollector::add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix) {
   if (is_full(rule.severity, rule.code)) return;
-  std::vector<Reading> readings;
-  std::vector<std::optional<Phrase>> treated_as;
-  for (const Reader& reader : readers_) {
-    for (const Exception& exception : rule.exceptions) {
-      if (!is_about(exception, reader)) continue;
-      std::string reads = exception.reads ? sentence_of(*exception.reads, ErrorLanguage::english) : kReadsRefused;
-      const auto same = std::ranges::find(readings, reads, &Reading::reads);
-      if (same == readings.end()) {
-        readings.push_back({{std::string(reader.title)}, std::move(reads)});
-        treated_as.push_back(exception.reads);
+  std::vector<Interpretation> interpretations;
+  std::vector<std::optional<LocalizedMessage>> treated_as;
+  for (const Parser& parser : parsers_) {
+    for (const ParserQuirk& quirk : rule.quirks) {
+      if (!applies_to(quirk, parser)) continue;
+      std::string value = quirk.parsed_as ? format_message(*quirk.parsed_as, ErrorLanguage::english) : kParseRejected;
+      const auto it = std::ranges::find(interpretations, value, &Interpretation::value);
+      if (it == interpretations.end()) {
+        interpretations.push_back({{std::string(parser.display_name)}, std::move(value)});
+        treated_as.push_back(quirk.parsed_as);
       } else {
-        same->readers.emplace_back(reader.title);
+        it->parsers.emplace_back(parser.display_name);
       }
     }
   }
-  if (readings.empty() && !rule.exceptions.empty()) return;
-  const Phrase what = with_clauses(rule.message, readings, treated_as);
-  keep(explained({.severity = rule.severity,
+  if (interpretations.empty() && !rule.quirks.empty()) return;
+  const LocalizedMessage summary = append_clauses(rule.message, interpretations, treated_as);
+  store(with_message({.severity = rule.severity,
                   .code = rule.code,
                   .offset = offset,
-                  .readings = std::move(readings),
+                  .interpretations = std::move(interpretations),
                   .fix = std::move(fix)},
-                 what, rule.write));
+                 summary, rule.suggestion));
 }
 
 }  // namespace cc::lint

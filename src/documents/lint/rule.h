@@ -18,39 +18,39 @@ namespace cc::lint {
 
 inline constexpr std::nullopt_t kRejected = std::nullopt;
 
-struct Exception {
-  std::string_view reader;
-  std::optional<Phrase> reads = kRejected;  // what the parser treats it as
-  Version since{}, before{9999, 0};
+struct ParserQuirk {
+  std::string_view parser;
+  std::optional<LocalizedMessage> parsed_as = kRejected;  // what the parser treats it as
+  ParserVersion since_version{}, before_version{9999, 0};
 };
 
 struct Rule {
   std::string_view code;
-  Phrase message;                       // the problem, in a few words
-  Phrase write;                         // what to do
-  std::vector<Exception> exceptions{};  // empty: all parsers refuse it or read it differently than intended
+  LocalizedMessage message;                       // the problem, in a few words
+  LocalizedMessage suggestion;                         // what to do
+  std::vector<ParserQuirk> quirks{};  // empty: all parsers refuse it or read it differently than intended
   Severity severity = Severity::warning;
 };
 
 // Shortens text of the document for a message: at most 80 bytes, with "…" at the end.
-std::string shortened(std::string_view text);
+std::string abbreviate(std::string_view text);
 
 // "<what>: PyYAML reads it as 420; serde_yaml rejects it"
-Phrase with_readings(const Phrase& what, const std::vector<Reading>& readings);
+LocalizedMessage append_interpretations(const LocalizedMessage& summary, const std::vector<Interpretation>& interpretations);
 
 // "Spring Boot reads NO as false". nullopt if the parsers reject the text, or read something that has no literal.
-std::optional<Phrase> read_as_literal(std::string_view text, const Reading& reading);
+std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text, const Interpretation& interpretation);
 
 // Fills in message, phrase and write: "<what>. <write>".
-Problem explained(Problem problem, const Phrase& what, const Phrase& write);
+Problem with_message(Problem problem, const LocalizedMessage& summary, const LocalizedMessage& suggestion);
 
 // Collects the problems found so far; a rule is reported once for each position.
-class Problems {
+class ProblemCollector {
  public:
-  Problems(std::string_view content, Readers readers) : content_(content), readers_(std::move(readers)) {}
+  ProblemCollector(std::string_view content, Parsers parsers) : content_(content), parsers_(std::move(parsers)) {}
 
   std::string_view content() const { return content_; }
-  const Readers& readers() const { return readers_; }
+  const Parsers& parsers() const { return parsers_; }
 
   // Ignored when none of the parsers is among the rule's exceptions.
   void add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix = {});
@@ -60,35 +60,35 @@ class Problems {
   bool is_full(Severity severity, std::string_view code) const;
 
   // Whether one of the parsers is among the rule's exceptions.
-  bool concerns(const Rule& rule) const;
+  bool is_applicable(const Rule& rule) const;
 
   // Groups parsers by what they read.
-  template <class Read>
-  std::vector<Reading> readings(const Read& read) const {
-    std::vector<Reading> all;
-    for (const Reader& reader : readers_) {
-      std::string reads = read(reader);
-      if (reads.empty()) continue;
-      const auto same = std::ranges::find(all, reads, &Reading::reads);
-      if (same == all.end()) {
-        all.push_back({{std::string(reader.title)}, std::move(reads)});
+  template <class Interpret>
+  std::vector<Interpretation> group_interpretations(const Interpret& interpret) const {
+    std::vector<Interpretation> groups;
+    for (const Parser& parser : parsers_) {
+      std::string value = interpret(parser);
+      if (value.empty()) continue;
+      const auto it = std::ranges::find(groups, value, &Interpretation::value);
+      if (it == groups.end()) {
+        groups.push_back({{std::string(parser.display_name)}, std::move(value)});
       } else {
-        same->readers.emplace_back(reader.title);
+        it->parsers.emplace_back(parser.display_name);
       }
     }
-    return all;
+    return groups;
   }
 
-  void keep_for(const KnownTool& tool) { tool.remove_what_it_reads(found_, readers_.size()); }
-  std::vector<Problem> take() { return std::move(found_); }
+  void filter_for_tool(const ToolDetector& tool) { tool.remove_irrelevant_problems(problems_, parsers_.size()); }
+  std::vector<Problem> take() { return std::move(problems_); }
 
  private:
-  void keep(Problem problem);
+  void store(Problem problem);
 
   std::string_view content_;
-  Readers readers_;
-  std::vector<Problem> found_;
-  std::set<std::pair<Severity, std::string_view>> kinds_;  // of `found_`
+  Parsers parsers_;
+  std::vector<Problem> problems_;
+  std::set<std::pair<Severity, std::string_view>> kinds_;  // of `problems_`
 };
 
 }  // namespace cc::lint

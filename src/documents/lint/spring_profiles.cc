@@ -25,7 +25,7 @@ const Rule kProfileInclude{
 constexpr std::size_t kMaxProfileProblems = 100;  // each position can take a pass over the text
 
 struct ProfileKey {
-  std::uint64_t place = 0;
+  std::uint64_t position = 0;
   const TreeNode* value = nullptr;
 };
 
@@ -33,7 +33,7 @@ struct ProfileKey {
 std::optional<ProfileKey> find_profile_key(const TreeNode& map, std::string_view path) {
   if (map.kind != TreeKind::map) return std::nullopt;
   for (const auto& [key, value] : map.items) {
-    if (key->text == path && value->kind != TreeKind::map) return ProfileKey{key->place, value.get()};
+    if (key->text == path && value->kind != TreeKind::map) return ProfileKey{key->position, value.get()};
     if (!path.starts_with(key->text) || !path.substr(key->text.size()).starts_with('.')) continue;
     if (auto found = find_profile_key(*value, path.substr(key->text.size() + 1))) return found;
   }
@@ -45,7 +45,7 @@ bool are_profile_expressions(const TreeNode& value) {
   const auto add = [&document](std::string_view list) {
     if (trim(list).empty()) return;
     for (const std::string_view expression : split(list, ','))
-      document.on_profile.emplace_back(expression);
+      document.profile_expressions.emplace_back(expression);
   };
   add(value.text);
   for (const auto& item : value.items)
@@ -55,14 +55,14 @@ bool are_profile_expressions(const TreeNode& value) {
 
 }  // namespace
 
-void lint_spring_profiles(Format format, Problems& problems) {
+void lint_spring_profiles(Format format, ProblemCollector& problems) {
   const std::string_view content = problems.content();
-  if (!content.contains("spring") || !content.contains("profile") || !problems.concerns(kProfileInclude)) return;
+  if (!content.contains("spring") || !content.contains("profile") || !problems.is_applicable(kProfileInclude)) return;
   std::size_t count = 0;
   const auto add = [&](const Rule& rule, const ProfileKey& key) {
-    if (++count <= kMaxProfileProblems) problems.add(rule, offset_of(format, content, key.place));
+    if (++count <= kMaxProfileProblems) problems.add(rule, node_offset(format, content, key.position));
   };
-  for (const TreePtr& document : read_tree(format, content).documents) {
+  for (const TreePtr& document : parse_document_tree(format, content).documents) {
     const auto old = find_profile_key(*document, "spring.profiles");
     if (old) add(kOldProfileKey, *old);
     const auto condition = old ? old : find_profile_key(*document, "spring.config.activate.on-profile");

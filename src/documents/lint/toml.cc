@@ -34,25 +34,25 @@ bool is_time_without_seconds(std::string_view value) {
 }
 
 // A trailing comma in an inline table.
-bool is_last_comma(std::string_view content, std::size_t at) {
-  while (at < content.size()) {
-    at = std::min(content.find_first_not_of(" \t\r\n", at), content.size());
-    if (!content.substr(at).starts_with('#')) break;
-    at = content.find('\n', at);
+bool is_last_comma(std::string_view content, std::size_t pos) {
+  while (pos < content.size()) {
+    pos = std::min(content.find_first_not_of(" \t\r\n", pos), content.size());
+    if (!content.substr(pos).starts_with('#')) break;
+    pos = content.find('\n', pos);
   }
-  return content.substr(std::min(at, content.size())).starts_with('}');
+  return content.substr(std::min(pos, content.size())).starts_with('}');
 }
 
 }  // namespace
 
-void lint_toml(Problems& problems) {
+void lint_toml(ProblemCollector& problems) {
   const std::string_view content = problems.content();
   std::string open;  // brackets
-  for (std::size_t at = 0; at < content.size(); ++at) {
-    const char c = content[at];
-    const char before = at == 0 ? '\n' : content[at - 1];
-    if (open.ends_with('{') && (c == '\n' || (c == ',' && is_last_comma(content, at + 1)))) {
-      problems.add(kToml11, at);
+  for (std::size_t pos = 0; pos < content.size(); ++pos) {
+    const char c = content[pos];
+    const char before = pos == 0 ? '\n' : content[pos - 1];
+    if (open.ends_with('{') && (c == '\n' || (c == ',' && is_last_comma(content, pos + 1)))) {
+      problems.add(kToml11, pos);
       open.back() = '(';  // report it only once
     }
     if (c == '[' || c == '{') {
@@ -61,32 +61,32 @@ void lint_toml(Problems& problems) {
       open.pop_back();
     } else if (c == '#') {
       // continue with the line end
-      at = std::min(content.find('\n', at), content.size()) - 1;
+      pos = std::min(content.find('\n', pos), content.size()) - 1;
     } else if (c == '"' || c == '\'') {
-      const std::string_view rest = content.substr(at);
+      const std::string_view rest = content.substr(pos);
       const bool is_long = rest.starts_with("\"\"\"") || rest.starts_with("'''");
       const std::string_view end = rest.substr(0, is_long ? 3 : 1);
-      const std::size_t begin = at;
-      for (at += end.size(); at < content.size() && !content.substr(at).starts_with(end); ++at) {
-        if (c != '"' || content[at] != '\\') continue;
-        ++at;
-        if (at < content.size() && (content[at] == 'e' || content[at] == 'x')) problems.add(kToml11, at - 1);
+      const std::size_t begin = pos;
+      for (pos += end.size(); pos < content.size() && !content.substr(pos).starts_with(end); ++pos) {
+        if (c != '"' || content[pos] != '\\') continue;
+        ++pos;
+        if (pos < content.size() && (content[pos] == 'e' || content[pos] == 'x')) problems.add(kToml11, pos - 1);
       }
-      at = std::min(at, content.size());
-      if (is_long && content.substr(begin, at - begin).contains("\r\n")) problems.add(kTomlLineEnd, begin);
-      at += end.size() - 1;
-      while (is_long && at + 1 < content.size() && content[at + 1] == c)
-        ++at;
+      pos = std::min(pos, content.size());
+      if (is_long && content.substr(begin, pos - begin).contains("\r\n")) problems.add(kTomlLineEnd, begin);
+      pos += end.size() - 1;
+      while (is_long && pos + 1 < content.size() && content[pos + 1] == c)
+        ++pos;
     } else if (c >= '0' && c <= '9' && std::string_view(" \t\n=,[-+").contains(before)) {
-      const std::size_t end = std::min(content.find_first_of(" \t\r\n,]}#=", at), content.size());
-      if (is_time_without_seconds(content.substr(at, end - at))) problems.add(kToml11, at);
-      std::string number(content.substr(at, end - at));
+      const std::size_t end = std::min(content.find_first_of(" \t\r\n,]}#=", pos), content.size());
+      if (is_time_without_seconds(content.substr(pos, end - pos))) problems.add(kToml11, pos);
+      std::string number(content.substr(pos, end - pos));
       std::erase(number, '_');
       std::int64_t value = 0;
       const auto [last, error] = std::from_chars(number.data(), number.data() + number.size(), value);
       if (error == std::errc() && last == number.data() + number.size() && value > 9007199254740991)
-        problems.add(kTomlInteger, at);
-      at = end - 1;
+        problems.add(kTomlInteger, pos);
+      pos = end - 1;
     }
   }
 }

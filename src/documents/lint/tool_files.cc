@@ -6,15 +6,15 @@
 namespace cc::lint {
 namespace {
 
-struct Word {
+struct MarkerKey {
   std::string_view text;
   std::size_t level;
   bool is_in_list = false;  // the document is a list
 };
 
 struct Tool {
-  Word first, second;
-  std::string_view reader;    // title of the parser
+  MarkerKey first, second;
+  std::string_view parser;    // title of the parser
   bool is_go_yaml_2 = false;  // a fork of go-yaml 2
 };
 
@@ -34,55 +34,55 @@ constexpr std::array kTools = {
 };
 static_assert(2 * kTools.size() <= 32);  // bits of seen_
 
-constexpr std::uint32_t bits_of(std::size_t tool) {
+constexpr std::uint32_t tool_mask(std::size_t tool) {
   return std::uint32_t{3} << (2 * tool);
 }
 
-bool is_for(std::size_t tool, std::uint32_t seen) {
-  return (seen & bits_of(tool)) == bits_of(tool);
+bool is_detected(std::size_t tool, std::uint32_t seen) {
+  return (seen & tool_mask(tool)) == tool_mask(tool);
 }
 
 }  // namespace
 
-void KnownTool::key(std::string_view text, std::size_t level, bool is_in_list) noexcept {
-  const auto is = [&](const Word& word) {
+void ToolDetector::on_key(std::string_view text, std::size_t level, bool is_in_list) noexcept {
+  const auto matches = [&](const MarkerKey& word) {
     return word.level == level && word.is_in_list == is_in_list && word.text == text;
   };
   for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (is(kTools[i].first)) seen_ |= std::uint32_t{1} << (2 * i);
-    if (is(kTools[i].second)) seen_ |= std::uint32_t{2} << (2 * i);
+    if (matches(kTools[i].first)) seen_ |= std::uint32_t{1} << (2 * i);
+    if (matches(kTools[i].second)) seen_ |= std::uint32_t{2} << (2 * i);
   }
 }
 
-bool KnownTool::takes_documents() const noexcept {
+bool ToolDetector::supports_multiple_documents() const noexcept {
   for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (is_for(i, seen_)) return true;
-  }
-  return false;
-}
-
-bool KnownTool::reads_letters() const noexcept {
-  for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (kTools[i].is_go_yaml_2 && is_for(i, seen_)) return true;
+    if (is_detected(i, seen_)) return true;
   }
   return false;
 }
 
-void KnownTool::remove_what_it_reads(std::vector<Problem>& problems, std::size_t all_readers) const {
+bool ToolDetector::parses_y_n_as_boolean() const noexcept {
   for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (!is_for(i, seen_)) continue;
+    if (kTools[i].is_go_yaml_2 && is_detected(i, seen_)) return true;
+  }
+  return false;
+}
+
+void ToolDetector::remove_irrelevant_problems(std::vector<Problem>& problems, std::size_t parser_count) const {
+  for (std::size_t i = 0; i < kTools.size(); ++i) {
+    if (!is_detected(i, seen_)) continue;
     std::erase_if(problems, [&](const Problem& problem) {
-      if (problem.severity == Severity::error || problem.readings.empty() ||
+      if (problem.severity == Severity::error || problem.interpretations.empty() ||
           (kTools[i].is_go_yaml_2 && (problem.code == "yaml-yes-no" || problem.code == "yaml-merge-key")))
         return false;
       std::size_t count = 0;
-      const Reading* own = nullptr;
-      for (const Reading& reading : problem.readings) {
-        count += reading.readers.size();
-        if (std::ranges::find(reading.readers, kTools[i].reader) != reading.readers.end()) own = &reading;
+      const Interpretation* tool_interpretation = nullptr;
+      for (const Interpretation& interpretation : problem.interpretations) {
+        count += interpretation.parsers.size();
+        if (std::ranges::find(interpretation.parsers, kTools[i].parser) != interpretation.parsers.end()) tool_interpretation = &interpretation;
       }
       // When the readings of all parsers are listed, the tool's own is the intended one.
-      return own == nullptr || (count == all_readers && own->reads != kReadsRefused);
+      return tool_interpretation == nullptr || (count == parser_count && tool_interpretation->value != kParseRejected);
     });
     return;
   }

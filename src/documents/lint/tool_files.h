@@ -12,19 +12,19 @@
 namespace cc::lint {
 
 // Recognises the tool by keys of the document.
-class KnownTool {
+class ToolDetector {
  public:
   // `level`: 1 for top-level keys, 2 for keys of their values or of list items, …
-  void key(std::string_view text, std::size_t level, bool is_in_list) noexcept;
+  void on_key(std::string_view text, std::size_t level, bool is_in_list) noexcept;
 
   // Whether the tool uses files with several documents.
-  bool takes_documents() const noexcept;
+  bool supports_multiple_documents() const noexcept;
 
   // Whether the parser reads y as true, as that of Kubernetes and Helm does.
-  bool reads_letters() const noexcept;
+  bool parses_y_n_as_boolean() const noexcept;
 
   // Removes problems that do not affect the tool's own parser.
-  void remove_what_it_reads(std::vector<Problem>& problems, std::size_t all_readers) const;
+  void remove_irrelevant_problems(std::vector<Problem>& problems, std::size_t parser_count) const;
 
  private:
   std::uint32_t seen_ = 0;  // a bit for each word

@@ -16,10 +16,10 @@ TEST(WarningCodes, IncludeAllCodesOfTheCases) {
   std::ifstream file(source_path("tests/data/readers/cases.json"));
   const std::string text{std::istreambuf_iterator<char>(file), {}};
   std::size_t seen = 0;
-  for (const boost::json::value& each : boost::json::parse(text).as_array()) {
-    const boost::json::object& one = each.as_object();
-    const Format format = *parse_format(std::string_view(one.at("format").as_string()));
-    for (const Problem& problem : check(format, std::string_view(one.at("content").as_string()))) {
+  for (const boost::json::value& item : boost::json::parse(text).as_array()) {
+    const boost::json::object& test_case = item.as_object();
+    const Format format = *parse_format(std::string_view(test_case.at("format").as_string()));
+    for (const Problem& problem : check(format, std::string_view(test_case.at("content").as_string()))) {
       if (problem.severity != Severity::warning) continue;
       ++seen;
       EXPECT_TRUE(std::ranges::binary_search(warning_codes(), problem.code)) << problem.code;
@@ -29,13 +29,13 @@ TEST(WarningCodes, IncludeAllCodesOfTheCases) {
 }
 
 TEST(WarningCodes, IncludeCodesForGivenParsers) {
-  const auto code = [](Format format, std::string_view content, std::string_view reader) {
-    return check(format, content, {*parse_reader(reader)}).at(0).code;
+  const auto code = [](Format format, std::string_view content, std::string_view parser) {
+    return check(format, content, {*resolve_parser(parser)}).at(0).code;
   };
-  for (const std::string_view each :
+  for (const std::string_view item :
        {code(Format::yaml, "a: 1\nA: 2\n", "go-yaml"), code(Format::toml, "a = 1\nA = 2\n", "go-toml"),
         code(Format::properties, "a=1\na.b=2\n", "typesafe-config")})
-    EXPECT_TRUE(std::ranges::binary_search(warning_codes(), each)) << each;
+    EXPECT_TRUE(std::ranges::binary_search(warning_codes(), item)) << item;
 }
 
 }  // namespace

@@ -20,9 +20,9 @@ enum class Integers { any, double_only, float_above_64, refused_above_64 };
 enum class Exponents { any, with_dot_and_sign };
 enum class Dates { none, two_digits, any_digits };
 
-struct Scalars {
-  std::string_view reader;
-  Version since;  // first version with this behaviour, until the `since` of the parser's next line
+struct ScalarRules {
+  std::string_view parser;
+  ParserVersion since;  // first version with this behaviour, until the `since` of the parser's next line
   bool yes_no;    // NO is false
   Octal octal;
   bool o_prefix, signed_prefix, b_prefix;
@@ -39,25 +39,25 @@ struct Scalars {
 // One line for each version of a parser that reads scalars differently than the version before. Determined by running
 // them.
 // clang-format off
-constexpr std::array kScalars = {
-    Scalars{"spring-boot", {0, 0}, true, Octal::eight, false, true, true, true, true, Exponents::any, true, true, Integers::any, Dates::none},
-    Scalars{"pyyaml", {0, 0}, true, Octal::eight, false, true, true, true, true, Exponents::with_dot_and_sign, true, false, Integers::any, Dates::two_digits},
-    Scalars{"go-yaml", {0, 0}, true, Octal::eight_or_float, true, true, true, true, false, Exponents::any, false, true, Integers::float_above_64, Dates::none, true},
-    Scalars{"go-yaml", {3, 0}, false, Octal::eight_or_float, true, true, true, true, false, Exponents::any, false, true, Integers::float_above_64, Dates::any_digits},
-    Scalars{"js-yaml", {0, 0}, false, Octal::decimal, true, true, true, true, false, Exponents::any, true, false, Integers::double_only, Dates::two_digits},
-    Scalars{"js-yaml", {4, 2}, false, Octal::decimal, true, true, true, false, false, Exponents::any, false, false, Integers::double_only, Dates::two_digits},
-    Scalars{"js-yaml", {5, 0}, false, Octal::decimal, true, false, false, false, false, Exponents::any, false, true, Integers::double_only, Dates::none},
-    Scalars{"serde_yaml", {0, 0}, false, Octal::text, true, true, true, false, false, Exponents::any, false, true, Integers::refused_above_64, Dates::none},
+constexpr std::array kScalarRules = {
+    ScalarRules{"spring-boot", {0, 0}, true, Octal::eight, false, true, true, true, true, Exponents::any, true, true, Integers::any, Dates::none},
+    ScalarRules{"pyyaml", {0, 0}, true, Octal::eight, false, true, true, true, true, Exponents::with_dot_and_sign, true, false, Integers::any, Dates::two_digits},
+    ScalarRules{"go-yaml", {0, 0}, true, Octal::eight_or_float, true, true, true, true, false, Exponents::any, false, true, Integers::float_above_64, Dates::none, true},
+    ScalarRules{"go-yaml", {3, 0}, false, Octal::eight_or_float, true, true, true, true, false, Exponents::any, false, true, Integers::float_above_64, Dates::any_digits},
+    ScalarRules{"js-yaml", {0, 0}, false, Octal::decimal, true, true, true, true, false, Exponents::any, true, false, Integers::double_only, Dates::two_digits},
+    ScalarRules{"js-yaml", {4, 2}, false, Octal::decimal, true, true, true, false, false, Exponents::any, false, false, Integers::double_only, Dates::two_digits},
+    ScalarRules{"js-yaml", {5, 0}, false, Octal::decimal, true, false, false, false, false, Exponents::any, false, true, Integers::double_only, Dates::none},
+    ScalarRules{"serde_yaml", {0, 0}, false, Octal::text, true, true, true, false, false, Exponents::any, false, true, Integers::refused_above_64, Dates::none},
 };
 // clang-format on
 
 // Null for a parser of another format.
-const Scalars* scalars_of(const Reader& reader) {
-  const Scalars* scalars = nullptr;
-  for (const Scalars& line : kScalars) {
-    if (line.reader == reader.name && reader.version >= line.since) scalars = &line;
+const ScalarRules* find_scalar_rules(const Parser& parser) {
+  const ScalarRules* rules = nullptr;
+  for (const ScalarRules& line : kScalarRules) {
+    if (line.parser == parser.name && parser.version >= line.since) rules = &line;
   }
-  return scalars;
+  return rules;
 }
 
 constexpr std::string_view kDigits = "0123456789";
@@ -84,44 +84,44 @@ double to_double(std::string_view digits) {
 }
 
 // `digits` in decimal.
-std::string as_integer(const Scalars& scalars, bool is_negative, std::string_view digits) {
+std::string as_integer(const ScalarRules& rules, bool is_negative, std::string_view digits) {
   digits.remove_prefix(std::min(digits.find_first_not_of('0'), digits.size() - 1));
   if (digits == "0") return "0";
   const std::string_view sign = is_negative ? "-" : "";
   std::uint64_t value = 0;
   const bool fits = std::from_chars(digits.data(), digits.data() + digits.size(), value).ec == std::errc();
-  if (!fits && scalars.integers == Integers::refused_above_64) return kReadsRefused;
-  if (scalars.integers == Integers::double_only || (!fits && scalars.integers == Integers::float_above_64)) {
+  if (!fits && rules.integers == Integers::refused_above_64) return kParseRejected;
+  if (rules.integers == Integers::double_only || (!fits && rules.integers == Integers::float_above_64)) {
     return fmt::format("{}{}", sign, as_double(to_double(digits)));
   }
   return fmt::format("{}{}", sign, digits);
 }
 
-std::string as_base(const Scalars& scalars, bool is_negative, std::string_view digits, int base) {
+std::string as_base(const ScalarRules& rules, bool is_negative, std::string_view digits, int base) {
   std::uint64_t value = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value, base);
-  if (error != std::errc()) return kReadsLargeNumber;  // very long numbers are not compared
-  return as_integer(scalars, is_negative, fmt::format("{}", value));
+  if (error != std::errc()) return kParsedAsLargeNumber;  // very long numbers are not compared
+  return as_integer(rules, is_negative, fmt::format("{}", value));
 }
 
 // Base 60: 12:30:45 and 12:30:45.5.
-std::optional<std::string> base_60(const Scalars& scalars, bool is_negative, std::string_view text) {
+std::optional<std::string> interpret_base_60(const ScalarRules& rules, bool is_negative, std::string_view text) {
   const std::size_t dot = text.find('.');
   const std::string_view whole = text.substr(0, dot);
   if (dot != std::string_view::npos && dot + 1 < text.size() && !all_of(text.substr(dot + 1), kDigits))
     return std::nullopt;
   if (dot == std::string_view::npos && whole.starts_with('0')) return std::nullopt;
   std::uint64_t value = 0;
-  std::size_t at = 0;
+  std::size_t pos = 0;
   for (bool is_first = true;; is_first = false) {
-    const std::size_t colon = whole.find(':', at);
-    const std::string_view part = whole.substr(at, colon - at);
+    const std::size_t colon = whole.find(':', pos);
+    const std::string_view part = whole.substr(pos, colon - pos);
     if (!all_of(part, kDigits) || part.size() > 9 ||
         (!is_first && (part.size() > 2 || (part.size() == 2 && part[0] > '5'))))
       return std::nullopt;
     value = value * 60 + static_cast<std::uint64_t>(to_double(part));
     if (colon == std::string_view::npos) break;
-    at = colon + 1;
+    pos = colon + 1;
   }
   const std::string_view sign = is_negative ? "-" : "";
   if (dot != std::string_view::npos) {
@@ -129,50 +129,50 @@ std::optional<std::string> base_60(const Scalars& scalars, bool is_negative, std
                        as_double(static_cast<double>(value) + to_double("0" + std::string(text.substr(dot)))));
   }
   // SnakeYAML calculates with 32 bits.
-  if (scalars.reader == "spring-boot") {
+  if (rules.parser == "spring-boot") {
     return fmt::format("{}", static_cast<std::int32_t>(static_cast<std::uint32_t>(value)) * (is_negative ? -1LL : 1LL));
   }
   return fmt::format("{}{}", sign, value);
 }
 
 // Accepts 1_000 and 1_0:30, but not _1, ._1, 0_x1, 1e_3 and 10:3_0.
-bool may_have_underscores(std::string_view digits) {
+bool can_have_underscores(std::string_view digits) {
   const std::size_t last = digits.rfind('_');
   return !digits.starts_with('_') && !digits.starts_with("._") && digits.substr(0, last).find_first_of("eE:") > last &&
          !(digits[1] == '_' && digits.size() > 2 && std::isalpha(static_cast<unsigned char>(digits[2])) != 0);
 }
 
-std::string number_or_text(const Scalars& scalars, std::string_view text) {
+std::string interpret_number(const ScalarRules& rules, std::string_view text) {
   const bool has_sign = text.starts_with('-') || text.starts_with('+');
   const bool is_negative = text.starts_with('-');
   std::string digits(text.substr(has_sign ? 1 : 0));
   if (digits.empty()) return as_text(text);
   if (digits.contains('_')) {
-    if (!scalars.underscores || !may_have_underscores(digits)) return as_text(text);
+    if (!rules.underscores || !can_have_underscores(digits)) return as_text(text);
     std::erase(digits, '_');
   }
   if (digits.size() > 2 && digits[0] == '0') {
     const std::string_view rest = std::string_view(digits).substr(2);
-    if (digits[1] == 'x' && (!has_sign || scalars.signed_prefix) && all_of(rest, "0123456789abcdefABCDEF"))
-      return as_base(scalars, is_negative, rest, 16);
-    if (digits[1] == 'b' && all_of(rest, "01") && scalars.b_prefix) return as_base(scalars, is_negative, rest, 2);
-    if (digits[1] == 'o' && all_of(rest, "01234567") && scalars.o_prefix && (!has_sign || scalars.signed_prefix))
-      return as_base(scalars, is_negative, rest, 8);
+    if (digits[1] == 'x' && (!has_sign || rules.signed_prefix) && all_of(rest, "0123456789abcdefABCDEF"))
+      return as_base(rules, is_negative, rest, 16);
+    if (digits[1] == 'b' && all_of(rest, "01") && rules.b_prefix) return as_base(rules, is_negative, rest, 2);
+    if (digits[1] == 'o' && all_of(rest, "01234567") && rules.o_prefix && (!has_sign || rules.signed_prefix))
+      return as_base(rules, is_negative, rest, 8);
   }
   if (digits.contains(':')) {
-    if (!scalars.base_60) return as_text(text);
-    return base_60(scalars, is_negative, digits).value_or(as_text(text));
+    if (!rules.base_60) return as_text(text);
+    return interpret_base_60(rules, is_negative, digits).value_or(as_text(text));
   }
   if (all_of(digits, kDigits)) {
-    if (digits.size() == 1 || digits[0] != '0') return as_integer(scalars, is_negative, digits);
+    if (digits.size() == 1 || digits[0] != '0') return as_integer(rules, is_negative, digits);
     const bool is_octal = all_of(digits, "01234567");
-    switch (scalars.octal) {
+    switch (rules.octal) {
       case Octal::eight:
-        return is_octal ? as_base(scalars, is_negative, digits, 8) : as_text(text);
+        return is_octal ? as_base(rules, is_negative, digits, 8) : as_text(text);
       case Octal::eight_or_float:
-        return is_octal ? as_base(scalars, is_negative, digits, 8) : as_integer(scalars, is_negative, digits);
+        return is_octal ? as_base(rules, is_negative, digits, 8) : as_integer(rules, is_negative, digits);
       case Octal::decimal:
-        return as_integer(scalars, is_negative, digits);
+        return as_integer(rules, is_negative, digits);
       case Octal::text:
         return as_text(text);
     }
@@ -182,54 +182,54 @@ std::string number_or_text(const Scalars& scalars, std::string_view text) {
   const std::string_view mantissa = std::string_view(digits).substr(0, e);
   const std::size_t dot = mantissa.find('.');
   const bool is_mantissa = all_of(mantissa, "0123456789.") && mantissa != "." && std::ranges::count(mantissa, '.') <= 1;
-  if (!is_mantissa || (has_sign && dot == 0 && !scalars.signed_dot)) return as_text(text);
+  if (!is_mantissa || (has_sign && dot == 0 && !rules.signed_dot)) return as_text(text);
   if (e != std::string::npos) {
     std::string_view exponent = std::string_view(digits).substr(e + 1);
     const bool has_exponent_sign = exponent.starts_with('-') || exponent.starts_with('+');
     if (has_exponent_sign) exponent.remove_prefix(1);
     if (!all_of(exponent, kDigits)) return as_text(text);
-    if (scalars.exponents == Exponents::with_dot_and_sign && (dot == std::string_view::npos || !has_exponent_sign))
+    if (rules.exponents == Exponents::with_dot_and_sign && (dot == std::string_view::npos || !has_exponent_sign))
       return as_text(text);
     if (digits[e + 1] == '+') digits.erase(e + 1, 1);
   }
   const double value = to_double(digits);
-  if (std::isinf(value) && !scalars.infinite) return as_text(text);
+  if (std::isinf(value) && !rules.infinite) return as_text(text);
   return as_double(is_negative ? -value : value);
 }
 
 // The time after a date: "T10:00:00.5+08:00", " 10:00:00". `any_digits`: Go's rules, where a zone is allowed only after
 // T.
 bool is_time(std::string_view text, bool any_digits) {
-  const bool has_t = lower(text[0]) == 't';
+  const bool has_t = to_ascii_lower(text[0]) == 't';
   if (!has_t && text[0] != ' ' && text[0] != '\t') return false;
-  std::size_t at = has_t ? 1 : text.find_first_not_of(" \t");
-  const auto number = [&](std::size_t least, std::size_t max) {
-    const std::size_t end = std::min(text.find_first_not_of(kDigits, at), text.size());
-    const std::size_t size = end - std::min(at, end);
-    at = end;
-    return size >= least && size <= max;
+  std::size_t pos = has_t ? 1 : text.find_first_not_of(" \t");
+  const auto number = [&](std::size_t min_digits, std::size_t max) {
+    const std::size_t end = std::min(text.find_first_not_of(kDigits, pos), text.size());
+    const std::size_t size = end - std::min(pos, end);
+    pos = end;
+    return size >= min_digits && size <= max;
   };
   const auto skip = [&](char c) {
-    const bool is_there = at < text.size() && text[at] == c;
-    at += is_there ? 1 : 0;
-    return is_there;
+    const bool matches = pos < text.size() && text[pos] == c;
+    pos += matches ? 1 : 0;
+    return matches;
   };
-  const std::size_t least = any_digits ? 1 : 2;
-  if (!number(1, 2) || !skip(':') || !number(least, 2) || !skip(':') || !number(least, 2)) return false;
+  const std::size_t min_digits = any_digits ? 1 : 2;
+  if (!number(1, 2) || !skip(':') || !number(min_digits, 2) || !skip(':') || !number(min_digits, 2)) return false;
   if (skip('.') && !number(any_digits ? 1 : 0, text.size())) return false;
-  if (any_digits && !has_t) return at == text.size();
-  if (at == text.size()) return !any_digits;
-  if (!any_digits) at = std::min(text.find_first_not_of(" \t", at), text.size());
-  if (skip('Z')) return at == text.size();
+  if (any_digits && !has_t) return pos == text.size();
+  if (pos == text.size()) return !any_digits;
+  if (!any_digits) pos = std::min(text.find_first_not_of(" \t", pos), text.size());
+  if (skip('Z')) return pos == text.size();
   if (!skip('+') && !skip('-')) return false;
-  if (!number(least, 2)) return false;
-  if (at == text.size()) return !any_digits;
-  return skip(':') && number(2, 2) && at == text.size();
+  if (!number(min_digits, 2)) return false;
+  if (pos == text.size()) return !any_digits;
+  return skip(':') && number(2, 2) && pos == text.size();
 }
 
 // 2026-12-18, 2026-12-18T10:00:00Z, 2026-1-8 10:00:00 +08:00.
-std::optional<std::string> date(const Scalars& scalars, std::string_view text) {
-  if (scalars.dates == Dates::none || text.size() < 8 || !all_of(text.substr(0, 4), kDigits) || text[4] != '-')
+std::optional<std::string> interpret_date(const ScalarRules& rules, std::string_view text) {
+  if (rules.dates == Dates::none || text.size() < 8 || !all_of(text.substr(0, 4), kDigits) || text[4] != '-')
     return std::nullopt;
   const std::size_t dash = text.find('-', 5);
   if (dash == std::string_view::npos) return std::nullopt;
@@ -237,15 +237,15 @@ std::optional<std::string> date(const Scalars& scalars, std::string_view text) {
   const std::string_view month = text.substr(5, dash - 5), day = text.substr(dash + 1, end - dash - 1);
   if (!all_of(month, kDigits) || !all_of(day, kDigits) || month.size() > 2 || day.size() > 2) return std::nullopt;
   const bool has_time = end < text.size();
-  if (has_time && !is_time(text.substr(end), scalars.dates == Dates::any_digits)) return std::nullopt;
-  if (!has_time && scalars.dates == Dates::two_digits && (month.size() != 2 || day.size() != 2)) return std::nullopt;
+  if (has_time && !is_time(text.substr(end), rules.dates == Dates::any_digits)) return std::nullopt;
+  if (!has_time && rules.dates == Dates::two_digits && (month.size() != 2 || day.size() != 2)) return std::nullopt;
   const auto year_number = static_cast<int>(to_double(text.substr(0, 4)));
   const auto month_number = static_cast<unsigned>(to_double(month)), day_number = static_cast<unsigned>(to_double(day));
   const std::chrono::year_month_day whole{std::chrono::year(year_number), std::chrono::month(month_number),
                                           std::chrono::day(day_number)};
-  if (whole.ok()) return kReadsDate;
-  if (scalars.reader == "pyyaml") return kReadsRefused;
-  if (scalars.reader == "js-yaml") return kReadsOtherDate;
+  if (whole.ok()) return kParsedAsDate;
+  if (rules.parser == "pyyaml") return kParseRejected;
+  if (rules.parser == "js-yaml") return kParsedAsOtherDate;
   return std::nullopt;
 }
 
@@ -261,7 +261,7 @@ bool is_yes_or_no(std::string_view text) {
 
 }  // namespace
 
-bool may_differ(std::string_view text) noexcept {
+bool is_possibly_ambiguous(std::string_view text) noexcept {
   if (text.empty()) return false;
   const char first = text.front();
   if (first >= '0' && first <= '9') {
@@ -277,31 +277,31 @@ bool may_differ(std::string_view text) noexcept {
   return text.size() <= 3 && (is_yes_or_no(text) || is_letter(text));
 }
 
-bool read_plain_alike(const Reader& one, const Reader& other) {
-  return scalars_of(one) == scalars_of(other);
+bool have_same_scalar_rules(const Parser& a, const Parser& b) {
+  return find_scalar_rules(a) == find_scalar_rules(b);
 }
 
-std::string read_plain(const Reader& reader, std::string_view text) {
-  const Scalars* const scalars = scalars_of(reader);
-  if (scalars == nullptr) return as_text(text);
-  if (text == "=") return reader.name == "pyyaml" ? kReadsRefused : as_text(text);
-  if (is_letter(text) && scalars->letters) return lower(text[0]) == 'y' ? "true" : "false";
+std::string interpret_plain_scalar(const Parser& parser, std::string_view text) {
+  const ScalarRules* const rules = find_scalar_rules(parser);
+  if (rules == nullptr) return as_text(text);
+  if (text == "=") return parser.name == "pyyaml" ? kParseRejected : as_text(text);
+  if (is_letter(text) && rules->letters) return to_ascii_lower(text[0]) == 'y' ? "true" : "false";
   if (is_yes_or_no(text)) {
-    if (!scalars->yes_no) return as_text(text);
-    return lower(text[0]) == 'y' || (text.size() == 2 && lower(text[1]) == 'n') ? "true" : "false";
+    if (!rules->yes_no) return as_text(text);
+    return to_ascii_lower(text[0]) == 'y' || (text.size() == 2 && to_ascii_lower(text[1]) == 'n') ? "true" : "false";
   }
-  if (auto read = date(*scalars, text)) return *read;
-  return number_or_text(*scalars, text);
+  if (auto read = interpret_date(*rules, text)) return *read;
+  return interpret_number(*rules, text);
 }
 
-TreePtr node_as_read_by(const Reader& reader, std::string_view text, std::uint64_t place) {
-  static const Reader boot = *parse_reader("spring-boot");
-  if (!may_differ(text)) return plain_node(text, place);
-  std::string value = read_plain(reader, text);
-  if (value == read_plain(boot, text)) return plain_node(text, place);
+TreePtr make_scalar_node(const Parser& parser, std::string_view text, std::uint64_t position) {
+  static const Parser boot = *resolve_parser("spring-boot");
+  if (!is_possibly_ambiguous(text)) return resolve_plain_scalar(text, position);
+  std::string value = interpret_plain_scalar(parser, text);
+  if (value == interpret_plain_scalar(boot, text)) return resolve_plain_scalar(text, position);
   const bool is_number = value.find_first_not_of("0123456789+-.e") == std::string::npos;
-  if (is_number || value == "true" || value == "false") return value_node(std::move(value), place);
-  return text_node(std::string(text), place);
+  if (is_number || value == "true" || value == "false") return make_value_node(std::move(value), position);
+  return make_text_node(std::string(text), position);
 }
 
 }  // namespace cc::lint

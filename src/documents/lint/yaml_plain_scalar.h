@@ -11,15 +11,15 @@
 namespace cc::lint {
 
 // A quick check whether parsers may differ. May return true when they agree.
-bool may_differ(std::string_view text) noexcept;
+bool is_possibly_ambiguous(std::string_view text) noexcept;
 
 // Returns a value of Reading::reads. Two parsers that read the same value return the same text.
-std::string read_plain(const Reader& reader, std::string_view text);
+std::string interpret_plain_scalar(const Parser& parser, std::string_view text);
 
 // The scalar as this parser reads it, for read_tree(). Dates are texts.
-TreePtr node_as_read_by(const Reader& reader, std::string_view text, std::uint64_t place);
+TreePtr make_scalar_node(const Parser& parser, std::string_view text, std::uint64_t position);
 
-// Whether read_plain() gives the same for both parsers, for every text.
-bool read_plain_alike(const Reader& one, const Reader& other);
+// Whether interpret_plain_scalar() gives the same for both parsers, for every text.
+bool have_same_scalar_rules(const Parser& a, const Parser& b);
 
 }  // namespace cc::lint

@@ -7,13 +7,13 @@ namespace cc::lint {
 
 inline const Rule kTrailingZero{"yaml-trailing-zero", errors::LintTrailingZero{}, errors::FixQuoteVersion{}};
 inline const Rule kNoMapping{"yaml-no-mapping", errors::LintNoMapping{}, errors::FixSpaceAfterColon{}};
-inline const Rule kLetter{"yaml-letter", errors::LintLetter{}, errors::FixQuote{}};
-inline const Rule kListKey{"spring-list-key", errors::LintListKey{}, errors::FixQuote{}, {{"spring-boot"}}};
-inline const Rule kListBegin{
+inline const Rule kSingleLetterBoolean{"yaml-letter", errors::LintLetter{}, errors::FixQuote{}};
+inline const Rule kNonStringListKey{"spring-list-key", errors::LintListKey{}, errors::FixQuote{}, {{"spring-boot"}}};
+inline const Rule kListNotZeroBased{
     "spring-list-begin", errors::LintListBegin{}, errors::FixStartAtZero{}, {{"spring-boot", errors::AsInvalidList{}}}};
-inline const Rule kTopList{
+inline const Rule kTopLevelList{
     "yaml-top-list", errors::LintTopList{}, errors::FixPutUnderKey{}, {{"go-yaml", errors::AsInvalidMapping{}}}};
-inline const Rule kYamlDocuments{"yaml-documents",
+inline const Rule kMultipleDocuments{"yaml-documents",
                                  errors::LintDocuments{},
                                  errors::FixSplitDocuments{},
                                  {{"pyyaml"}, {"js-yaml"}, {"serde_yaml"}, {"go-yaml", errors::AsFirstDocument{}}}};
@@ -31,7 +31,7 @@ inline const Rule kMergeKey{"yaml-merge-key",
                             {{"js-yaml", errors::AsOrdinaryKey{}, {5, 0}},
                              {"serde_yaml", errors::AsOrdinaryKey{}},
                              {"go-yaml", errors::AsOverride{}, {}, {3, 0}}}};
-inline const Rule kMergeNothing{"yaml-merge-nothing",
+inline const Rule kMergeNull{"yaml-merge-nothing",
                                 errors::LintMergeNothing{},
                                 errors::FixRemove{},
                                 {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejected, {}, {5, 0}}},
@@ -41,7 +41,7 @@ inline const Rule kMergeScalar{"yaml-merge-scalar",
                                errors::FixReferToMapping{},
                                {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejected, {}, {5, 0}}},
                                Severity::error};
-inline const Rule kMergeText{
+inline const Rule kMergeKeyAsValue{
     "yaml-merge-text", errors::LintMergeText{}, errors::FixQuote{}, {{"spring-boot"}, {"pyyaml"}}};
 inline const Rule kCollectionKey{"yaml-collection-key",
                                  errors::LintCollectionKey{},
@@ -53,7 +53,7 @@ inline const Rule kCollectionKey{"yaml-collection-key",
                                   {"spring-boot", errors::AsBracketedKey{}}}};
 inline const Rule kAnchorName{
     "yaml-anchor-name", errors::LintAnchorName{}, errors::FixRename{}, {{"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kAnchorMark{"yaml-anchor-name",
+inline const Rule kAnchorPunctuation{"yaml-anchor-name",
                               errors::LintAnchorName{},
                               errors::FixRename{},
                               {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
@@ -64,31 +64,31 @@ inline const Rule kAnchorColon{"yaml-anchor-name",
                                 {"pyyaml", errors::AsStartOfValue{}},
                                 {"go-yaml", errors::AsStartOfValue{}},
                                 {"serde_yaml", errors::AsStartOfValue{}}}};
-inline const Rule kAnchorTwice{"yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
+inline const Rule kDuplicateAnchor{"yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
 inline const Rule kAliasKey{
     "yaml-alias-key", errors::LintAliasKey{}, errors::FixSpaceBeforeColon{}, {{"js-yaml"}}, Severity::error};
 inline const Rule kLongKey{"yaml-long-key", errors::LintLongKey{}, errors::FixShorten{}, {}, Severity::error};
-inline const Rule kOnlyAnchor{"yaml-only-anchor", errors::LintOnlyAnchor{}, errors::FixQuote{}};
-inline const Rule kOnlyComment{"yaml-only-comment", errors::LintOnlyComment{}, errors::FixQuote{}};
-inline const Rule kOnlyComments{"yaml-only-comments",
+inline const Rule kAnchorWithoutValue{"yaml-only-anchor", errors::LintOnlyAnchor{}, errors::FixQuote{}};
+inline const Rule kCommentAsValue{"yaml-only-comment", errors::LintOnlyComment{}, errors::FixQuote{}};
+inline const Rule kCommentedOutMapping{"yaml-only-comments",
                                 errors::LintOnlyComments{},
                                 errors::FixEmptyMapping{},
                                 {{"spring-boot", errors::AsInvalidMap{}}}};
 inline const Rule kEmptyBlock{"yaml-empty-block", errors::LintEmptyBlock{}, errors::FixQuote{}};
 inline const Rule kBlockHeader{
     "yaml-block-header", errors::LintBlockHeader{}, errors::FixNextLine{}, {}, Severity::error};
-inline const Rule kBlockBlanks{
+inline const Rule kBlockLeadingSpaces{
     "yaml-block-blanks", errors::LintBlockBlanks{}, errors::FixClearLine{}, {}, Severity::error};
 inline const Rule kBlockTab{
     "yaml-block-tab", errors::LintBlockTab{}, errors::FixStateIndentation{}, {{"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kBlockEnd{
+inline const Rule kBlockWithoutFinalNewline{
     "yaml-block-end", errors::LintBlockEnd{}, errors::FixFinalNewline{}, {{"js-yaml", errors::AsFinalNewline{}}}};
 inline const Rule kFlowKey{"yaml-flow-key", errors::LintFlowKey{}, errors::FixSpaceAfterColon{}};
 inline const Rule kFlowColon{"yaml-flow-colon",
                              errors::LintFlowColon{},
                              errors::FixAddNull{},
                              {{"go-yaml", errors::AsPartOfKey{}}, {"serde_yaml"}}};
-inline const Rule kFlowText{"yaml-flow-text",
+inline const Rule kFlowLeadingColon{"yaml-flow-text",
                             errors::LintFlowText{},
                             errors::FixQuote{},
                             {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
@@ -100,13 +100,13 @@ inline const Rule kEscapedApostrophe{
     "yaml-escape", errors::LintEscapedApostrophe{}, errors::FixRemoveBackslash{}, {}, Severity::error};
 inline const Rule kSurrogates{
     "yaml-surrogates", errors::LintSurrogates{}, errors::FixWriteCharacter{}, {{"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kTightComment{"yaml-tight-comment",
+inline const Rule kCommentWithoutSpace{"yaml-tight-comment",
                                 errors::LintTightComment{},
                                 errors::FixSpaceBeforeComment{},
                                 {{"js-yaml", kRejected, {5, 0}}}};
-inline const Rule kWideBlank{"yaml-wide-blank", errors::LintWideBlank{}, errors::FixOrdinarySpaces{}};
-inline const Rule kDash{"yaml-dash", errors::LintDash{}, errors::FixSpaceAfterDash{}};
-inline const Rule kSameProperty{"yaml-same-property",
+inline const Rule kUnicodeSpace{"yaml-wide-blank", errors::LintWideBlank{}, errors::FixOrdinarySpaces{}};
+inline const Rule kDashWithoutSpace{"yaml-dash", errors::LintDash{}, errors::FixSpaceAfterDash{}};
+inline const Rule kDuplicateProperty{"yaml-same-property",
                                 errors::LintSameProperty{},
                                 errors::FixKeepOne{},
                                 {{"spring-boot", errors::AsSameProperty{}}}};

@@ -11,26 +11,26 @@
 
 namespace cc::lint {
 
-class YamlStructureLint {
+class YamlStructureLinter {
  public:
-  explicit YamlStructureLint(Problems& problems) : problems_(problems), content_(problems.content()) {}
+  explicit YamlStructureLinter(ProblemCollector& problems) : problems_(problems), content_(problems.content()) {}
 
-  void node(const YamlNode& node, bool has_properties);  // `has_properties`: an anchor or a tag
-  void end() { open_.pop_back(); }
+  void on_node(const YamlNode& node, bool has_anchor_or_tag);  // `has_anchor_or_tag`: an anchor or a tag
+  void on_collection_end() { open_.pop_back(); }
 
  private:
-  struct Open {
+  struct OpenCollection {
     bool is_map, is_flow;
     std::size_t column;            // of its keys or dashes; 0 between brackets
     bool has_omitted_key = false;  // the current line begins with ":", and no "?" belongs to it
   };
 
-  void block_key(const YamlNode& node, bool has_properties);
-  void block_value(const YamlNode& node, bool has_properties);
+  void check_block_key(const YamlNode& node, bool has_anchor_or_tag);
+  void check_block_value(const YamlNode& node, bool has_anchor_or_tag);
 
-  Problems& problems_;
+  ProblemCollector& problems_;
   std::string_view content_;
-  std::vector<Open> open_;
+  std::vector<OpenCollection> open_;
   std::size_t previous_ = 0;  // offset of the last node before the current offset
   std::size_t current_ = 0;
 };

@@ -13,16 +13,16 @@ namespace cc::lint {
 namespace {
 
 // In lower case if the word has a valid form: "true" for true, True and TRUE, but not for tRUE.
-std::string word_of(std::string_view text) {
-  std::string small(text);
-  std::ranges::transform(small, small.begin(), lower);
-  std::string large = small;
-  std::ranges::transform(large, large.begin(),
+std::string normalize_keyword(std::string_view text) {
+  std::string lowercase(text);
+  std::ranges::transform(lowercase, lowercase.begin(), to_ascii_lower);
+  std::string uppercase = lowercase;
+  std::ranges::transform(uppercase, uppercase.begin(),
                          [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  std::string title = small;
-  const std::size_t first = std::min(small.find_first_of("abcdefghijklmnopqrstuvwxyz"), small.size() - 1);
-  title[first] = large[first];
-  return text == small || text == large || text == title || small.ends_with(".nan") ? small : std::string();
+  std::string title = lowercase;
+  const std::size_t first = std::min(lowercase.find_first_of("abcdefghijklmnopqrstuvwxyz"), lowercase.size() - 1);
+  title[first] = uppercase[first];
+  return text == lowercase || text == uppercase || text == title || lowercase.ends_with(".nan") ? lowercase : std::string();
 }
 
 bool is_any_of(std::string_view text, std::initializer_list<std::string_view> words) {
@@ -38,58 +38,58 @@ bool is_decimal(std::string_view text) {
          text.find_first_not_of("0123456789.eE+-") == std::string_view::npos;
 }
 
-std::string read_integer(const Reader& reader, std::string_view text) {
+std::string interpret_integer(const Parser& parser, std::string_view text) {
   const bool is_hexadecimal = text.contains("0x");
-  if (!is_hexadecimal && text.find_first_of(".eE") != std::string_view::npos) return kReadsRefused;
-  if (text.starts_with("0o") && reader.name == "pyyaml") return kReadsOctal;
-  std::string reads = read_plain(reader, text);
-  return !reads.empty() && reads.find_first_not_of("-0123456789") == std::string::npos ? reads : kReadsRefused;
+  if (!is_hexadecimal && text.find_first_of(".eE") != std::string_view::npos) return kParseRejected;
+  if (text.starts_with("0o") && parser.name == "pyyaml") return kParsedAsOctal;
+  std::string value = interpret_plain_scalar(parser, text);
+  return !value.empty() && value.find_first_not_of("-0123456789") == std::string::npos ? value : kParseRejected;
 }
 
 }  // namespace
 
-std::string read_tagged(const Reader& reader, std::string_view tag, std::string_view text) {
-  std::string word = text.size() <= 5 && !text.empty() ? word_of(text) : std::string();
+std::string interpret_tagged_scalar(const Parser& parser, std::string_view tag, std::string_view text) {
+  std::string word = text.size() <= 5 && !text.empty() ? normalize_keyword(text) : std::string();
   if (tag == "str") return std::string(text);
   if (tag == "null") {
     if (text.empty() || is_any_of(word, {"~", "null"})) return "null";
-    return is_any_of(reader.name, {"spring-boot", "pyyaml"}) ? "null" : kReadsRefused;
+    return is_any_of(parser.name, {"spring-boot", "pyyaml"}) ? "null" : kParseRejected;
   }
   if (tag == "bool") {
     if (is_any_of(word, {"true", "false"})) return word;
-    if (is_any_of(word, {"yes", "no", "on", "off"}) && is_any_of(reader.name, {"spring-boot", "pyyaml"}))
-      return read_plain(reader, text);
-    return reader.name == "spring-boot" ? kReadsEmpty : kReadsRefused;
+    if (is_any_of(word, {"yes", "no", "on", "off"}) && is_any_of(parser.name, {"spring-boot", "pyyaml"}))
+      return interpret_plain_scalar(parser, text);
+    return parser.name == "spring-boot" ? kParsedAsEmpty : kParseRejected;
   }
-  if (text.empty()) return kReadsRefused;
-  if (tag == "int") return read_integer(reader, text);
+  if (text.empty()) return kParseRejected;
+  if (tag == "int") return interpret_integer(parser, text);
   if (is_decimal(text) || word.ends_with(".inf") || word.ends_with(".nan")) return std::string(text);
-  const std::string reads = read_plain(reader, text);
-  return reads.find_first_of("0123456789") == 0 || reads.starts_with('-') ? reads : kReadsRefused;
+  const std::string value = interpret_plain_scalar(parser, text);
+  return value.find_first_of("0123456789") == 0 || value.starts_with('-') ? value : kParseRejected;
 }
 
-bool is_true_or_false(std::string_view text) noexcept {
+bool is_boolean_literal(std::string_view text) noexcept {
   static constexpr std::array<std::string_view, 6> words = {"true", "True", "TRUE", "false", "False", "FALSE"};
   return std::ranges::find(words, text) != words.end();
 }
 
-std::string read_key(const Reader& reader, std::string_view text) {
+std::string interpret_key(const Parser& parser, std::string_view text) {
   if (text.size() <= 5 && !text.empty()) {
-    std::string word = is_true_or_false(text) || text.contains('.') ? word_of(text) : std::string();
+    std::string word = is_boolean_literal(text) || text.contains('.') ? normalize_keyword(text) : std::string();
     if (is_any_of(word, {"true", "false", ".inf", "-.inf", "+.inf", ".nan"})) return word;
   }
-  return read_plain(reader, text);
+  return interpret_plain_scalar(parser, text);
 }
 
-bool is_one_key(const Reader& reader, std::string_view one, std::string_view other) {
-  if (reader.name == "go-yaml") return false;
-  const std::string reads = read_key(reader, one);
-  if (reads.starts_with('"') || reads != read_key(reader, other)) return false;
+bool are_equivalent_keys(const Parser& parser, std::string_view a, std::string_view b) {
+  if (parser.name == "go-yaml") return false;
+  const std::string value = interpret_key(parser, a);
+  if (value.starts_with('"') || value != interpret_key(parser, b)) return false;
   // 1.0 and 1 are different keys, except in JavaScript.
   const auto is_fraction = [](std::string_view text) {
     return text.contains('.') || (!text.contains("0x") && text.find_first_of("eE") != std::string_view::npos);
   };
-  return reader.name == "js-yaml" || reads == "true" || reads == "false" || is_fraction(one) == is_fraction(other);
+  return parser.name == "js-yaml" || value == "true" || value == "false" || is_fraction(a) == is_fraction(b);
 }
 
 }  // namespace cc::lint

@@ -9,13 +9,13 @@
 namespace cc::lint {
 
 // Returns a value of Reading::reads. `tag`: "int".
-std::string read_tagged(const Reader& reader, std::string_view tag, std::string_view text);
+std::string interpret_tagged_scalar(const Parser& parser, std::string_view tag, std::string_view text);
 
 // Like read_plain(), with one spelling of `true`, `infinity` and similar values.
-std::string read_key(const Reader& reader, std::string_view text);
+std::string interpret_key(const Parser& parser, std::string_view text);
 // Fast.
-bool is_true_or_false(std::string_view text) noexcept;
+bool is_boolean_literal(std::string_view text) noexcept;
 // Whether a parser considers two plain keys with different texts equal.
-bool is_one_key(const Reader& reader, std::string_view one, std::string_view other);
+bool are_equivalent_keys(const Parser& parser, std::string_view a, std::string_view b);
 
 }  // namespace cc::lint

@@ -43,38 +43,38 @@ const Rule kTaggedNumber{"yaml-tagged-number",
 
 }  // namespace
 
-YamlTagLint::YamlTagLint(Problems& problems)
+YamlTagLinter::YamlTagLinter(ProblemCollector& problems)
     : problems_(problems),
       content_(problems.content()),
-      is_named_(std::ranges::any_of(problems.readers(), &Reader::is_named)) {}
+      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_explicit)) {}
 
-void YamlTagLint::document(std::size_t offset) {
+void YamlTagLinter::on_document(std::size_t offset) {
   // Only comments can be between a directive and its document.
   std::string_view before = content_.substr(0, offset), line;
   do {
     before = before.substr(0, before.find_last_not_of(" \t\r\n") + 1);
-    line = before.substr(before.size() - column_of(before, before.size()));
+    line = before.substr(before.size() - column_at(before, before.size()));
     before.remove_suffix(line.size());
   } while (trim(line).starts_with('#'));
   has_directive_ = line.starts_with('%');
 }
 
-// The tag as written, at `at` or after the anchor.
-std::string_view YamlTagLint::tag_source(std::size_t at) const {
-  at = std::min(content_.find('!', at), content_.size());
-  return content_.substr(at, content_.find_first_of(" \t\r\n", at) - at);
+// The tag as written, at `pos` or after the anchor.
+std::string_view YamlTagLinter::tag_source(std::size_t pos) const {
+  pos = std::min(content_.find('!', pos), content_.size());
+  return content_.substr(pos, content_.find_first_of(" \t\r\n", pos) - pos);
 }
 
 // Returns whether it reported a problem.
-bool YamlTagLint::has_wrong_name(const YamlNode& node) {
+bool YamlTagLinter::report_invalid_name(const YamlNode& node) {
   const std::string_view source = tag_source(node.offset);
   if (source.starts_with("!<")) return false;
-  const auto is_wrong = [](char c) { return static_cast<signed char>(c) < 0 || std::string_view("[]{}").contains(c); };
+  const auto is_invalid = [](char c) { return static_cast<signed char>(c) < 0 || std::string_view("[]{}").contains(c); };
   // yaml-cpp applies the %TAG of one document to the following ones.
   const std::string_view name = source.substr(0, node.is_in_flow ? source.find(',') : std::string_view::npos);
   const bool is_open = (node.tag.starts_with('!') && node.tag.find('!', 1) != std::string_view::npos) ||
                        (!has_directive_ && !name.starts_with("!!") && name.find('!', 1) != std::string_view::npos);
-  if (std::ranges::any_of(source, is_wrong) || name.find_first_of("\\\"|^`<>") != std::string_view::npos) {
+  if (std::ranges::any_of(source, is_invalid) || name.find_first_of("\\\"|^`<>") != std::string_view::npos) {
     problems_.add(kTagName, node.offset);
   } else if (is_open) {
     problems_.add(kTagHandle, node.offset);
@@ -84,26 +84,26 @@ bool YamlTagLint::has_wrong_name(const YamlNode& node) {
   return true;
 }
 
-void YamlTagLint::value(const YamlNode& node, std::string_view name) {
-  const auto refuse = [&](const Readers& readers) {
+void YamlTagLinter::check_value(const YamlNode& node, std::string_view name) {
+  const auto count_rejections = [&](const Parsers& parsers) {
     return std::ranges::count_if(
-        readers, [&](const Reader& reader) { return read_tagged(reader, name, node.text) == kReadsRefused; });
+        parsers, [&](const Parser& parser) { return interpret_tagged_scalar(parser, name, node.text) == kParseRejected; });
   };
-  if (refuse(problems_.readers()) == 0) return;
-  static const Readers usual = readers_of(Format::yaml, common_readers());
-  const Severity severity = refuse(usual) + 1 >= std::ssize(usual) ? Severity::error : Severity::warning;
+  if (count_rejections(problems_.parsers()) == 0) return;
+  static const Parsers defaults = filter_parsers(Format::yaml, default_parsers());
+  const Severity severity = count_rejections(defaults) + 1 >= std::ssize(defaults) ? Severity::error : Severity::warning;
   constexpr std::string_view kCode = "yaml-tag-value";
   if (problems_.is_full(severity, kCode)) return;
-  std::vector<Reading> read =
-      problems_.readings([&](const Reader& reader) { return read_tagged(reader, name, node.text); });
-  const Phrase what = with_readings(errors::LintTagValue{.text = shortened(node.text), .tag = name}, read);
-  problems_.add(explained({.severity = severity, .code = kCode, .offset = node.offset, .readings = std::move(read)},
-                          what, errors::FixValueOrTag{}));
+  std::vector<Interpretation> interpretations =
+      problems_.group_interpretations([&](const Parser& parser) { return interpret_tagged_scalar(parser, name, node.text); });
+  const LocalizedMessage summary = append_interpretations(errors::LintTagValue{.text = abbreviate(node.text), .tag = name}, interpretations);
+  problems_.add(with_message({.severity = severity, .code = kCode, .offset = node.offset, .interpretations = std::move(interpretations)},
+                          summary, errors::FixValueOrTag{}));
 }
 
-void YamlTagLint::node(const YamlNode& node) {
+void YamlTagLinter::on_node(const YamlNode& node) {
   constexpr std::string_view kCore = "tag:yaml.org,2002:";
-  if (has_wrong_name(node)) return;
+  if (report_invalid_name(node)) return;
   if (!node.tag.starts_with(kCore)) {
     if (node.text.empty() && (node.kind == YamlNode::Kind::plain || node.kind == YamlNode::Kind::null))
       return empty_tags_.push_back(node.offset);
@@ -122,13 +122,13 @@ void YamlTagLint::node(const YamlNode& node) {
   }
   if (name == "int" && node.text.size() > 1 && node.text[0] == '0' && node.text[1] <= '9')
     return problems_.add(kTaggedNumber, node.offset);
-  value(node, name);
+  check_value(node, name);
 }
 
-void YamlTagLint::finish() {
+void YamlTagLinter::finish() {
   // A document with several tags is written for a parser that knows them.
-  if (tags_ == 1 || (is_named_ && tags_ > 0)) problems_.add(kTag, first_tag_);
-  if (tags_ < 2 || is_named_) {
+  if (tags_ == 1 || (has_explicit_parsers_ && tags_ > 0)) problems_.add(kTag, first_tag_);
+  if (tags_ < 2 || has_explicit_parsers_) {
     for (const std::size_t tag : empty_tags_)
       problems_.add(kEmptyTag, tag);
   }

@@ -10,22 +10,22 @@
 
 namespace cc::lint {
 
-class YamlTagLint {
+class YamlTagLinter {
  public:
-  explicit YamlTagLint(Problems& problems);
+  explicit YamlTagLinter(ProblemCollector& problems);
 
-  void document(std::size_t offset);
-  void node(const YamlNode& node);  // requires: it has a tag
+  void on_document(std::size_t offset);
+  void on_node(const YamlNode& node);  // requires: it has a tag
   void finish();                    // must be called after the last node
 
  private:
-  std::string_view tag_source(std::size_t at) const;
-  bool has_wrong_name(const YamlNode& node);
-  void value(const YamlNode& node, std::string_view name);
+  std::string_view tag_source(std::size_t pos) const;
+  bool report_invalid_name(const YamlNode& node);
+  void check_value(const YamlNode& node, std::string_view name);
 
-  Problems& problems_;
+  ProblemCollector& problems_;
   std::string_view content_;
-  bool is_named_;
+  bool has_explicit_parsers_;
   bool has_directive_ = false;            // of the current document
   std::size_t tags_ = 0, first_tag_ = 0;  // number of tags with a value
   std::vector<std::size_t> empty_tags_;

@@ -4,49 +4,49 @@
 
 namespace cc::lint {
 
-std::size_t next_line(std::string_view content, std::size_t at) {
-  const std::size_t newline = content.find_first_of("\r\n", at);
+std::size_t find_next_line(std::string_view content, std::size_t pos) {
+  const std::size_t newline = content.find_first_of("\r\n", pos);
   if (newline == std::string_view::npos) return content.size();
   return newline + (content.substr(newline).starts_with("\r\n") ? 2 : 1);
 }
 
-std::size_t end_of_block(std::string_view content, std::size_t at, std::size_t indentation) {
-  at = next_line(content, at);
-  while (at < content.size()) {
-    const std::size_t first = std::min(content.find_first_not_of(' ', at), content.size());
+std::size_t skip_block_scalar(std::string_view content, std::size_t pos, std::size_t indentation) {
+  pos = find_next_line(content, pos);
+  while (pos < content.size()) {
+    const std::size_t first = std::min(content.find_first_not_of(' ', pos), content.size());
     const bool is_blank = first == content.size() || content[first] == '\n' || content[first] == '\r';
     if (!is_blank && indentation == 0) {
-      indentation = first - at;
-      if (indentation == 0) return at;
-    } else if (!is_blank && first - at < indentation) {
-      return at;
+      indentation = first - pos;
+      if (indentation == 0) return pos;
+    } else if (!is_blank && first - pos < indentation) {
+      return pos;
     }
-    at = next_line(content, first);
+    pos = find_next_line(content, first);
   }
-  return at;
+  return pos;
 }
 
-std::size_t end_of_brackets(std::string_view content, std::size_t at) {
+std::size_t find_flow_end(std::string_view content, std::size_t pos) {
   std::size_t open = 0;
-  for (; at < content.size(); ++at) {
-    const char c = content[at];
-    const char before = at == 0 ? ' ' : content[at - 1];
+  for (; pos < content.size(); ++pos) {
+    const char c = content[pos];
+    const char before = pos == 0 ? ' ' : content[pos - 1];
     if (c == '[' || c == '{') {
       ++open;
     } else if (c == ']' || c == '}') {
-      if (--open == 0) return at + 1;
+      if (--open == 0) return pos + 1;
     } else if ((c == '"' || c == '\'') && std::string_view(" \t\r\n,[{:").contains(before)) {
-      at = end_of_quoted(content, at) - 1;
+      pos = skip_quoted(content, pos) - 1;
     } else if (c == '#' && std::string_view(" \t\r\n").contains(before)) {
-      at = next_line(content, at) - 1;
+      pos = find_next_line(content, pos) - 1;
     }
   }
-  return at;
+  return pos;
 }
 
-std::size_t column_of(std::string_view content, std::size_t at) {
-  const std::size_t newline = at == 0 ? std::string_view::npos : content.find_last_of("\r\n", at - 1);
-  return newline == std::string_view::npos ? at : at - newline - 1;
+std::size_t column_at(std::string_view content, std::size_t pos) {
+  const std::size_t newline = pos == 0 ? std::string_view::npos : content.find_last_of("\r\n", pos - 1);
+  return newline == std::string_view::npos ? pos : pos - newline - 1;
 }
 
 }  // namespace cc::lint

@@ -10,13 +10,13 @@ namespace cc::lint {
 
 // The position after the last line of the block scalar whose | or > is there.
 // `indentation`: that of its text; 0: that of its first line.
-std::size_t end_of_block(std::string_view content, std::size_t at, std::size_t indentation = 0);
+std::size_t skip_block_scalar(std::string_view content, std::size_t pos, std::size_t indentation = 0);
 // The position after the closing bracket of the [ or { there.
-std::size_t end_of_brackets(std::string_view content, std::size_t at);
+std::size_t find_flow_end(std::string_view content, std::size_t pos);
 
 // Bytes since the start of the line.
-std::size_t column_of(std::string_view content, std::size_t at);
+std::size_t column_at(std::string_view content, std::size_t pos);
 // The start of the next line, or the end of the content.
-std::size_t next_line(std::string_view content, std::size_t at);
+std::size_t find_next_line(std::string_view content, std::size_t pos);
 
 }  // namespace cc::lint

@@ -14,12 +14,12 @@
 namespace cc::lint {
 namespace {
 
-std::string_view code_of(std::string_view text) {
+std::string_view ambiguity_code(std::string_view text) {
   if (text.contains(':') && !text.contains('-')) return "yaml-base-60";
   if (text.size() >= 8 && text[4] == '-') return "yaml-date";
   if (text.contains('_')) return "yaml-underscore";
   if (text.starts_with("-.") || text.starts_with("+.")) return "yaml-leading-dot";
-  if (lower(text[0]) == 'y' || lower(text[0]) == 'n' || lower(text[0]) == 'o') return "yaml-yes-no";
+  if (to_ascii_lower(text[0]) == 'y' || to_ascii_lower(text[0]) == 'n' || to_ascii_lower(text[0]) == 'o') return "yaml-yes-no";
   if (text == "=") return "yaml-equals-sign";
   const std::string_view digits = text.substr(text.find_first_of("0123456789"));
   if (digits.starts_with("0x") || digits.find_first_of("eE") == std::string_view::npos) {
@@ -37,88 +37,88 @@ std::optional<std::string> octal_number(std::string_view text) {
   return fmt::format("{}", value);
 }
 
-Phrase ambiguity_of(const YamlNode& node, const std::vector<Reading>& readings) {
-  const std::string text = shortened(node.text);
-  if (node.is_key) return with_readings(errors::LintAmbiguousKey{.text = text}, readings);
-  return with_readings(errors::LintAmbiguousValue{.text = text}, readings);
+LocalizedMessage describe_ambiguity(const YamlNode& node, const std::vector<Interpretation>& interpretations) {
+  const std::string text = abbreviate(node.text);
+  if (node.is_key) return append_interpretations(errors::LintAmbiguousKey{.text = text}, interpretations);
+  return append_interpretations(errors::LintAmbiguousValue{.text = text}, interpretations);
 }
 
 }  // namespace
 
-YamlValueLint::YamlValueLint(Problems& problems)
+YamlValueLinter::YamlValueLinter(ProblemCollector& problems)
     : problems_(problems),
       content_(problems.content()),
-      is_named_(std::ranges::any_of(problems.readers(), &Reader::is_named)) {}
+      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_explicit)) {}
 
-bool YamlValueLint::looks_like_version(std::string_view text, std::size_t key_offset) const {
+bool YamlValueLinter::looks_like_version(std::string_view text, std::size_t key_offset) const {
   const std::size_t dot = text.find('.');
   if (dot == std::string_view::npos || text[0] < '1' || text[0] > '9') return false;
   const std::string_view minor = text.substr(dot + 1);
   if (text.find_first_not_of("0123456789") != dot || minor.size() < 2 || minor.size() > 3 || minor[0] == '0' ||
       minor.find_first_not_of("0123456789") != std::string_view::npos)
     return false;
-  if (key_says(key_offset, {"version"})) return true;
-  if (key_says(key_offset,
+  if (key_contains_any(key_offset, {"version"})) return true;
+  if (key_contains_any(key_offset,
                {"price", "cost",  "amount", "total", "tax",   "fee",    "rate",   "ratio",  "percent", "factor",
                 "lat",   "lon",   "lng",    "coord", "width", "height", "size",   "weight", "scale",   "speed",
                 "score", "limit", "thresh", "min",   "max",   "time",   "second", "delay",  "value",   "balance"}))
     return false;
-  if (key_says(key_offset, {"tag", "image", "release", "python", "node", "java", "php", "ruby"})) return true;
+  if (key_contains_any(key_offset, {"tag", "image", "release", "python", "node", "java", "php", "ruby"})) return true;
   return dot == 1 && minor.size() == 2;
 }
 
-bool YamlValueLint::key_says(std::size_t key_offset, std::initializer_list<std::string_view> words) const {
+bool YamlValueLinter::key_contains_any(std::size_t key_offset, std::initializer_list<std::string_view> words) const {
   const std::string_view key = content_.substr(key_offset, content_.find_first_of(":\r\n", key_offset) - key_offset);
   return std::ranges::any_of(words, [&](std::string_view word) {
-    return !std::ranges::search(key, word, {}, [](char c) { return lower(c); }).empty();
+    return !std::ranges::search(key, word, {}, [](char c) { return to_ascii_lower(c); }).empty();
   });
 }
 
-std::optional<Replacement> YamlValueLint::quotes(std::string_view text, std::size_t at) const {
-  if (!content_.substr(at).starts_with(text)) return std::nullopt;
-  return Replacement{at, text.size(), fmt::format("\"{}\"", text)};
+std::optional<Replacement> YamlValueLinter::make_quoting_fix(std::string_view text, std::size_t pos) const {
+  if (!content_.substr(pos).starts_with(text)) return std::nullopt;
+  return Replacement{pos, text.size(), fmt::format("\"{}\"", text)};
 }
 
-void YamlValueLint::check(const YamlNode& node, std::size_t at, std::size_t key_offset) {
-  const std::string_view code = code_of(node.text);
+void YamlValueLinter::check(const YamlNode& node, std::size_t pos, std::size_t key_offset) {
+  const std::string_view code = ambiguity_code(node.text);
   if (problems_.is_full(Severity::warning, code)) return;
-  std::vector<Reading> read = problems_.readings([&](const Reader& reader) { return read_plain(reader, node.text); });
-  if (read.size() < 2) return changed(node, at, std::move(read));
-  if (code == "yaml-date" && !is_named_ && is_date_meant(read, key_offset)) return;
+  std::vector<Interpretation> interpretations = problems_.group_interpretations([&](const Parser& parser) { return interpret_plain_scalar(parser, node.text); });
+  if (interpretations.size() < 2) return check_coercion(node, pos, std::move(interpretations));
+  if (code == "yaml-date" && !has_explicit_parsers_ && is_date_intended(interpretations, key_offset)) return;
   const bool is_text = code == "yaml-base-60" || code == "yaml-date" || code == "yaml-equals-sign";
   const std::optional<std::string> octal = octal_number(node.text);
-  const Phrase what = ambiguity_of(node, read);
-  Problem problem{.code = code, .offset = at, .readings = std::move(read)};
+  const LocalizedMessage summary = describe_ambiguity(node, interpretations);
+  Problem problem{.code = code, .offset = pos, .interpretations = std::move(interpretations)};
   if (octal) {
-    problem.fix = Replacement{at, node.text.size(), *octal};
-    return problems_.add(explained(std::move(problem), what, errors::FixWrite{.text = *octal}));
+    problem.fix = Replacement{pos, node.text.size(), *octal};
+    return problems_.add(with_message(std::move(problem), summary, errors::FixWrite{.text = *octal}));
   }
-  if (is_text) problem.fix = quotes(node.text, at);
-  problems_.add(explained(std::move(problem), what, errors::FixQuoteString{}));
+  if (is_text) problem.fix = make_quoting_fix(node.text, pos);
+  problems_.add(with_message(std::move(problem), summary, errors::FixQuoteString{}));
 }
 
 // date: 2026-12-18 and created_at: are correct as a date and as a string.
-bool YamlValueLint::is_date_meant(const std::vector<Reading>& readings, std::size_t key_offset) const {
-  return key_says(key_offset, {"date", "time", "created", "modified"}) &&
-         std::ranges::all_of(readings, [](const Reading& reading) {
-           return reading.reads == kReadsDate || reading.reads.starts_with('"');
+bool YamlValueLinter::is_date_intended(const std::vector<Interpretation>& interpretations, std::size_t key_offset) const {
+  return key_contains_any(key_offset, {"date", "time", "created", "modified"}) &&
+         std::ranges::all_of(interpretations, [](const Interpretation& interpretation) {
+           return interpretation.value == kParsedAsDate || interpretation.value.starts_with('"');
          });
 }
 
 // A text that all parsers of the application read as another value: 0644 as 420, 12:30 as 750.
-void YamlValueLint::changed(const YamlNode& node, std::size_t at, std::vector<Reading> readings) {
-  if (!is_named_ || readings.empty() || readings[0].reads.starts_with('"')) return;
-  const std::string_view text = node.text, code = code_of(text);
+void YamlValueLinter::check_coercion(const YamlNode& node, std::size_t pos, std::vector<Interpretation> interpretations) {
+  if (!has_explicit_parsers_ || interpretations.empty() || interpretations[0].value.starts_with('"')) return;
+  const std::string_view text = node.text, code = ambiguity_code(text);
   const bool is_octal = code == "yaml-leading-zero" && text.find_first_of("xbo") == std::string_view::npos;
   const bool is_telephone = text.starts_with('+') && text.size() > 8;
   const bool is_word = code == "yaml-yes-no" &&
                        (node.is_key || text.size() == 1 || (text[0] < 'a' && text[1] < 'a'));  // y, NO, but not no
   const bool is_id = code == "yaml-exponent" && !text.contains('.');                           // 1e3
   if (!is_octal && !is_telephone && !is_word && !is_id && code != "yaml-base-60") return;
-  const std::optional<Phrase> literal = read_as_literal(text, readings[0]);
-  const Phrase what = literal ? *literal : ambiguity_of(node, readings);
+  const std::optional<LocalizedMessage> literal = describe_literal_interpretation(text, interpretations[0]);
+  const LocalizedMessage summary = literal ? *literal : describe_ambiguity(node, interpretations);
   problems_.add(
-      explained({.code = code, .offset = at, .readings = std::move(readings)}, what, errors::FixQuoteString{}));
+      with_message({.code = code, .offset = pos, .interpretations = std::move(interpretations)}, summary, errors::FixQuoteString{}));
 }
 
 }  // namespace cc::lint

@@ -12,25 +12,25 @@
 
 namespace cc::lint {
 
-class YamlValueLint {
+class YamlValueLinter {
  public:
-  explicit YamlValueLint(Problems& problems);
+  explicit YamlValueLinter(ProblemCollector& problems);
 
-  // `key_offset`: the position of its key, or of itself. requires: may_differ(node.text)
-  void check(const YamlNode& node, std::size_t at, std::size_t key_offset);
+  // `key_offset`: the position of its key, or of itself. requires: is_possibly_ambiguous(node.text)
+  void check(const YamlNode& node, std::size_t pos, std::size_t key_offset);
   // 1.10 may be a version or a number, depending on its key. 1.0 and 0.50 are the same as both.
   bool looks_like_version(std::string_view text, std::size_t key_offset) const;
   // Puts the text in quotation marks. Nothing unless the document contains it literally.
-  std::optional<Replacement> quotes(std::string_view text, std::size_t at) const;
+  std::optional<Replacement> make_quoting_fix(std::string_view text, std::size_t pos) const;
 
  private:
-  bool key_says(std::size_t key_offset, std::initializer_list<std::string_view> words) const;
-  bool is_date_meant(const std::vector<Reading>& readings, std::size_t key_offset) const;
-  void changed(const YamlNode& node, std::size_t at, std::vector<Reading> readings);
+  bool key_contains_any(std::size_t key_offset, std::initializer_list<std::string_view> words) const;
+  bool is_date_intended(const std::vector<Interpretation>& interpretations, std::size_t key_offset) const;
+  void check_coercion(const YamlNode& node, std::size_t pos, std::vector<Interpretation> interpretations);
 
-  Problems& problems_;
+  ProblemCollector& problems_;
   std::string_view content_;
-  bool is_named_;
+  bool has_explicit_parsers_;
 };
 
 }  // namespace cc::lint

@@ -7,7 +7,7 @@
 namespace cc::lint {
 namespace {
 
-constexpr std::string_view kMark = "\xEF\xBB\xBF";
+constexpr std::string_view kInnerBom = "\xEF\xBB\xBF";
 
 constexpr std::string_view kNextLine = "\xC2\x85", kSeparator = "\xE2\x80\xA8", kParagraph = "\xE2\x80\xA9";
 
@@ -36,7 +36,7 @@ const Rule kTabOnLine{"yaml-tab-line",
                       errors::FixClearLine{},
                       {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}},
                       Severity::error};
-const Rule kMarkInside{"yaml-byte-order-mark", errors::LintMarkInside{}, errors::FixRemove{}};
+const Rule kBomInside{"yaml-byte-order-mark", errors::LintMarkInside{}, errors::FixRemove{}};
 
 const Rule kLineEnd{"yaml-next-line",
                     errors::LintLineEnd{},
@@ -46,16 +46,16 @@ const Rule kLineEnd{"yaml-next-line",
                      {"go-yaml", errors::AsLineBreak{}},
                      {"serde_yaml", errors::AsLineBreak{}}}};
 // The rest of the line is not a key, and not indented.
-const Rule kRefusedLineEnd{"yaml-next-line",
+const Rule kRejectedLineEnd{"yaml-next-line",
                            errors::LintLineEnd{},
                            errors::FixEscapeLineEnd{},
                            {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 
-bool is_line_end(std::string_view content, std::size_t at) {
-  return at >= content.size() || content[at] == '\n' || content[at] == '\r';
+bool is_line_end(std::string_view content, std::size_t pos) {
+  return pos >= content.size() || content[pos] == '\n' || content[pos] == '\r';
 }
 
-void add_tab(Problems& problems, std::size_t tab, bool is_in_brackets) {
+void add_tab(ProblemCollector& problems, std::size_t tab, bool is_in_brackets) {
   const std::string_view content = problems.content();
   const std::size_t after = std::min(content.find_first_not_of(" \t", tab), content.size());
   std::size_t before = tab;
@@ -64,11 +64,11 @@ void add_tab(Problems& problems, std::size_t tab, bool is_in_brackets) {
   const bool begins_line = before == 0 || is_line_end(content, before - 1);
   const bool ends_line = is_line_end(content, after);
   const char last = before == 0 ? ' ' : content[before - 1];
-  const std::size_t line = tab - column_of(content, tab);
+  const std::size_t line = tab - column_at(content, tab);
   const bool is_after_dash = !begins_line && last == '-' &&
                              content.substr(line, before - line).find_first_not_of(" -") == std::string_view::npos;
   const bool is_after_colon = !begins_line && last == ':';
-  const Replacement blank{tab, 1, " "};
+  const Replacement space{tab, 1, " "};
   if (begins_line && ends_line) {
     problems.add(kTabOnLine, tab, Replacement{before, after - before, ""});
   } else if (begins_line) {
@@ -80,95 +80,95 @@ void add_tab(Problems& problems, std::size_t tab, bool is_in_brackets) {
                                   : kTabAfterValue,
                  tab, Replacement{before, after - before, ""});
   } else if (is_after_dash) {
-    problems.add(kTabAfterDash, tab, blank);
+    problems.add(kTabAfterDash, tab, space);
   } else if (is_in_brackets && (is_after_colon || last == ',')) {
-    problems.add(kTabBetweenBrackets, tab, blank);
+    problems.add(kTabBetweenBrackets, tab, space);
   } else if (is_after_colon) {
-    problems.add(kTabAfterColon, tab, blank);
+    problems.add(kTabAfterColon, tab, space);
   } else {
     problems.add(content[after] == '#' ? kTabAfterValue : kTabInText, tab,
-                 content[after] == '#' ? std::optional(blank) : std::nullopt);
+                 content[after] == '#' ? std::optional(space) : std::nullopt);
   }
 }
 
-bool is_in(const std::vector<Range>& ranges, std::size_t& next, std::size_t at) {
-  while (next < ranges.size() && ranges[next].end <= at)
+bool is_in_ranges(const std::vector<TextRange>& ranges, std::size_t& next, std::size_t pos) {
+  while (next < ranges.size() && ranges[next].end <= pos)
     ++next;
-  return next < ranges.size() && ranges[next].begin <= at;
+  return next < ranges.size() && ranges[next].begin <= pos;
 }
 
 // The start of the line's comment, or its end.
-std::size_t comment_of(std::string_view content, const std::vector<Range>& texts, std::size_t text, std::size_t line,
+std::size_t find_comment_start(std::string_view content, const std::vector<TextRange>& scalars, std::size_t text, std::size_t line,
                        std::size_t line_end) {
   content = content.substr(0, line_end);
   for (std::size_t hash = content.find('#', line); hash < line_end; hash = content.find('#', hash + 1)) {
     const bool begins_word = hash == line || content[hash - 1] == ' ' || content[hash - 1] == '\t';
-    if (begins_word && !is_in(texts, text, hash)) return hash;
+    if (begins_word && !is_in_ranges(scalars, text, hash)) return hash;
   }
   return line_end;
 }
 
-void lint_tabs(Problems& problems, const std::vector<Range>& texts, const std::vector<Range>& brackets) {
+void lint_tabs(ProblemCollector& problems, const std::vector<TextRange>& scalars, const std::vector<TextRange>& flow_collections) {
   const std::string_view content = problems.content();
   std::size_t text = 0, bracket = 0;
   std::size_t line = 0, line_end = 0, comment = 0;  // positions on the line of the previous tab
-  for (std::size_t at = content.find('\t'); at != std::string_view::npos; at = content.find('\t', at + 1)) {
-    if (at >= line_end) {
-      line = std::max(line_end, at - column_of(content, at));
-      line_end = next_line(content, at);
+  for (std::size_t pos = content.find('\t'); pos != std::string_view::npos; pos = content.find('\t', pos + 1)) {
+    if (pos >= line_end) {
+      line = std::max(line_end, pos - column_at(content, pos));
+      line_end = find_next_line(content, pos);
       std::size_t first = text;
-      is_in(texts, first, line);
-      comment = comment_of(content, texts, first, line, line_end);
+      is_in_ranges(scalars, first, line);
+      comment = find_comment_start(content, scalars, first, line, line_end);
     }
-    if (is_in(texts, text, at)) {
-      at = texts[text].end - 1;
-    } else if (at > comment) {
-      at = line_end - 1;
+    if (is_in_ranges(scalars, text, pos)) {
+      pos = scalars[text].end - 1;
+    } else if (pos > comment) {
+      pos = line_end - 1;
     } else {
-      add_tab(problems, at, is_in(brackets, bracket, at));
+      add_tab(problems, pos, is_in_ranges(flow_collections, bracket, pos));
       // Report only the first of several tabs.
-      at = std::min(content.find_first_not_of(" \t", at), content.size()) - 1;
+      pos = std::min(content.find_first_not_of(" \t", pos), content.size()) - 1;
     }
   }
 }
 
-void lint_line_ends(Problems& problems, std::string_view character, const std::vector<Range>& texts) {
+void lint_line_ends(ProblemCollector& problems, std::string_view character, const std::vector<TextRange>& scalars) {
   const std::string_view content = problems.content();
   std::size_t text = 0;
-  for (std::size_t at = content.find(character); at != std::string_view::npos; at = content.find(character, at + 1)) {
-    const bool is_quoted = is_in(texts, text, at) && texts[text].is_quoted;
+  for (std::size_t pos = content.find(character); pos != std::string_view::npos; pos = content.find(character, pos + 1)) {
+    const bool is_quoted = is_in_ranges(scalars, text, pos) && scalars[text].is_quoted;
     if (is_quoted && character != kNextLine) continue;  // all parsers keep it
-    const std::size_t after = at + character.size();
-    const std::size_t line = at - column_of(content, at);
-    const auto first = std::ranges::upper_bound(texts, line, {}, &Range::end) - texts.begin();
+    const std::size_t after = pos + character.size();
+    const std::size_t line = pos - column_at(content, pos);
+    const auto first = std::ranges::upper_bound(scalars, line, {}, &TextRange::end) - scalars.begin();
     if (is_line_end(content, after) &&
-        comment_of(content, texts, static_cast<std::size_t>(first), line, next_line(content, at)) < at)
+        find_comment_start(content, scalars, static_cast<std::size_t>(first), line, find_next_line(content, pos)) < pos)
       continue;  // it is in a comment
-    const std::string_view rest = content.substr(after, next_line(content, after) - after);
-    const bool is_refused = !is_quoted && !is_line_end(content, after) && rest[0] != ' ' && !rest.contains(':');
-    problems.add(is_refused ? kRefusedLineEnd : kLineEnd, at);
+    const std::string_view rest = content.substr(after, find_next_line(content, after) - after);
+    const bool is_rejected = !is_quoted && !is_line_end(content, after) && rest[0] != ' ' && !rest.contains(':');
+    problems.add(is_rejected ? kRejectedLineEnd : kLineEnd, pos);
   }
 }
 
 }  // namespace
 
-bool has_unusual_blanks(std::string_view content) noexcept {
+bool has_unusual_whitespace(std::string_view content) noexcept {
   return content.contains('\t') || content.contains(kNextLine) || content.contains(kSeparator) ||
          content.contains(kParagraph);
 }
 
-void lint_yaml_blanks(Problems& problems, const std::vector<Range>& texts, const std::vector<Range>& brackets) {
-  lint_tabs(problems, texts, brackets);
+void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<TextRange>& scalars, const std::vector<TextRange>& flow_collections) {
+  lint_tabs(problems, scalars, flow_collections);
   for (const std::string_view character : {kNextLine, kSeparator, kParagraph})
-    lint_line_ends(problems, character, texts);
+    lint_line_ends(problems, character, scalars);
 }
 
-void lint_yaml_marks(Problems& problems) {
+void lint_yaml_byte_order_marks(ProblemCollector& problems) {
   const std::string_view content = problems.content();
-  for (std::size_t at = content.find(kMark); at != std::string_view::npos; at = content.find(kMark, at + 3)) {
-    const std::size_t before = at == 0 ? std::string_view::npos : content.find_last_not_of(' ', at - 1);
+  for (std::size_t pos = content.find(kInnerBom); pos != std::string_view::npos; pos = content.find(kInnerBom, pos + 3)) {
+    const std::size_t before = pos == 0 ? std::string_view::npos : content.find_last_not_of(' ', pos - 1);
     if (before == std::string_view::npos || is_line_end(content, before))
-      problems.add(kMarkInside, at, Replacement{at, 3, ""});
+      problems.add(kBomInside, pos, Replacement{pos, 3, ""});
   }
 }
 

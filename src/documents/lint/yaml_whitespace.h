@@ -8,16 +8,16 @@
 
 namespace cc::lint {
 
-struct Range {
+struct TextRange {
   std::size_t begin = 0, end = 0;
   bool is_quoted = false;
 };
 
 // Tabs, and U+0085, U+2028 and U+2029, which some parsers treat as line ends.
-bool has_unusual_blanks(std::string_view content) noexcept;
-// `texts`: quoted and block scalars, in order. `brackets`: the outermost [...] and {...}.
-void lint_yaml_blanks(Problems& problems, const std::vector<Range>& texts, const std::vector<Range>& brackets);
+bool has_unusual_whitespace(std::string_view content) noexcept;
+// `scalars`: quoted and block scalars, in order. `flow_collections`: the outermost [...] and {...}.
+void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<TextRange>& scalars, const std::vector<TextRange>& flow_collections);
 // Byte order marks within the document.
-void lint_yaml_marks(Problems& problems);
+void lint_yaml_byte_order_marks(ProblemCollector& problems);
 
 }  // namespace cc::lint

@@ -17,7 +17,7 @@ double special_number(std::string_view text) {
   return text.starts_with('-') ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();
 }
 
-bool is_whole_text(std::string_view text) {
+bool is_integer_literal(std::string_view text) {
   return text.find_first_not_of("-0123456789") == std::string_view::npos;
 }
 
@@ -43,9 +43,9 @@ void append_members(std::string& out, const TreeNode& node) {
 
 void append_number(std::string& out, const TreeNode& node, double number) {
   constexpr double kFits = 9.2e18;  // limit of 64 bits
-  if (!is_whole_text(node.text) && is_integer(node, number) && std::abs(number) < kFits) {
+  if (!is_integer_literal(node.text) && is_integer(node, number) && std::abs(number) < kFits) {
     out += fmt::format("n{};", static_cast<std::int64_t>(number));
-  } else if (is_whole_text(node.text)) {
+  } else if (is_integer_literal(node.text)) {
     out.append("n").append(node.text == "-0" ? "0" : node.text).append(";");
   } else {
     out += fmt::format("n{};", number);
@@ -59,7 +59,7 @@ void append(std::string& out, const TreeNode& node) {
       append_text(out, node.text);
       break;
     case TreeKind::value:
-      if (const auto number = number_of(node)) {
+      if (const auto number = to_number(node)) {
         append_number(out, node, *number);
       } else {
         out += node.text == "true" ? 't' : 'f';
@@ -84,7 +84,7 @@ void append(std::string& out, const TreeNode& node) {
 
 }  // namespace
 
-std::optional<double> number_of(const TreeNode& node) {
+std::optional<double> to_number(const TreeNode& node) {
   if (node.kind != TreeKind::value || node.text == "true" || node.text == "false") return std::nullopt;
   double number = 0;
   const char* const end = node.text.data() + node.text.size();
@@ -94,10 +94,10 @@ std::optional<double> number_of(const TreeNode& node) {
 }
 
 bool is_integer(const TreeNode& node, double number) {
-  return is_whole_text(node.text) || (std::isfinite(number) && std::trunc(number) == number);
+  return is_integer_literal(node.text) || (std::isfinite(number) && std::trunc(number) == number);
 }
 
-std::string canonical(const TreeNode& node) {
+std::string canonicalize(const TreeNode& node) {
   std::string out;
   append(out, node);
   return out;

@@ -10,10 +10,10 @@
 namespace cc::schema {
 
 // The number of a node; nullopt if it is not a number.
-std::optional<double> number_of(const TreeNode& node);
+std::optional<double> to_number(const TreeNode& node);
 bool is_integer(const TreeNode& node, double number);
 
-std::string canonical(const TreeNode& node);
+std::string canonicalize(const TreeNode& node);
 
 // The name of a key in an object; nullopt for a list or a map as key, which is possible in YAML.
 std::optional<std::string_view> key_name(const TreeNode& key);

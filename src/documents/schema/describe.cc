@@ -7,7 +7,7 @@
 
 namespace cc::schema {
 
-std::uint8_t types_of(const TreeNode& node) {
+std::uint8_t type_mask(const TreeNode& node) {
   switch (node.kind) {
     case TreeKind::text:
       return kString;
@@ -20,23 +20,23 @@ std::uint8_t types_of(const TreeNode& node) {
     case TreeKind::value:
       break;
   }
-  const auto number = number_of(node);
+  const auto number = to_number(node);
   if (!number) return kBoolean;
   return is_integer(node, *number) ? kInteger : kNumber;
 }
 
-Excerpt excerpt_of(const TreeNode& node) {
-  constexpr std::size_t kLongest = 80;
+Excerpt make_excerpt(const TreeNode& node) {
+  constexpr std::size_t kMaxBytes = 80;
   return {.kind = node.kind,
-          .text = node.kind == TreeKind::text ? printable(node.text, kLongest, "\"\\") : node.text.substr(0, kLongest)};
+          .text = node.kind == TreeKind::text ? escape_unprintable(node.text, kMaxBytes, "\"\\") : node.text.substr(0, kMaxBytes)};
 }
 
-Phrase describe_path(std::string_view path) {
+LocalizedMessage describe_path(std::string_view path) {
   if (path.empty()) return errors::ViolatingDocument{};
   return errors::ViolatingPath{.path = path};
 }
 
-Phrase describe(const Excerpt& value) {
+LocalizedMessage describe(const Excerpt& value) {
   switch (value.kind) {
     case TreeKind::text:
       return errors::DescribedText{.text = value.text};
@@ -52,9 +52,9 @@ Phrase describe(const Excerpt& value) {
   return errors::DescribedLiteral{.text = value.text};
 }
 
-Phrase describe_types(std::uint8_t types) {
-  std::vector<Phrase> names;
-  const auto add = [&](Type type, Phrase name) {
+LocalizedMessage describe_types(std::uint8_t types) {
+  std::vector<LocalizedMessage> names;
+  const auto add = [&](Type type, LocalizedMessage name) {
     if ((types & type) != 0) names.push_back(std::move(name));
   };
   add(kNumber, errors::DescribedNumber{});
@@ -64,13 +64,13 @@ Phrase describe_types(std::uint8_t types) {
   add(kArray, errors::DescribedArray{});
   add(kObject, errors::DescribedObject{});
   add(kNull, errors::DescribedLiteral{.text = "null"});
-  Phrase last = std::move(names.back());
+  LocalizedMessage last = std::move(names.back());
   names.pop_back();
   if (names.empty()) return last;
   return errors::DescribedTypes{.others = names, .last = last};
 }
 
-Phrase describe_values(const std::vector<std::pair<std::string, std::string>>& values) {
+LocalizedMessage describe_values(const std::vector<std::pair<std::string, std::string>>& values) {
   constexpr std::size_t kMaxListed = 10;
   if (values.empty()) return errors::DescribedNoValue{};
   if (values.size() == 1) return errors::DescribedLiteral{.text = values.front().second};
@@ -81,7 +81,7 @@ Phrase describe_values(const std::vector<std::pair<std::string, std::string>>& v
   return errors::DescribedManyValues{.values = listed, .count = values.size() - kMaxListed};
 }
 
-bool is_unknown(std::string_view text) {
+bool is_opaque_value(std::string_view text) {
   const std::size_t begin = text.find("${");
   if (begin != std::string_view::npos && text.find('}', begin) != std::string_view::npos) return true;
   return text.starts_with("{cipher}") || text.contains("SEALED(");

@@ -12,26 +12,26 @@
 
 namespace cc::schema {
 
-std::uint8_t types_of(const TreeNode& node);  // as Subschema::types
+std::uint8_t type_mask(const TreeNode& node);  // as Subschema::types
 
 // The part of a value that a message shows.
 struct Excerpt {
   TreeKind kind = TreeKind::value;
   std::string text;
 };
-Excerpt excerpt_of(const TreeNode& node);
+Excerpt make_excerpt(const TreeNode& node);
 
 // `server.port`; `the document` if `path` is empty
-Phrase describe_path(std::string_view path);
+LocalizedMessage describe_path(std::string_view path);
 // `"eighty"`, `8080`, `an object`
-Phrase describe(const Excerpt& value);
+LocalizedMessage describe(const Excerpt& value);
 // `an integer or a string`. requires: types != 0
-Phrase describe_types(std::uint8_t types);
+LocalizedMessage describe_types(std::uint8_t types);
 // `"a"`, `one of "a", "b"`. `values`: see Subschema.
-Phrase describe_values(const std::vector<std::pair<std::string, std::string>>& values);
+LocalizedMessage describe_values(const std::vector<std::pair<std::string, std::string>>& values);
 
 // Whether the text is a placeholder or encrypted, so that its value is unknown: `${PORT:8080}`, `{cipher}…`,
 // `SEALED(…)`.
-bool is_unknown(std::string_view text);
+bool is_opaque_value(std::string_view text);
 
 }  // namespace cc::schema

@@ -22,16 +22,16 @@ namespace cc::schema {
 namespace {
 
 constexpr std::uint64_t kStepsPerDeadlineCheck = 100'000;
-constexpr std::uint64_t kBytesOfAStep = 32;  // text that is matched or compared
-constexpr unsigned kMaxCalls = 400;          // maximum depth of nested calls
+constexpr std::uint64_t kBytesPerStep = 32;  // text that is matched or compared
+constexpr unsigned kMaxCallDepth = 400;          // maximum depth of nested calls
 
 // Limits the suggestions for unknown keys. Comparing so many pairs of characters takes a fifth of a second.
-constexpr std::uint64_t kMaxCompared = 100'000'000;
+constexpr std::uint64_t kMaxCharComparisons = 100'000'000;
 
 // Finds members by name, for objects in which several names are looked up.
-class Members {
+class MemberIndex {
  public:
-  explicit Members(const TreeNode& node) {
+  explicit MemberIndex(const TreeNode& node) {
     names_.reserve(node.items.size());
     for (const auto& [key, unused] : node.items) {
       if (const auto name = key_name(*key)) names_.push_back(*name);
@@ -44,98 +44,98 @@ class Members {
   std::vector<std::string_view> names_;
 };
 
-bool has_unknown_value(const TreeNode& node) {
-  if (node.kind == TreeKind::text) return is_unknown(node.text);
-  return std::ranges::any_of(node.items, [](const auto& item) { return has_unknown_value(*item.second); });
+bool has_opaque_value(const TreeNode& node) {
+  if (node.kind == TreeKind::text) return is_opaque_value(node.text);
+  return std::ranges::any_of(node.items, [](const auto& item) { return has_opaque_value(*item.second); });
 }
 
-class Evaluator : ViolationReport {
+class Evaluator : ViolationCollector {
  public:
-  Evaluator(const DocumentTree& tree, bool quotes_values, Budget& budget)
-      : ViolationReport(quotes_values, budget.steps), budget_(budget), only_texts_(tree.only_texts) {}
+  Evaluator(const DocumentTree& tree, bool include_values, Budget& budget)
+      : ViolationCollector(include_values, budget.steps), budget_(budget), is_untyped_(tree.is_untyped) {}
 
   // `only_values`: ignores required keys and keywords that combine schemas.
   void check_document(const Subschema& schema, const TreeNode& root, bool only_values) {
     only_values_ = only_values;
-    if (!check(schema, {.node = &root, .key_place = root.place}) && own_.empty())
-      tell(root.place, wording<errors::ViolationOfSchema>());
+    if (!check(schema, {.node = &root, .key_position = root.position}) && findings_.empty())
+      report(root.position, make_error_factory<errors::ViolationOfSchema>());
   }
 
   std::vector<Violation> violations() const {
-    if (steps_ > kMaxSteps) return {{.place = 0, .error = errors::ViolationCheckTooLong{}}};
-    if (too_deep_) return {{.place = 0, .error = errors::ViolationTooDeep{}}};
-    std::vector<Violation> all;
-    all.reserve(own_.size());
-    for (const Finding& finding : own_)
-      all.push_back(violation_of(finding));
-    return all;
+    if (steps_ > kMaxSteps) return {{.position = 0, .error = errors::ViolationCheckTooLong{}}};
+    if (too_deep_) return {{.position = 0, .error = errors::ViolationTooDeep{}}};
+    std::vector<Violation> result;
+    result.reserve(findings_.size());
+    for (const Finding& finding : findings_)
+      result.push_back(to_violation(finding));
+    return result;
   }
 
  private:
   // Whether the value satisfies the schema. Collects no violations.
   bool satisfies(const Subschema& schema, const Instance& instance) {
-    Findings* const before = std::exchange(found_, nullptr);
+    Findings* const before = std::exchange(sink_, nullptr);
     const bool done = check(schema, instance);
-    found_ = before;
+    sink_ = before;
     return done;
   }
   // The same, but adds the violations to `violations` if violations are collected.
   bool satisfies(const Subschema& schema, const Instance& instance, Findings& violations) {
-    if (!tells()) return check(schema, instance);
-    Findings* const before = std::exchange(found_, &violations);
+    if (!is_collecting()) return check(schema, instance);
+    Findings* const before = std::exchange(sink_, &violations);
     const bool done = check(schema, instance);
-    found_ = before;
+    sink_ = before;
     return done;
   }
 
   // Like satisfies(), but nullopt if the value satisfies the schema only because it contains unknown values.
-  std::optional<bool> verdict(const Subschema& schema, const Instance& instance) {
+  std::optional<bool> try_evaluate(const Subschema& schema, const Instance& instance) {
     const std::size_t unknown = unknown_;
     if (!satisfies(schema, instance)) return false;
     return unknown_ == unknown ? std::optional(true) : std::nullopt;
   }
 
-  void spend_text(std::string_view text) { spend(1 + text.size() / kBytesOfAStep); }
+  void charge_text(std::string_view text) { charge(1 + text.size() / kBytesPerStep); }
 
   // --- applying schemas ---
 
   // Whether all `conditions` are satisfied. If no violations are collected, it stops at the first one that is not.
   template <class... Condition>
-  bool all(Condition&&... conditions) {
-    bool good = true;
-    const auto go_on = [&](auto&& condition) {
-      if (!condition()) good = false;
-      return good || tells();
+  bool check_all(Condition&&... conditions) {
+    bool valid = true;
+    const auto run = [&](auto&& condition) {
+      if (!condition()) valid = false;
+      return valid || is_collecting();
     };
-    static_cast<void>((go_on(conditions) && ...));
-    return good;
+    static_cast<void>((run(conditions) && ...));
+    return valid;
   }
 
   bool check(const Subschema& schema, const Instance& instance) {
-    spend(1);
+    charge(1);
     if (steps_ >= next_deadline_check_) {
-      if (budget_.until.passed()) spend(kMaxSteps);
+      if (budget_.deadline.is_expired()) charge(kMaxSteps);
       next_deadline_check_ = steps_ + kStepsPerDeadlineCheck;
     }
     if (steps_ > kMaxSteps || too_deep_) return true;
-    if (calls_ == kMaxCalls) return too_deep_ = true;
-    ++calls_;
-    const bool good = only_texts_ && instance.node->kind == TreeKind::text && !instance.is_settled
+    if (call_depth_ == kMaxCallDepth) return too_deep_ = true;
+    ++call_depth_;
+    const bool valid = is_untyped_ && instance.node->kind == TreeKind::text && !instance.is_type_resolved
                           ? check_possible_types(schema, instance)
-                          : check_settled(schema, instance);
-    --calls_;
-    return good;
+                          : check_typed(schema, instance);
+    --call_depth_;
+    return valid;
   }
 
-  bool check_settled(const Subschema& schema, const Instance& instance) {
-    if (schema.never) return !tells() ? false : tell(instance.key_place, wording<errors::ViolationNotAllowed>());
+  bool check_typed(const Subschema& schema, const Instance& instance) {
+    if (schema.rejects_all) return !is_collecting() ? false : report(instance.key_position, make_error_factory<errors::ViolationNotAllowed>());
     const TreeNode& node = *instance.node;
-    if (node.kind == TreeKind::text && is_unknown(node.text)) {
+    if (node.kind == TreeKind::text && is_opaque_value(node.text)) {
       ++unknown_;
       return true;
     }
     if (!has_type(schema, instance)) return false;  // further violations would have the same cause
-    return all([&] { return check_values(schema, instance); }, [&] { return check_number(schema, instance); },
+    return check_all([&] { return check_values(schema, instance); }, [&] { return check_number(schema, instance); },
                [&] { return check_text(schema, instance); },
                [&] { return node.kind != TreeKind::list || check_list(schema, instance); },
                [&] { return node.kind != TreeKind::map || check_map(schema, instance); },
@@ -147,126 +147,126 @@ class Evaluator : ViolationReport {
   // In properties files every value is a text. If the schema requires another type, the value is valid if the text can
   // be converted to that type.
   bool check_possible_types(const Subschema& schema, const Instance& instance) {
-    if (is_unknown(instance.node->text)) {
+    if (is_opaque_value(instance.node->text)) {
       ++unknown_;
       return true;
     }
     std::optional<Findings> best;
-    for (const TreeNode& typed : possible_types(*instance.node)) {
-      spend_text(instance.node->text);
+    for (const TreeNode& typed : possible_coercions(*instance.node)) {
+      charge_text(instance.node->text);
       Findings violations;  // needed even if no violations are collected: they decide whether to continue
-      Findings* const before = std::exchange(found_, &violations);
-      const bool good = check(schema, {.node = &typed, .key_place = instance.key_place, .is_settled = true});
-      found_ = before;
-      if (good) return true;
-      const bool is_wrong = std::ranges::any_of(
-          violations, [&](const Finding& one) { return one.is_wrong_value && one.depth == path_.size(); });
+      Findings* const before = std::exchange(sink_, &violations);
+      const bool valid = check(schema, {.node = &typed, .key_position = instance.key_position, .is_type_resolved = true});
+      sink_ = before;
+      if (valid) return true;
+      const bool is_mismatch = std::ranges::any_of(
+          violations, [&](const Finding& entry) { return entry.is_value_mismatch && entry.depth == path_.size(); });
       // "must be at least 1" is more specific than "must be an integer".
-      if (!best || (!is_wrong && typed.kind != TreeKind::list)) best = std::move(violations);
-      if (!is_wrong) break;
+      if (!best || (!is_mismatch && typed.kind != TreeKind::list)) best = std::move(violations);
+      if (!is_mismatch) break;
     }
-    if (tells()) add(*std::move(best));
+    if (is_collecting()) add(*std::move(best));
     return false;
   }
 
   bool has_type(const Subschema& schema, const Instance& instance) {
-    if (schema.types == 0 || (schema.types & types_of(*instance.node)) != 0) return true;
-    return tells() && tell_wrong_value(instance, must_have_type(schema.types), schema.types);
+    if (schema.types == 0 || (schema.types & type_mask(*instance.node)) != 0) return true;
+    return is_collecting() && report_mismatch(instance, type_error_factory(schema.types), schema.types);
   }
 
   bool check_values(const Subschema& schema, const Instance& instance) {
-    if (!schema.has_values) return true;
-    const std::string value = canonical(*instance.node);
-    spend_text(value);
-    spend(schema.values.size());
-    if (std::ranges::any_of(schema.values, [&](const auto& one) { return one.first == value; })) return true;
-    const auto is_same_kind = [&](const auto& one) { return one.first.front() == value.front(); };
-    if (std::ranges::any_of(schema.values, is_same_kind) && has_unknown_value(*instance.node)) {
+    if (!schema.has_enum) return true;
+    const std::string value = canonicalize(*instance.node);
+    charge_text(value);
+    charge(schema.enum_values.size());
+    if (std::ranges::any_of(schema.enum_values, [&](const auto& entry) { return entry.first == value; })) return true;
+    const auto is_same_kind = [&](const auto& entry) { return entry.first.front() == value.front(); };
+    if (std::ranges::any_of(schema.enum_values, is_same_kind) && has_opaque_value(*instance.node)) {
       ++unknown_;
       return true;
     }
-    const auto words = [&schema](const ErrorValue& subject) -> Error {
-      return errors::ViolationWrongValue{.subject = subject, .expected = describe_values(schema.values)};
+    const auto make_error = [&schema](const ErrorValue& subject) -> Error {
+      return errors::ViolationWrongValue{.subject = subject, .expected = describe_values(schema.enum_values)};
     };
-    return tells() && tell_wrong_value(instance, words, 0);
+    return is_collecting() && report_mismatch(instance, make_error, 0);
   }
 
   bool check_number(const Subschema& schema, const Instance& instance) {
-    const auto number = number_of(*instance.node);
+    const auto number = to_number(*instance.node);
     if (!number) return true;
-    return all(
+    return check_all(
         [&] { return check_limit<errors::ViolationMinimum>(instance, *number, schema.minimum, std::greater_equal()); },
-        [&] { return check_limit<errors::ViolationExclusiveMinimum>(instance, *number, schema.above, std::greater()); },
+        [&] { return check_limit<errors::ViolationExclusiveMinimum>(instance, *number, schema.exclusive_minimum, std::greater()); },
         [&] { return check_limit<errors::ViolationMaximum>(instance, *number, schema.maximum, std::less_equal()); },
-        [&] { return check_limit<errors::ViolationExclusiveMaximum>(instance, *number, schema.below, std::less()); },
+        [&] { return check_limit<errors::ViolationExclusiveMaximum>(instance, *number, schema.exclusive_maximum, std::less()); },
         [&] { return check_limit<errors::ViolationMultipleOf>(instance, *number, schema.multiple_of, is_multiple); });
   }
 
-  template <class Violated>
+  template <class ErrorType>
   bool check_limit(const Instance& instance, double number, const std::optional<double>& limit, auto holds) {
     if (!limit || holds(number, *limit)) return true;
-    return tells() && tell_value(instance, wording<Violated>(fmt::format("{}", *limit)));
+    return is_collecting() && report_value(instance, make_error_factory<ErrorType>(fmt::format("{}", *limit)));
   }
 
-  static bool is_multiple(double number, double of) {
-    const double times = number / of;
+  static bool is_multiple(double number, double divisor) {
+    const double times = number / divisor;
     if (!std::isfinite(times)) return false;
     return std::abs(times - std::round(times)) <= 1e-9 * std::max(1.0, std::abs(times)) * 1e-3 ||
-           std::abs(std::remainder(number, of)) <= 1e-12 * std::abs(number);
+           std::abs(std::remainder(number, divisor)) <= 1e-12 * std::abs(number);
   }
 
   // Compares `size` with `limit`: "must have at least 3 characters, not 2"
   template <class TooFew, class TooMany>
-  bool check_size(const Instance& instance, std::uint64_t size, const Subschema::Size& least,
+  bool check_size(const Instance& instance, std::uint64_t size, const Subschema::Size& min,
                   const Subschema::Size& max) {
-    const auto wants = [&](Wording words) {
-      return tells() && tell_value(instance, std::move(words), {.text = std::to_string(size)});
+    const auto violate = [&](ErrorFactory make_error) {
+      return is_collecting() && report_value(instance, std::move(make_error), {.text = std::to_string(size)});
     };
-    if (least && size < *least) return wants(wording<TooFew>(*least));
-    if (max && size > *max) return wants(wording<TooMany>(*max));
+    if (min && size < *min) return violate(make_error_factory<TooFew>(*min));
+    if (max && size > *max) return violate(make_error_factory<TooMany>(*max));
     return true;
   }
 
-  template <class Violated>
-  static Wording with_pattern(const Pattern& pattern) {
+  template <class ErrorType>
+  static ErrorFactory with_pattern(const Pattern& pattern) {
     return [&pattern](const ErrorValue& subject) -> Error {
-      return Violated{.subject = subject, .pattern = printable(pattern.text(), 200)};
+      return ErrorType{.subject = subject, .pattern = escape_unprintable(pattern.text(), 200)};
     };
   }
 
   bool check_text(const Subschema& schema, const Instance& instance) {
     const TreeNode& node = *instance.node;
     if (node.kind != TreeKind::text) return true;
-    spend_text(node.text);
+    charge_text(node.text);
     const auto length = static_cast<std::uint64_t>(
         std::ranges::count_if(node.text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
-    return all(
+    return check_all(
         [&] {
           return check_size<errors::ViolationMinLength, errors::ViolationMaxLength>(instance, length, schema.min_length,
                                                                                     schema.max_length);
         },
         [&] {
-          if (!schema.pattern || schema.pattern->is_in(node.text)) return true;
-          return tells() && tell_value(instance, with_pattern<errors::ViolationPattern>(*schema.pattern));
+          if (!schema.pattern || schema.pattern->matches(node.text)) return true;
+          return is_collecting() && report_value(instance, with_pattern<errors::ViolationPattern>(*schema.pattern));
         });
   }
 
   bool check_list(const Subschema& schema, const Instance& instance) {
     const auto& items = instance.node->items;
-    bool good = true;
-    for (std::size_t i = 0; i < items.size() && (good || tells()); ++i) {
-      const Subschema* const wanted = i < schema.first_items.size() ? schema.first_items[i] : schema.items;
-      if (wanted == nullptr) {
-        if (i >= schema.first_items.size()) break;
+    bool valid = true;
+    for (std::size_t i = 0; i < items.size() && (valid || is_collecting()); ++i) {
+      const Subschema* const subschema = i < schema.prefix_items.size() ? schema.prefix_items[i] : schema.items;
+      if (subschema == nullptr) {
+        if (i >= schema.prefix_items.size()) break;
         continue;
       }
       path_.push_back(fmt::format("[{}]", i));
-      if (!check(*wanted,
-                 {.node = items[i].second.get(), .key_place = std::max(items[i].second->place, instance.key_place)}))
-        good = false;
+      if (!check(*subschema,
+                 {.node = items[i].second.get(), .key_position = std::max(items[i].second->position, instance.key_position)}))
+        valid = false;
       path_.pop_back();
     }
-    return all([&] { return good; },
+    return check_all([&] { return valid; },
                [&] {
                  return check_size<errors::ViolationMinItems, errors::ViolationMaxItems>(
                      instance, items.size(), only_values_ ? std::nullopt : schema.min_items, schema.max_items);
@@ -279,13 +279,13 @@ class Evaluator : ViolationReport {
     std::unordered_map<std::string, std::size_t> seen;
     const auto& items = instance.node->items;
     for (std::size_t i = 0; i < items.size(); ++i) {
-      std::string value = canonical(*items[i].second);
-      spend_text(value);
+      std::string value = canonicalize(*items[i].second);
+      charge_text(value);
       if (steps_ > kMaxSteps) return true;
       const auto [first, is_new] = seen.try_emplace(std::move(value), i);
       if (is_new) continue;
-      return tells() && tell(std::max(items[i].second->place, instance.key_place),
-                             wording<errors::ViolationUniqueItems>(i, first->second));
+      return is_collecting() && report(std::max(items[i].second->position, instance.key_position),
+                             make_error_factory<errors::ViolationUniqueItems>(i, first->second));
     }
     return true;
   }
@@ -294,29 +294,29 @@ class Evaluator : ViolationReport {
     std::uint64_t count = 0, possible = 0;
     for (const auto& [unused, item] : instance.node->items) {
       const std::optional<bool> matches =
-          verdict(*schema.contains, {.node = item.get(), .key_place = instance.key_place});
+          try_evaluate(*schema.contains, {.node = item.get(), .key_position = instance.key_position});
       if (matches == true) ++count;
       if (matches != false) ++possible;
     }
-    const std::uint64_t least = schema.min_contains.value_or(1);
-    if (possible >= least && count <= schema.max_contains.value_or(count)) return true;
-    if (possible < least) count = possible;
-    return tells() && tell(instance.key_place, count < least ? wording<errors::ViolationMinContains>(least, count)
-                                                             : wording<errors::ViolationMaxContains>(
+    const std::uint64_t min = schema.min_contains.value_or(1);
+    if (possible >= min && count <= schema.max_contains.value_or(count)) return true;
+    if (possible < min) count = possible;
+    return is_collecting() && report(instance.key_position, count < min ? make_error_factory<errors::ViolationMinContains>(min, count)
+                                                             : make_error_factory<errors::ViolationMaxContains>(
                                                                    schema.max_contains.value_or(0), count));
   }
 
   bool check_map(const Subschema& schema, const Instance& instance) {
-    bool good = true;
+    bool valid = true;
     for (const auto& [key, value] : instance.node->items) {
-      if (!good && !tells()) return false;
+      if (!valid && !is_collecting()) return false;
       const auto name = key_name(*key);
       if (!name) continue;
       // Keys from a merge key are located elsewhere.
-      const std::uint64_t place = key->place > instance.key_place ? key->place : instance.key_place;
-      if (!check_member(schema, *name, {.node = value.get(), .key_place = place})) good = false;
+      const std::uint64_t position = key->position > instance.key_position ? key->position : instance.key_position;
+      if (!check_member(schema, *name, {.node = value.get(), .key_position = position})) valid = false;
     }
-    return all([&] { return good; },
+    return check_all([&] { return valid; },
                [&] {
                  return check_size<errors::ViolationMinKeys, errors::ViolationMaxKeys>(
                      instance, instance.node->items.size(), only_values_ ? std::nullopt : schema.min_properties,
@@ -326,118 +326,118 @@ class Evaluator : ViolationReport {
   }
 
   bool check_member(const Subschema& schema, std::string_view name, const Instance& value) {
-    spend_text(name);
+    charge_text(name);
     if (steps_ > kMaxSteps) return true;
-    bool good = true, is_known = false;
-    const auto check_as = [&](const Subschema& wanted) {
+    bool valid = true, is_known = false;
+    const auto check_as = [&](const Subschema& subschema) {
       is_known = true;
-      if (!check(wanted, value)) good = false;
+      if (!check(subschema, value)) valid = false;
     };
     path_.emplace_back(name);
     if (const auto property = schema.properties.find(name); property != schema.properties.end())
       check_as(*property->second);
-    for (const auto& [pattern, wanted] : schema.pattern_properties) {
-      spend_text(name);
-      if (pattern.is_in(name)) check_as(*wanted);
+    for (const auto& [pattern, subschema] : schema.pattern_properties) {
+      charge_text(name);
+      if (pattern.matches(name)) check_as(*subschema);
     }
-    if (!is_known && schema.additional != nullptr) {
-      if (schema.additional->never) {
-        good = tells() && tell(value.key_place, unknown_key(schema, name));
-      } else if (!check_rest(*schema.additional, value)) {
-        good = false;
+    if (!is_known && schema.additional_properties != nullptr) {
+      if (schema.additional_properties->rejects_all) {
+        valid = is_collecting() && report(value.key_position, unknown_key(schema, name));
+      } else if (!check_additional(*schema.additional_properties, value)) {
+        valid = false;
       }
     }
     if (schema.property_names != nullptr) {
-      const TreeNode text{.kind = TreeKind::text, .text = std::string(name), .place = value.key_place};
-      if (!satisfies(*schema.property_names, {.node = &text, .key_place = value.key_place, .is_settled = true})) {
+      const TreeNode text{.kind = TreeKind::text, .text = std::string(name), .position = value.key_position};
+      if (!satisfies(*schema.property_names, {.node = &text, .key_position = value.key_position, .is_type_resolved = true})) {
         const std::optional<Pattern>& pattern = schema.property_names->pattern;
-        good = tells() && tell(value.key_place, pattern ? with_pattern<errors::ViolationKeyPattern>(*pattern)
-                                                        : wording<errors::ViolationKeyName>());
+        valid = is_collecting() && report(value.key_position, pattern ? with_pattern<errors::ViolationKeyPattern>(*pattern)
+                                                        : make_error_factory<errors::ViolationKeyName>());
       }
     }
     path_.pop_back();
-    return good;
+    return valid;
   }
 
-  Wording unknown_key(const Subschema& schema, std::string_view name) {
+  ErrorFactory unknown_key(const Subschema& schema, std::string_view name) {
     std::vector<std::string_view> known;
     for (const auto& [property, unused] : schema.properties) {
-      budget_.compared += (name.size() + 1) * (property.size() + 1);
-      if (budget_.compared > kMaxCompared) return wording<errors::ViolationUnknownKey>();
+      budget_.char_comparisons += (name.size() + 1) * (property.size() + 1);
+      if (budget_.char_comparisons > kMaxCharComparisons) return make_error_factory<errors::ViolationUnknownKey>();
       known.push_back(property);
     }
-    const std::string_view near = closest_match(name, known);
-    return near.empty() ? wording<errors::ViolationUnknownKey>()
-                        : wording<errors::ViolationMisspelledKey>(printable(near, 100));
+    const std::string_view near = find_closest_match(name, known);
+    return near.empty() ? make_error_factory<errors::ViolationUnknownKey>()
+                        : make_error_factory<errors::ViolationMisspelledKey>(escape_unprintable(near, 100));
   }
 
   // In properties files, the keys of a map can contain dots: logging.level.org.example=debug.
-  bool check_rest(const Subschema& schema, const Instance& value) {
-    if (!only_texts_ || value.node->kind != TreeKind::map || satisfies(schema, value)) return check(schema, value);
-    bool good = true;
+  bool check_additional(const Subschema& schema, const Instance& value) {
+    if (!is_untyped_ || value.node->kind != TreeKind::map || satisfies(schema, value)) return check(schema, value);
+    bool valid = true;
     for (const auto& [key, item] : value.node->items) {
       path_.push_back(key->text);
-      if (!check_rest(schema, {.node = item.get(), .key_place = key->place})) good = false;
+      if (!check_additional(schema, {.node = item.get(), .key_position = key->position})) valid = false;
       path_.pop_back();
     }
-    return good;
+    return valid;
   }
 
   bool check_required(const Subschema& schema, const Instance& instance) {
     if (schema.required.empty() && schema.dependent_required.empty() && schema.dependent_schemas.empty()) return true;
-    const Members members(*instance.node);
-    spend(instance.node->items.size() + schema.required.size());
-    bool good = true;
+    const MemberIndex members(*instance.node);
+    charge(instance.node->items.size() + schema.required.size());
+    bool valid = true;
     for (const std::string& name : schema.required) {
       if (members.has(name)) continue;
-      good = tells() && tell(instance.key_place, wording<errors::ViolationRequired>(), name);
-      if (!tells()) return false;
+      valid = is_collecting() && report(instance.key_position, make_error_factory<errors::ViolationRequired>(), name);
+      if (!is_collecting()) return false;
     }
     for (const auto& [name, needed] : schema.dependent_required) {
-      spend(needed.size());
+      charge(needed.size());
       if (!members.has(name)) continue;
       for (const std::string& other : needed) {
         if (members.has(other)) continue;
-        good = tells() && tell_needed(instance, other, name);
-        if (!tells()) return false;
+        valid = is_collecting() && report_missing_dependency(instance, other, name);
+        if (!is_collecting()) return false;
       }
     }
-    for (const auto& [name, wanted] : schema.dependent_schemas) {
-      if (members.has(name) && !check(*wanted, instance)) good = false;
+    for (const auto& [name, subschema] : schema.dependent_schemas) {
+      if (members.has(name) && !check(*subschema, instance)) valid = false;
     }
-    return good;
+    return valid;
   }
 
-  bool tell_needed(const Instance& instance, std::string_view missing, std::string_view by) {
-    std::string dependent = path(by);
-    spend(dependent.size() / kBytesOfFinding);
-    auto words = [dependent = std::move(dependent)](const ErrorValue& subject) -> Error {
+  bool report_missing_dependency(const Instance& instance, std::string_view missing, std::string_view required_by) {
+    std::string dependent = path(required_by);
+    charge(dependent.size() / kFindingBytesPerStep);
+    auto make_error = [dependent = std::move(dependent)](const ErrorValue& subject) -> Error {
       return errors::ViolationDependentRequired{.subject = subject, .dependent = describe_path(dependent)};
     };
-    return tell(instance.key_place, std::move(words), missing);
+    return report(instance.key_position, std::move(make_error), missing);
   }
 
   // --- combining schemas ---
 
   bool check_all_of(const Subschema& schema, const Instance& instance) {
-    bool good = true;
-    for (const Subschema* each : schema.all_of) {
-      if (!check(*each, instance)) good = false;
-      if (!good && !tells()) return false;
+    bool valid = true;
+    for (const Subschema* subschema : schema.all_of) {
+      if (!check(*subschema, instance)) valid = false;
+      if (!valid && !is_collecting()) return false;
     }
-    return good;
+    return valid;
   }
 
   bool check_combined(const Subschema& schema, const Instance& instance) {
-    return all([&] { return schema.any_of.empty() || check_any_of(schema.any_of, instance); },
+    return check_all([&] { return schema.any_of.empty() || check_any_of(schema.any_of, instance); },
                [&] { return schema.one_of.empty() || check_one_of(schema.one_of, instance); },
-               [&] { return schema.must_not == nullptr || check_not(*schema.must_not, instance); },
-               [&] { return schema.condition == nullptr || check_branch(schema, instance); });
+               [&] { return schema.not_schema == nullptr || check_not(*schema.not_schema, instance); },
+               [&] { return schema.if_schema == nullptr || check_branch(schema, instance); });
   }
 
   // If the condition depends on an unknown value, neither branch applies.
   bool check_branch(const Subschema& schema, const Instance& instance) {
-    const std::optional<bool> holds = verdict(*schema.condition, instance);
+    const std::optional<bool> holds = try_evaluate(*schema.if_schema, instance);
     if (!holds) return true;
     const Subschema* const next = *holds ? schema.then_schema : schema.else_schema;
     return next == nullptr || check(*next, instance);
@@ -445,57 +445,57 @@ class Evaluator : ViolationReport {
 
   bool check_any_of(const std::vector<const Subschema*>& all_schemas, const Instance& instance) {
     std::vector<Findings> failures;
-    for (const Subschema* each : all_schemas) {
+    for (const Subschema* subschema : all_schemas) {
       Findings violations;
-      if (satisfies(*each, instance, violations)) return true;
+      if (satisfies(*subschema, instance, violations)) return true;
       failures.push_back(std::move(violations));
     }
-    if (tells()) tell_alternatives(std::move(failures), instance);
+    if (is_collecting()) report_alternatives(std::move(failures), instance);
     return false;
   }
 
   bool check_one_of(const std::vector<const Subschema*>& all_schemas, const Instance& instance) {
     const std::size_t unknown = unknown_;
     const auto count =
-        std::ranges::count_if(all_schemas, [&](const Subschema* each) { return satisfies(*each, instance); });
+        std::ranges::count_if(all_schemas, [&](const Subschema* subschema) { return satisfies(*subschema, instance); });
     if (count == 1 || (count > 1 && unknown_ != unknown)) return true;
     if (count == 0) return check_any_of(all_schemas, instance);
-    return tells() && tell(instance.key_place, wording<errors::ViolationOneOf>(count));
+    return is_collecting() && report(instance.key_position, make_error_factory<errors::ViolationOneOf>(count));
   }
 
   bool check_not(const Subschema& schema, const Instance& instance) {
-    if (verdict(schema, instance) != true) return true;
-    if (!tells()) return false;
-    if (schema.values.empty()) return tell(place_of(instance), wording<errors::ViolationExcluded>());
-    return tell(place_of(instance), [&schema](const ErrorValue& subject) -> Error {
-      return errors::ViolationExcludedValue{.subject = subject, .excluded = describe_values(schema.values)};
+    if (try_evaluate(schema, instance) != true) return true;
+    if (!is_collecting()) return false;
+    if (schema.enum_values.empty()) return report(error_position(instance), make_error_factory<errors::ViolationExcluded>());
+    return report(error_position(instance), [&schema](const ErrorValue& subject) -> Error {
+      return errors::ViolationExcludedValue{.subject = subject, .excluded = describe_values(schema.enum_values)};
     });
   }
 
   Budget& budget_;
-  const bool only_texts_;
+  const bool is_untyped_;
   bool only_values_ = false, too_deep_ = false;
   std::uint64_t next_deadline_check_ = 0;
-  unsigned calls_ = 0;
+  unsigned call_depth_ = 0;
   std::size_t unknown_ = 0;  // number of texts that were accepted because their value is unknown
 };
 
 }  // namespace
 
-std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool quotes_values,
+std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool include_values,
                                 Budget& budget) {
-  static const TreePtr kNothing = std::make_shared<const TreeNode>(TreeNode{.kind = TreeKind::map});
-  Evaluator evaluator(tree, quotes_values, budget);
-  const TreePtr whole = tree.documents.empty()       ? kNothing
+  static const TreePtr kEmptyMap = std::make_shared<const TreeNode>(TreeNode{.kind = TreeKind::map});
+  Evaluator evaluator(tree, include_values, budget);
+  const TreePtr root = tree.documents.empty()       ? kEmptyMap
                         : tree.documents.size() == 1 ? tree.documents.front()
-                                                     : merged(tree.documents);
-  evaluator.check_document(schema.front(), *whole, false);
+                                                     : merge_trees(tree.documents);
+  evaluator.check_document(schema.front(), *root, false);
   if (tree.documents.size() > 1) {
-    for (const TreePtr& each : tree.documents)
-      evaluator.check_document(schema.front(), *each, true);
+    for (const TreePtr& document : tree.documents)
+      evaluator.check_document(schema.front(), *document, true);
   }
   std::vector<Violation> found = evaluator.violations();
-  const auto order = [](const Violation& one) { return std::tie(one.place, one.error.message); };
+  const auto order = [](const Violation& entry) { return std::tie(entry.position, entry.error.message); };
   std::ranges::sort(found, {}, order);
   const auto repeated = std::ranges::unique(found, {}, order);
   found.erase(repeated.begin(), repeated.end());

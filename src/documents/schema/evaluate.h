@@ -12,17 +12,17 @@
 namespace cc::schema {
 
 struct Violation {
-  std::uint64_t place = 0;  // see TreeNode
+  std::uint64_t position = 0;  // see TreeNode
   Error error;              // "server.port must be an integer, not "eighty""
 };
 
 // Several documents in one file complement each other: each value is checked, and required keys can be in any of them.
-// `quotes_values`: messages can contain values of the document.
+// `include_values`: messages can contain values of the document.
 //
 // Texts with `${…}` and encrypted texts satisfy every schema, because their values are unknown here.
 //
 // If the budget is used up, the result is a single violation with this reason.
-std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool quotes_values, Budget& budget);
+std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool include_values, Budget& budget);
 
 inline constexpr std::uint64_t kMaxSteps = 10'000'000;  // takes about half a second
 

@@ -42,21 +42,21 @@ struct Shape {
 
 bool is_level(std::string_view text, bool upper) {
   return std::ranges::any_of(kLogLevels, [&](std::string_view level) {
-    return upper ? text == level : equal_ignoring_case(text, level) && text[0] >= 'a';
+    return upper ? text == level : equals_ignore_case(text, level) && text[0] >= 'a';
   });
 }
 
-class Proposal {
+class SchemaInferrer {
  public:
-  void add(const DocumentTree& tree, Shape& into) {
-    only_texts_ = tree.only_texts;
+  void add(const DocumentTree& tree, Shape& shape) {
+    is_untyped_ = tree.is_untyped;
     for (const TreePtr& document : tree.documents)
-      add(*document, into);
+      add(*document, shape);
   }
 
   bool is_too_large() const { return keys_ > kMaxKeys; }
 
-  static json::object json_of(const Shape& shape, std::string_view name) {
+  static json::object shape_to_json(const Shape& shape, std::string_view name) {
     json::object out;
     json::array types;
     for (const auto& [bit, type] : kTypes) {
@@ -68,16 +68,16 @@ class Proposal {
       out["type"] = std::move(types);
     }
     add_levels(shape, name, out);
-    if (shape.items && shape.items->types != 0) out["items"] = json_of(*shape.items, name);
+    if (shape.items && shape.items->types != 0) out["items"] = shape_to_json(*shape.items, name);
     if (shape.objects == 0) return out;
     json::object properties;
     json::array required;
-    for (const std::string& each : shape.names) {
-      const Shape::Member& member = shape.members.find(each)->second;
+    for (const std::string& member_name : shape.names) {
+      const Shape::Member& member = shape.members.find(member_name)->second;
       // logging.level.org.example: the name that describes the value can be that of a parent.
-      const bool says_more = each.contains("level") || !name.contains("level");
-      properties[each] = json_of(*member.shape, says_more ? std::string_view(each) : name);
-      if (member.count == shape.objects) required.emplace_back(each);
+      const bool is_more_specific = member_name.contains("level") || !name.contains("level");
+      properties[member_name] = shape_to_json(*member.shape, is_more_specific ? std::string_view(member_name) : name);
+      if (member.count == shape.objects) required.emplace_back(member_name);
     }
     out["properties"] = std::move(properties);
     if (!required.empty()) out["required"] = std::move(required);
@@ -93,41 +93,41 @@ class Proposal {
                                                                                     {kBoolean, "boolean"},
                                                                                     {kNull, "null"}}};
 
-  void add(const TreeNode& node, Shape& into) {
-    if (node.kind == TreeKind::text && is_unknown(node.text)) return;
-    if (only_texts_ && node.kind == TreeKind::text) {
-      const TreePtr meaning = plain_node(node.text);
+  void add(const TreeNode& node, Shape& shape) {
+    if (node.kind == TreeKind::text && is_opaque_value(node.text)) return;
+    if (is_untyped_ && node.kind == TreeKind::text) {
+      const TreePtr meaning = resolve_plain_scalar(node.text);
       const bool is_value = meaning->kind == TreeKind::value && meaning->text == node.text;
-      return add_scalar(is_value ? *meaning : node, into);
+      return add_scalar(is_value ? *meaning : node, shape);
     }
     if (node.kind == TreeKind::list) {
-      into.types |= kArray;
-      if (!into.items) into.items = std::make_unique<Shape>();
+      shape.types |= kArray;
+      if (!shape.items) shape.items = std::make_unique<Shape>();
       for (const auto& [unused, item] : node.items)
-        add(*item, *into.items);
+        add(*item, *shape.items);
     } else if (node.kind == TreeKind::map) {
-      add_object(node, into);
+      add_object(node, shape);
     } else {
-      add_scalar(node, into);
+      add_scalar(node, shape);
     }
   }
 
-  static void add_scalar(const TreeNode& node, Shape& into) {
-    into.types |= types_of(node);
+  static void add_scalar(const TreeNode& node, Shape& shape) {
+    shape.types |= type_mask(node);
     if (node.kind != TreeKind::text) return;
-    into.only_upper_levels = into.only_upper_levels && is_level(node.text, true);
-    into.only_lower_levels = into.only_lower_levels && is_level(node.text, false);
+    shape.only_upper_levels = shape.only_upper_levels && is_level(node.text, true);
+    shape.only_lower_levels = shape.only_lower_levels && is_level(node.text, false);
   }
 
-  void add_object(const TreeNode& node, Shape& into) {
-    into.types |= kObject;
-    ++into.objects;
+  void add_object(const TreeNode& node, Shape& shape) {
+    shape.types |= kObject;
+    ++shape.objects;
     for (const auto& [key, value] : node.items) {
       const auto name = key_name(*key);
       if (!name || is_too_large()) continue;
-      const auto [member, is_new] = into.members.try_emplace(std::string(*name));
+      const auto [member, is_new] = shape.members.try_emplace(std::string(*name));
       if (is_new) {
-        into.names.emplace_back(*name);
+        shape.names.emplace_back(*name);
         member->second.shape = std::make_unique<Shape>();
         ++keys_;
       }
@@ -143,38 +143,38 @@ class Proposal {
     json::array levels;
     for (const std::string_view level : kLogLevels) {
       std::string text(level);
-      if (!shape.only_upper_levels) std::ranges::transform(text, text.begin(), lower);
+      if (!shape.only_upper_levels) std::ranges::transform(text, text.begin(), to_ascii_lower);
       levels.emplace_back(text);
     }
     out["enum"] = std::move(levels);
   }
 
-  bool only_texts_ = false;
+  bool is_untyped_ = false;
   std::size_t keys_ = 0;
 };
 
 }  // namespace
 
-Result<std::string> propose(std::span<const Sample> samples, const Deadline& until) {
+Result<std::string> infer_schema(std::span<const Sample> samples, const Deadline& deadline) {
   Shape shape;
-  Proposal proposal;
+  SchemaInferrer inferrer;
   for (const Sample& sample : samples) {
-    for_each_reading(sample.format, sample.content, sample.readers, [&](const DocumentTree& tree) {
-      proposal.add(tree, shape);
-      return !until.passed();
+    for_each_interpretation(sample.format, sample.content, sample.parsers, [&](const DocumentTree& tree) {
+      inferrer.add(tree, shape);
+      return !deadline.is_expired();
     });
-    if (until.passed()) return fail(errors::SchemaSamplesTimeout{});
-    if (proposal.is_too_large()) break;
+    if (deadline.is_expired()) return fail(errors::SchemaSamplesTimeout{});
+    if (inferrer.is_too_large()) break;
   }
   if (shape.objects == 0) {
     return fail(errors::SchemaSamplesHaveNoKeys{});
   }
   json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"}};
-  for (auto& member : Proposal::json_of(shape, ""))
+  for (auto& member : SchemaInferrer::shape_to_json(shape, ""))
     out[member.key()] = std::move(member.value());
   std::string text = json::serialize(out);
-  if (!proposal.is_too_large() && Schema::parse(text)) return text;
-  return fail(errors::SchemaSamplesTooLarge{.keys = kMaxKeys, .size = format_size(kLargestSchema)});
+  if (!inferrer.is_too_large() && Schema::parse(text)) return text;
+  return fail(errors::SchemaSamplesTooLarge{.keys = kMaxKeys, .size = format_size(kMaxSchemaBytes)});
 }
 
 }  // namespace cc::schema

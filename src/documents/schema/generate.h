@@ -16,11 +16,11 @@ namespace cc::schema {
 struct Sample {
   Format format = Format::yaml;
   std::string_view content;  // passes check_format()
-  lint::Readers readers{};   // as for Schema::check()
+  lint::Parsers parsers{};   // as for Schema::check()
 };
 
 // Returns the schema as JSON. It contains keys and types, but no values of the samples. Returns exhausted if
-// Schema::parse() would refuse it, and invalid_argument if no sample is an object. timeout when `until` has passed.
-Result<std::string> propose(std::span<const Sample> samples, const Deadline& until = {});
+// Schema::parse() would refuse it, and invalid_argument if no sample is an object. timeout when `deadline` has passed.
+Result<std::string> infer_schema(std::span<const Sample> samples, const Deadline& deadline = {});
 
 }  // namespace cc::schema

@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kBegin = R"({"$schema":"https://json-schema.org/draft/2020-12/schema",)";
 
 std::string proposed(const std::vector<Sample>& samples) {
-  const auto text = propose(samples);
+  const auto text = infer_schema(samples);
   if (!text) return text.error().message;
   const auto schema = Schema::parse(*text);
   EXPECT_TRUE(schema) << *text;
@@ -60,18 +60,18 @@ TEST(Propose, RejectsDeeplyNestedConfigs) {
   std::string content = "1";
   for (int i = 0; i < 90; ++i)
     content = "{\"a\":" + content + "}";
-  EXPECT_EQ(propose(std::vector<Sample>{{Format::json, content}}).error().code, Code::exhausted);
+  EXPECT_EQ(infer_schema(std::vector<Sample>{{Format::json, content}}).error().code, Code::exhausted);
 }
 
 TEST(Propose, RejectsConfigsWithoutKeys) {
-  EXPECT_EQ(propose(std::vector<Sample>{{Format::yaml, "[1]"}}).error().code, Code::invalid_argument);
-  EXPECT_EQ(propose(std::vector<Sample>{}).error().code, Code::invalid_argument);
+  EXPECT_EQ(infer_schema(std::vector<Sample>{{Format::yaml, "[1]"}}).error().code, Code::invalid_argument);
+  EXPECT_EQ(infer_schema(std::vector<Sample>{}).error().code, Code::invalid_argument);
 }
 
 TEST(Propose, EndsAtItsDeadline) {
   const ManualClock clock;
   const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
-  EXPECT_EQ(propose(std::vector<Sample>{{Format::json, R"({"a":1})"}}, passed).error().code, Code::timeout);
+  EXPECT_EQ(infer_schema(std::vector<Sample>{{Format::json, R"({"a":1})"}}, passed).error().code, Code::timeout);
 }
 
 }  // namespace

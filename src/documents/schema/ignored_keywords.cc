@@ -15,13 +15,13 @@ namespace {
 constexpr std::size_t kMaxWarnings = 20;
 
 // Others, such as description, default and definitions, are useful next to $ref.
-constexpr std::string_view kRestricting =
+constexpr std::string_view kAssertionKeywords =
     "type enum const minimum maximum exclusiveMinimum exclusiveMaximum multipleOf minLength maxLength pattern items "
     "additionalItems contains minItems maxItems uniqueItems properties patternProperties additionalProperties "
     "propertyNames minProperties maxProperties required dependencies allOf anyOf oneOf not if";
 
 // The text of a member; empty if there is none, or if it is no text.
-std::string_view member_text_of(const TreeNode& object, std::string_view name) {
+std::string_view node_string_member(const TreeNode& object, std::string_view name) {
   for (const auto& [key, value] : object.items) {
     if (key != nullptr && key->text == name && value->kind == TreeKind::text) return value->text;
   }
@@ -29,17 +29,17 @@ std::string_view member_text_of(const TreeNode& object, std::string_view name) {
 }
 
 void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
-  if (!member_text_of(node, "$ref").empty()) {
-    const std::vector<std::string_view> restricting = split(kRestricting, ' ');
+  if (!node_string_member(node, "$ref").empty()) {
+    const std::vector<std::string_view> restricting = split(kAssertionKeywords, ' ');
     std::vector<std::string_view> ignored;
     std::size_t first = 0;
     for (const auto& [key, value] : node.items) {
       if (std::ranges::find(restricting, key->text) == restricting.end()) continue;
-      if (ignored.empty()) first = key->place;
+      if (ignored.empty()) first = key->position;
       ignored.push_back(key->text);
     }
     if (!ignored.empty()) {
-      problems.push_back(lint::explained({.code = kIgnoredKeywords, .offset = first},
+      problems.push_back(lint::with_message({.code = kIgnoredKeywordsCode, .offset = first},
                                          errors::KeywordsIgnoredNextToRef{.keywords = ignored}, errors::FixWrapRef{}));
     }
   }
@@ -49,19 +49,19 @@ void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
 
 }  // namespace
 
-std::vector<lint::Problem> ignored_keywords(std::string_view schema) {
+std::vector<lint::Problem> find_ignored_keywords(std::string_view schema) {
   std::vector<lint::Problem> problems;
-  const DocumentTree tree = read_tree(Format::json, schema);
+  const DocumentTree tree = parse_document_tree(Format::json, schema);
   // Only these drafts have such a name, and a schema without $schema is of the latest draft.
-  if (tree.documents.empty() || !member_text_of(*tree.documents.front(), "$schema").contains("json-schema.org/draft-0"))
+  if (tree.documents.empty() || !node_string_member(*tree.documents.front(), "$schema").contains("json-schema.org/draft-0"))
     return problems;
   find_ignored(*tree.documents.front(), problems);
   std::ranges::sort(problems, {}, &lint::Problem::offset);
   if (problems.size() > kMaxWarnings) problems.resize(kMaxWarnings);
-  const std::size_t mark = schema.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
-  lint::find_lines(schema.substr(mark), problems);
+  const std::size_t bom_size = schema.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
+  lint::fill_line_info(schema.substr(bom_size), problems);
   for (lint::Problem& problem : problems)
-    problem.offset += mark;
+    problem.offset += bom_size;
   return problems;
 }
 

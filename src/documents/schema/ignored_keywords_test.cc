@@ -22,7 +22,7 @@ using testing::IsEmpty;
 std::vector<std::string> ignored(const std::string& schema) {
   EXPECT_TRUE(Schema::parse(schema));
   std::vector<std::string> out;
-  for (const lint::Problem& problem : ignored_keywords(schema)) {
+  for (const lint::Problem& problem : find_ignored_keywords(schema)) {
     EXPECT_EQ(problem.severity, lint::Severity::warning);
     out.push_back(fmt::format("{}:{} {}", problem.line, problem.column, problem.message));
   }
@@ -43,8 +43,8 @@ TEST(IgnoredKeywords, AreThoseBesideRefUpToDraft7) {
   for (const std::string_view draft :
        {"http://json-schema.org/draft-04/schema#", "http://json-schema.org/draft-06/schema#", kDraft7.data()}) {
     EXPECT_THAT(ignored(port_schema(draft, kPort)),
-                ElementsAre("3:25 " + message_for(errors::KeywordsIgnoredNextToRef{.keywords = "minimum, maximum"}) +
-                            ". " + message_for(errors::FixWrapRef{})));
+                ElementsAre("3:25 " + english_message(errors::KeywordsIgnoredNextToRef{.keywords = "minimum, maximum"}) +
+                            ". " + english_message(errors::FixWrapRef{})));
   }
   EXPECT_THAT(ignored(port_schema("https://json-schema.org/draft/2019-09/schema", kPort)), IsEmpty());
   EXPECT_THAT(ignored(port_schema("https://json-schema.org/draft/2020-12/schema", kPort)), IsEmpty());
@@ -70,7 +70,7 @@ TEST(IgnoredKeywords, AreLimitedAndInTheOrderOfTheText) {
   for (int i = 0; i < 30; ++i)
     all += fmt::format("{}\"p{}\": {{\"$ref\": \"#/definitions/port\", \"type\": \"integer\"}}",
                        i == 0 ? ", \"properties\": {" : ",\n", i);
-  const std::vector<lint::Problem> problems = ignored_keywords(port_schema(kDraft7, all + "}}"));
+  const std::vector<lint::Problem> problems = find_ignored_keywords(port_schema(kDraft7, all + "}}"));
   ASSERT_EQ(problems.size(), 20);
   EXPECT_EQ(problems.front().line, 3);
   EXPECT_EQ(problems.back().line, 22);

@@ -10,18 +10,18 @@
 
 namespace cc::schema {
 
-TreePtr merged(std::span<const TreePtr> all) {
-  std::size_t first = all.size();  // start of the maps at the end of the list
-  while (first > 0 && all[first - 1]->kind == TreeKind::map)
+TreePtr merge_trees(std::span<const TreePtr> trees) {
+  std::size_t first = trees.size();  // start of the maps at the end of the list
+  while (first > 0 && trees[first - 1]->kind == TreeKind::map)
     --first;
-  if (first == all.size()) return all.back();
-  all = all.subspan(first);
-  TreeNode out{.kind = TreeKind::map, .place = all.front()->place};
+  if (first == trees.size()) return trees.back();
+  trees = trees.subspan(first);
+  TreeNode out{.kind = TreeKind::map, .position = trees.front()->position};
   std::vector<std::vector<TreePtr>> values;
-  std::unordered_map<std::string, std::size_t> places;
-  for (const TreePtr& one : all) {
-    for (const auto& [key, value] : one->items) {
-      const auto [known, is_new] = places.try_emplace(canonical(*key), values.size());
+  std::unordered_map<std::string, std::size_t> indexes;
+  for (const TreePtr& tree : trees) {
+    for (const auto& [key, value] : tree->items) {
+      const auto [known, is_new] = indexes.try_emplace(canonicalize(*key), values.size());
       if (is_new) {
         out.items.emplace_back(key, nullptr);
         values.emplace_back();
@@ -30,7 +30,7 @@ TreePtr merged(std::span<const TreePtr> all) {
     }
   }
   for (std::size_t i = 0; i < values.size(); ++i)
-    out.items[i].second = merged(values[i]);
+    out.items[i].second = merge_trees(values[i]);
   return std::make_shared<const TreeNode>(std::move(out));
 }
 

@@ -8,7 +8,7 @@
 namespace cc::schema {
 
 // Merges documents that complement each other: maps are merged, and for other values the last one is used.
-// requires: `all` is not empty
-TreePtr merged(std::span<const TreePtr> all);
+// requires: `trees` is not empty
+TreePtr merge_trees(std::span<const TreePtr> trees);
 
 }  // namespace cc::schema

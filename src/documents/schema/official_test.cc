@@ -16,7 +16,7 @@ namespace {
 namespace json = boost::json;
 
 // Errors of refused schemas: external references, and unsupported patterns and keywords.
-bool may_be_refused(const std::string& message) {
+bool can_be_refused(const std::string& message) {
   for (const char* const reason : {"schema_reference_external", "schema_keyword_not_supported",
                                    "schema_keyword_of_draft_3", "schema_pattern_invalid", "schema_draft_unknown"}) {
     if (HasReason(reason).matches(message)) return true;
@@ -25,7 +25,7 @@ bool may_be_refused(const std::string& message) {
 }
 
 struct Count {
-  int right = 0, wrong = 0, refused = 0;
+  int right = 0, error = 0, refused = 0;
 };
 
 void run_group(const std::string& draft, const std::string& file, const json::object& group, Count& count) {
@@ -36,7 +36,7 @@ void run_group(const std::string& draft, const std::string& file, const json::ob
     (*object)["$schema"] = "http://json-schema.org/draft-0" + draft.substr(draft.size() - 1) + "/schema#";
   const auto schema = Schema::parse(json::serialize(text));
   if (!schema) {
-    EXPECT_TRUE(may_be_refused(schema.error().message)) << name << ": " << schema.error().message;
+    EXPECT_TRUE(can_be_refused(schema.error().message)) << name << ": " << schema.error().message;
     ++count.refused;
     return;
   }
@@ -44,18 +44,18 @@ void run_group(const std::string& draft, const std::string& file, const json::ob
     const bool valid = schema->check(Format::json, json::serialize(test.at("data"))).empty();
     const bool right = valid == test.at("valid").as_bool();
     EXPECT_TRUE(right) << name << ": " << test.at("description");
-    ++(right ? count.right : count.wrong);
+    ++(right ? count.right : count.error);
   }
 }
 
 TEST(OfficialTests, PassUnlessTheirSchemaIsRejected) {
-  const std::filesystem::path folder =
+  const std::filesystem::path directory =
       std::getenv("JSON_SCHEMA_TESTS") ? std::getenv("JSON_SCHEMA_TESTS") : CC_JSON_SCHEMA_TESTS;
-  ASSERT_TRUE(std::filesystem::exists(folder)) << "json-schema-test-suite is not installed: run script/bootstrap";
+  ASSERT_TRUE(std::filesystem::exists(directory)) << "json-schema-test-suite is not installed: run script/bootstrap";
   Count count;
   for (const std::string draft : {"draft4", "draft6", "draft7", "draft2019-09", "draft2020-12"}) {
-    if (!std::filesystem::exists(folder / draft)) continue;
-    for (const auto& entry : std::filesystem::directory_iterator(folder / draft)) {
+    if (!std::filesystem::exists(directory / draft)) continue;
+    for (const auto& entry : std::filesystem::directory_iterator(directory / draft)) {
       if (entry.path().extension() != ".json") continue;
       std::stringstream text;
       text << std::ifstream(entry.path()).rdbuf();
@@ -63,7 +63,7 @@ TEST(OfficialTests, PassUnlessTheirSchemaIsRejected) {
         run_group(draft, entry.path().filename().string(), group.as_object(), count);
     }
   }
-  std::cout << count.right << " right, " << count.wrong << " wrong, " << count.refused << " schemas refused\n";
+  std::cout << count.right << " right, " << count.error << " wrong, " << count.refused << " schemas refused\n";
   EXPECT_GT(count.right, 500);
 }
 

@@ -12,7 +12,7 @@ namespace {
 constexpr std::int64_t kMaxMemory = 1 << 20;  // memory for one expression
 
 // The size of "(?<name>" at the start of the text; 0 if it is not there.
-std::size_t size_of_group_name(std::string_view text) {
+std::size_t group_name_length(std::string_view text) {
   if (!text.starts_with("(?<")) return 0;
   const std::size_t end = text.find_first_of("=!()[]\\>", 3);
   return end != std::string_view::npos && end > 3 && text[end] == '>' ? end + 1 : 0;
@@ -20,7 +20,7 @@ std::size_t size_of_group_name(std::string_view text) {
 
 // Patterns of JSON Schema use the syntax of JavaScript: \uXXXX is \x{XXXX} in RE2. Groups lose their names, which
 // only back references need.
-std::string as_re2(std::string_view text) {
+std::string to_re2_syntax(std::string_view text) {
   std::string out;
   bool is_in_class = false;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -32,7 +32,7 @@ std::string as_re2(std::string_view text) {
     } else if (text[at] == '\\' && rest.size() > 1) {
       out.append(rest.substr(0, 2));
       ++at;
-    } else if (const std::size_t size = is_in_class ? 0 : size_of_group_name(rest); size > 0) {
+    } else if (const std::size_t size = is_in_class ? 0 : group_name_length(rest); size > 0) {
       out += "(?:";
       at += size - 1;
     } else {
@@ -56,7 +56,7 @@ Result<Pattern> Pattern::parse(std::string_view text) {
   options.set_log_errors(false);
   options.set_never_capture(true);
   options.set_max_mem(kMaxMemory);
-  auto expression = std::make_unique<re2::RE2>(as_re2(text), options);
+  auto expression = std::make_unique<re2::RE2>(to_re2_syntax(text), options);
   if (expression->ok()) return Pattern(std::string(text), std::move(expression));
   return fail(errors::SchemaPatternInvalid{.pattern = text, .text = expression->error()});
 }
@@ -65,7 +65,7 @@ std::size_t Pattern::program_size() const {
   return static_cast<std::size_t>(expression_->ProgramSize());
 }
 
-bool Pattern::is_in(std::string_view text) const {
+bool Pattern::matches(std::string_view text) const {
   return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *expression_);
 }
 

@@ -23,7 +23,7 @@ class Pattern {
   Pattern& operator=(Pattern&&) noexcept;
   ~Pattern();
 
-  bool is_in(std::string_view text) const;
+  bool matches(std::string_view text) const;
   std::size_t program_size() const;                  // instructions; the time for parse() is proportional to it
   const std::string& text() const { return text_; }  // as written in the schema
 

@@ -12,8 +12,8 @@
 namespace cc::schema {
 namespace {
 
-bool is_text_word(std::string_view text, std::initializer_list<std::string_view> words) {
-  return std::ranges::any_of(words, [&](std::string_view word) { return equal_ignoring_case(text, word); });
+bool is_text_word(std::string_view text, std::initializer_list<std::string_view> make_error) {
+  return std::ranges::any_of(make_error, [&](std::string_view word) { return equals_ignore_case(text, word); });
 }
 
 bool is_plain_number(std::string_view text) {
@@ -25,23 +25,23 @@ bool is_plain_number(std::string_view text) {
 
 }  // namespace
 
-std::vector<TreeNode> possible_types(const TreeNode& text) {
-  std::vector<TreeNode> all;
+std::vector<TreeNode> possible_coercions(const TreeNode& text) {
+  std::vector<TreeNode> coercions;
   const std::string_view word = trim(text.text);
   const auto add = [&](TreeKind kind, std::string_view value) {
-    all.push_back({.kind = kind, .text = std::string(value), .place = text.place});
+    coercions.push_back({.kind = kind, .text = std::string(value), .position = text.position});
   };
   if (is_plain_number(word) || word == "true" || word == "false") add(TreeKind::value, word);
   add(TreeKind::text, text.text);
   if (is_text_word(word, {"true", "on", "yes", "1"})) add(TreeKind::value, "true");
   if (is_text_word(word, {"false", "off", "no", "0"})) add(TreeKind::value, "false");
-  TreeNode list{.kind = TreeKind::list, .place = text.place};
+  TreeNode list{.kind = TreeKind::list, .position = text.position};
   if (!word.empty()) {
     for (const std::string_view item : split(word, ','))
-      list.items.emplace_back(nullptr, text_node(std::string(trim(item)), text.place));
+      list.items.emplace_back(nullptr, make_text_node(std::string(trim(item)), text.position));
   }
-  all.push_back(std::move(list));
-  return all;
+  coercions.push_back(std::move(list));
+  return coercions;
 }
 
 }  // namespace cc::schema

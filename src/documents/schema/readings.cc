@@ -6,21 +6,21 @@
 
 namespace cc::schema {
 
-void for_each_reading(Format format, std::string_view content, const lint::Readers& readers,
-                      const std::function<bool(const DocumentTree&)>& use) {
-  const lint::Readers parsers = lint::readers_of(format, readers);
-  if (format != Format::yaml || parsers.empty()) {
-    use(read_tree(format, content));
+void for_each_interpretation(Format format, std::string_view content, const lint::Parsers& parsers,
+                      const std::function<bool(const DocumentTree&)>& visit) {
+  const lint::Parsers yaml_parsers = lint::filter_parsers(format, parsers);
+  if (format != Format::yaml || yaml_parsers.empty()) {
+    visit(parse_document_tree(format, content));
     return;
   }
-  for (auto reader = parsers.begin(); reader != parsers.end(); ++reader) {
-    if (std::any_of(parsers.begin(), reader, std::bind_front(lint::read_plain_alike, *reader))) continue;
-    bool may_differ = false;
-    const auto read = [&](std::string_view text, std::uint64_t place) {
-      may_differ = may_differ || lint::may_differ(text);
-      return lint::node_as_read_by(*reader, text, place);
+  for (auto parser = yaml_parsers.begin(); parser != yaml_parsers.end(); ++parser) {
+    if (std::any_of(yaml_parsers.begin(), parser, std::bind_front(lint::have_same_scalar_rules, *parser))) continue;
+    bool is_ambiguous = false;
+    const auto read = [&](std::string_view text, std::uint64_t position) {
+      is_ambiguous = is_ambiguous || lint::is_possibly_ambiguous(text);
+      return lint::make_scalar_node(*parser, text, position);
     };
-    if (!use(read_tree(format, content, read)) || !may_differ) return;
+    if (!visit(parse_document_tree(format, content, read)) || !is_ambiguous) return;
   }
 }
 

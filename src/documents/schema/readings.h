@@ -9,10 +9,10 @@
 
 namespace cc::schema {
 
-// Calls `use` with the tree of each of `readers`, until it returns false. Skips readers that are known to get the same
+// Calls `visit` with the tree of each of `parsers`, until it returns false. Skips readers that are known to get the same
 // tree. Only unquoted scalars of YAML differ; without a reader of YAML, they are read as by Spring Boot.
 // requires: `content` passes check_format()
-void for_each_reading(Format format, std::string_view content, const lint::Readers& readers,
-                      const std::function<bool(const DocumentTree&)>& use);
+void for_each_interpretation(Format format, std::string_view content, const lint::Parsers& parsers,
+                      const std::function<bool(const DocumentTree&)>& visit);
 
 }  // namespace cc::schema

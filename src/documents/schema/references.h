@@ -13,30 +13,30 @@
 namespace cc::schema {
 
 // A part of the document, and the enclosing schema whose `$id` is the base of its references.
-struct Part {
+struct SchemaLocation {
   const boost::json::value* value = nullptr;
   const boost::json::value* resource = nullptr;
 };
 
-class References {
+class ReferenceResolver {
  public:
-  // `root` must outlive it, and be nested at most 100 levels. `ref_is_alone`: other keywords next to `$ref` are
+  // `root` must outlive it, and be nested at most 100 levels. `ignore_ref_siblings`: other keywords next to `$ref` are
   // ignored.
-  References(const boost::json::value& root, bool ref_is_alone);
+  ReferenceResolver(const boost::json::value& root, bool ignore_ref_siblings);
 
   // A part with an `$id` is the beginning of another resource.
-  Part at(const boost::json::value& value, const boost::json::value& resource) const;
+  SchemaLocation locate(const boost::json::value& value, const boost::json::value& resource) const;
   // Returns invalid_argument if the target is not in the document.
-  Result<Part> find(std::string_view reference, const boost::json::value& resource) const;
+  Result<SchemaLocation> resolve(std::string_view reference, const boost::json::value& resource) const;
 
  private:
   void add(const boost::json::value& value, const boost::json::value& resource);
-  Part follow(Part from, std::string_view pointer) const;
+  SchemaLocation follow_pointer(SchemaLocation from, std::string_view pointer) const;
 
-  bool ref_is_alone_;
+  bool ignore_ref_siblings_;
   std::map<std::string, const boost::json::value*, std::less<>> resources_;  // by address
-  std::map<const boost::json::value*, std::string> addresses_;
-  std::map<std::pair<const boost::json::value*, std::string>, Part> anchors_;
+  std::map<const boost::json::value*, std::string> uris_;
+  std::map<std::pair<const boost::json::value*, std::string>, SchemaLocation> anchors_;
 };
 
 }  // namespace cc::schema

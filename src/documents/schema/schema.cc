@@ -18,10 +18,10 @@ namespace {
 namespace json = boost::json;
 
 // Adjusts the references of a schema that becomes a part of another one.
-void move_references(json::value& value, const std::string& to) {
+void rebase_references(json::value& value, const std::string& base) {
   if (json::array* const array = value.if_array()) {
     for (json::value& item : *array)
-      move_references(item, to);
+      rebase_references(item, base);
   }
   json::object* const object = value.if_object();
   if (object == nullptr) return;
@@ -29,53 +29,53 @@ void move_references(json::value& value, const std::string& to) {
     const bool is_reference = member.key() == "$ref" && member.value().is_string();
     const std::string reference(is_reference ? std::string_view(member.value().get_string()) : std::string_view());
     if (reference == "#" || reference.starts_with("#/")) {
-      member.value() = to + reference.substr(1);
+      member.value() = base + reference.substr(1);
     } else {
-      move_references(member.value(), to);
+      rebase_references(member.value(), base);
     }
   }
 }
 
-constexpr std::size_t kMaxProblemsOfAll = 100;
-constexpr std::size_t kBytesMergedInAStep = 8;
+constexpr std::size_t kMaxTotalProblems = 100;
+constexpr std::size_t kMergedBytesPerStep = 8;
 
 // The cost of compiling a schema.
-std::uint64_t steps_to_compile(std::string_view text, const Subschemas& compiled) {
+std::uint64_t compile_cost(std::string_view text, const Subschemas& compiled) {
   std::uint64_t steps = text.size();
-  for (const Subschema& each : compiled) {
-    if (each.pattern) steps += each.pattern->program_size();
-    for (const auto& property : each.pattern_properties)
+  for (const Subschema& subschema : compiled) {
+    if (subschema.pattern) steps += subschema.pattern->program_size();
+    for (const auto& property : subschema.pattern_properties)
       steps += property.first.program_size();
   }
   return steps;
 }
 
-std::vector<lint::Problem> problems_of_violations(std::vector<Violation> violations, Format format,
-                                                  std::string_view content, bool quotes_values) {
+std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violations, Format format,
+                                                  std::string_view content, bool include_values) {
   std::vector<lint::Problem> problems;
-  const std::size_t mark = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
+  const std::size_t bom_size = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   problems.reserve(violations.size());
   for (Violation& violation : violations) {
     problems.push_back(
         {.severity = lint::Severity::error,
-         .code = kSchema,
-         .offset = offset_of(format, content, violation.place) - mark,
+         .code = kViolationCode,
+         .offset = node_offset(format, content, violation.position) - bom_size,
          .message = std::move(violation.error.message),
-         .phrase = Phrase{.reason = violation.error.reason, .values = std::move(violation.error.values)}});
+         .localized_message = LocalizedMessage{.reason = violation.error.reason, .values = std::move(violation.error.values)}});
   }
-  lint::find_lines(content.substr(mark), problems);
+  lint::fill_line_info(content.substr(bom_size), problems);
   for (lint::Problem& problem : problems) {
-    problem.offset += mark;
-    if (!quotes_values) problem.text.clear();
+    problem.offset += bom_size;
+    if (!include_values) problem.line_text.clear();
   }
   return problems;
 }
 
 // The problems that `check` finds for the first reader that has any.
-std::vector<lint::Problem> problems_of_readings(Format format, std::string_view content, const lint::Readers& readers,
+std::vector<lint::Problem> check_interpretations(Format format, std::string_view content, const lint::Parsers& parsers,
                                                 const auto& check) {
   std::vector<lint::Problem> problems;
-  for_each_reading(format, content, readers, [&](const DocumentTree& tree) {
+  for_each_interpretation(format, content, parsers, [&](const DocumentTree& tree) {
     problems = check(tree);
     return problems.empty();
   });
@@ -84,75 +84,75 @@ std::vector<lint::Problem> problems_of_readings(Format format, std::string_view 
 
 }  // namespace
 
-bool has_schema(Format format) noexcept {
+bool supports_schema(Format format) noexcept {
   return format != Format::xml && format != Format::text;
 }
 
-Schema::Schema(Subschemas all) : all_(std::make_shared<const Subschemas>(std::move(all))) {}
+Schema::Schema(Subschemas subschemas) : subschemas_(std::make_shared<const Subschemas>(std::move(subschemas))) {}
 
 Result<Schema> Schema::parse(std::string_view text) {
-  if (text.size() > kLargestSchema) {
+  if (text.size() > kMaxSchemaBytes) {
     return fail(
-        errors::SchemaTooLarge{.size = format_size(text.size()), .limit = format_size(kLargestSchema)},
-        boost::json::serialize(boost::json::object{{"size_bytes", text.size()}, {"limit_bytes", kLargestSchema}}));
+        errors::SchemaTooLarge{.size = format_size(text.size()), .limit = format_size(kMaxSchemaBytes)},
+        boost::json::serialize(boost::json::object{{"size_bytes", text.size()}, {"limit_bytes", kMaxSchemaBytes}}));
   }
-  TRY(Subschemas all, compile(text));
-  return Schema(std::move(all));
+  TRY(Subschemas subschemas, compile(text));
+  return Schema(std::move(subschemas));
 }
 
-std::vector<lint::Problem> Schema::check(Format format, std::string_view content, bool quotes_values,
-                                         const lint::Readers& readers) const {
-  if (!has_schema(format)) return {};
+std::vector<lint::Problem> Schema::check(Format format, std::string_view content, bool include_values,
+                                         const lint::Parsers& parsers) const {
+  if (!supports_schema(format)) return {};
   Budget budget;
-  return problems_of_readings(format, content, readers, [&](const DocumentTree& tree) {
-    return problems_of_violations(evaluate(*all_, tree, quotes_values, budget), format, content, quotes_values);
+  return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
+    return violations_to_problems(evaluate(*subschemas_, tree, include_values, budget), format, content, include_values);
   });
 }
 
-std::vector<lint::Problem> Schema::check_all(std::span<const std::string_view> texts, Format format,
-                                             std::string_view content, bool quotes_values, Budget& budget,
-                                             const lint::Readers& readers) {
-  if (texts.empty() || !has_schema(format)) return {};
-  return problems_of_readings(format, content, readers, [&](const DocumentTree& tree) {
+std::vector<lint::Problem> Schema::check_all(std::span<const std::string_view> schema_texts, Format format,
+                                             std::string_view content, bool include_values, Budget& budget,
+                                             const lint::Parsers& parsers) {
+  if (schema_texts.empty() || !supports_schema(format)) return {};
+  return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
     std::vector<lint::Problem> problems;
-    for (const std::string_view text : texts) {
+    for (const std::string_view text : schema_texts) {
       const auto parsed = parse(text);
       if (!parsed) continue;
-      budget.steps += steps_to_compile(text, *parsed->all_);
-      if (tree.documents.size() > 1) budget.steps += content.size() / kBytesMergedInAStep;
-      add_problems(problems, problems_of_violations(evaluate(*parsed->all_, tree, quotes_values, budget), format,
-                                                    content, quotes_values));
+      budget.steps += compile_cost(text, *parsed->subschemas_);
+      if (tree.documents.size() > 1) budget.steps += content.size() / kMergedBytesPerStep;
+      merge_problems(problems, violations_to_problems(evaluate(*parsed->subschemas_, tree, include_values, budget), format,
+                                                    content, include_values));
       // In both cases there is a problem, so the other schemas cannot change the verdict.
-      if (budget.steps > kMaxSteps || problems.size() >= kMaxProblemsOfAll) break;
+      if (budget.steps > kMaxSteps || problems.size() >= kMaxTotalProblems) break;
     }
-    if (problems.size() > kMaxProblemsOfAll) problems.resize(kMaxProblemsOfAll);
+    if (problems.size() > kMaxTotalProblems) problems.resize(kMaxTotalProblems);
     return problems;
   });
 }
 
-void add_problems(std::vector<lint::Problem>& to, std::vector<lint::Problem> more) {
-  std::vector<lint::Problem> all;
-  all.reserve(to.size() + more.size());
-  std::merge(std::make_move_iterator(to.begin()), std::make_move_iterator(to.end()),
-             std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()), std::back_inserter(all),
+void merge_problems(std::vector<lint::Problem>& problems, std::vector<lint::Problem> extra) {
+  std::vector<lint::Problem> merged;
+  merged.reserve(problems.size() + extra.size());
+  std::merge(std::make_move_iterator(problems.begin()), std::make_move_iterator(problems.end()),
+             std::make_move_iterator(extra.begin()), std::make_move_iterator(extra.end()), std::back_inserter(merged),
              [](const lint::Problem& a, const lint::Problem& b) { return a.offset < b.offset; });
-  to = std::move(all);
+  problems = std::move(merged);
 }
 
-std::string combine(std::span<const std::string_view> texts) {
-  if (texts.empty()) return "{}";
-  if (texts.size() == 1) return std::string(texts.front());
-  json::array all;
-  for (const std::string_view text : texts) {
+std::string combine(std::span<const std::string_view> schema_texts) {
+  if (schema_texts.empty()) return "{}";
+  if (schema_texts.size() == 1) return std::string(schema_texts.front());
+  json::array subschemas;
+  for (const std::string_view text : schema_texts) {
     json::value schema = json::parse(text, json::storage_ptr(), {.max_depth = 200});
-    move_references(schema, fmt::format("#/allOf/{}", all.size()));
+    rebase_references(schema, fmt::format("#/allOf/{}", subschemas.size()));
     if (json::object* const object = schema.if_object()) {
       object->erase("$schema");
       object->erase("$id");
     }
-    all.push_back(std::move(schema));
+    subschemas.push_back(std::move(schema));
   }
-  return json::serialize(json::object{{"allOf", std::move(all)}});
+  return json::serialize(json::object{{"allOf", std::move(subschemas)}});
 }
 
 }  // namespace cc::schema

@@ -25,19 +25,19 @@ namespace cc::schema {
 struct Subschema;
 
 // The code of problems that are violations of a schema.
-inline constexpr std::string_view kSchema = "schema";
+inline constexpr std::string_view kViolationCode = "schema";
 
-inline constexpr std::size_t kLargestSchema = 256 * 1024;  // bytes
+inline constexpr std::size_t kMaxSchemaBytes = 256 * 1024;  // bytes
 
 // Whether a format supports schemas. Configs in other formats satisfy every schema.
-bool has_schema(Format format) noexcept;
+bool supports_schema(Format format) noexcept;
 
 // The work that has been done for one config. All checks with the same budget together take about half a second at
 // most, and end at the deadline. Then they report that the config takes too long to be checked.
 struct Budget {
-  Deadline until{};
+  Deadline deadline{};
   std::uint64_t steps = 0;
-  std::uint64_t compared = 0;  // pairs of characters, for suggestions
+  std::uint64_t char_comparisons = 0;  // pairs of characters, for suggestions
 };
 
 class Schema {
@@ -45,26 +45,26 @@ class Schema {
   // Returns invalid_argument if the schema is invalid or uses unsupported keywords, and exhausted if it is too large.
   static Result<Schema> parse(std::string_view text);
 
-  // Returns at most 100 errors in the order of the text. `quotes_values`: messages can contain values of the content.
-  // YAML must be valid as each of `readers` reads it; without a reader of YAML, as Spring Boot does.
+  // Returns at most 100 errors in the order of the text. `include_values`: messages can contain values of the content.
+  // YAML must be valid as each of `parsers` reads it; without a reader of YAML, as Spring Boot does.
   // Takes at most half a second. requires: `content` passes check_format()
-  std::vector<lint::Problem> check(Format format, std::string_view content, bool quotes_values = true,
-                                   const lint::Readers& readers = {}) const;
+  std::vector<lint::Problem> check(Format format, std::string_view content, bool include_values = true,
+                                   const lint::Parsers& parsers = {}) const;
 
   // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
-  static std::vector<lint::Problem> check_all(std::span<const std::string_view> texts, Format format,
-                                              std::string_view content, bool quotes_values, Budget& budget,
-                                              const lint::Readers& readers = {});
+  static std::vector<lint::Problem> check_all(std::span<const std::string_view> schema_texts, Format format,
+                                              std::string_view content, bool include_values, Budget& budget,
+                                              const lint::Parsers& parsers = {});
 
  private:
-  explicit Schema(std::deque<Subschema> all);
-  std::shared_ptr<const std::deque<Subschema>> all_;
+  explicit Schema(std::deque<Subschema> subschemas);
+  std::shared_ptr<const std::deque<Subschema>> subschemas_;
 };
 
 // Merges two lists of problems that are in the order of the text.
-void add_problems(std::vector<lint::Problem>& to, std::vector<lint::Problem> more);
+void merge_problems(std::vector<lint::Problem>& problems, std::vector<lint::Problem> extra);
 
-// Combines schemas into one that requires all of them. requires: `texts` pass Schema::parse()
-std::string combine(std::span<const std::string_view> texts);
+// Combines schemas into one that requires all of them. requires: `schema_texts` pass Schema::parse()
+std::string combine(std::span<const std::string_view> schema_texts);
 
 }  // namespace cc::schema

@@ -18,7 +18,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-std::string refusal(std::string_view schema) {
+std::string error(std::string_view schema) {
   const auto parsed = Schema::parse(schema);
   EXPECT_FALSE(parsed);
   return parsed ? "" : parsed.error().message;
@@ -45,120 +45,120 @@ ErrorValue port_not_integer() {
   return errors::ViolationWrongValue{.subject = "server.port", .expected = errors::DescribedInteger{}};
 }
 
-// An item of problems(). `value` is the offending value as it is printed, if it is.
+// An item of problem_messages(). `value` is the offending value as it is printed, if it is.
 std::string violation_at(int line, int column, const ErrorValue& violation, std::string_view value = {}) {
-  return fmt::format("{}:{}: {}{}", line, column, message_for(violation),
-                     value.empty() ? std::string() : message_for(errors::ViolatingValue{.value = value}));
+  return fmt::format("{}:{}: {}{}", line, column, english_message(violation),
+                     value.empty() ? std::string() : english_message(errors::ViolatingValue{.value = value}));
 }
 
 TEST(Schema, ReportsEachProblemWithPositionAndRequirement) {
   EXPECT_THAT(
-      problems(kServer, "server:\n  port: eighty\n  hosts: [a, B1]\n  tls: 1\n  prot: 1\n"),
+      problem_messages(kServer, "server:\n  port: eighty\n  hosts: [a, B1]\n  tls: 1\n  prot: 1\n"),
       ElementsAre(
           violation_at(2, 9, port_not_integer(), "\"eighty\""),
           violation_at(3, 14, errors::ViolationPattern{.subject = "server.hosts[1]", .pattern = "^[a-z]+$"}, "\"B1\""),
           violation_at(
               4, 8, errors::ViolationWrongValue{.subject = "server.tls", .expected = errors::DescribedBoolean{}}, "1"),
           violation_at(5, 3, errors::ViolationMisspelledKey{.subject = "server.prot", .name = "port"})));
-  EXPECT_THAT(problems(kServer, "server:\n  port: 0\n  hosts: []\n"),
+  EXPECT_THAT(problem_messages(kServer, "server:\n  port: 0\n  hosts: []\n"),
               ElementsAre(violation_at(2, 9, errors::ViolationMinimum{.subject = "server.port", .limit = 1}, "0"),
                           violation_at(3, 3, errors::ViolationMinItems{.subject = "server.hosts", .limit = 1}, "0")));
-  EXPECT_THAT(problems(kServer, "other: 1\nserver:\n  tls: true\n"),
+  EXPECT_THAT(problem_messages(kServer, "other: 1\nserver:\n  tls: true\n"),
               ElementsAre(violation_at(2, 1, errors::ViolationRequired{.subject = "server.port"})));
-  EXPECT_THAT(problems(kServer, "other: 1\n"),
+  EXPECT_THAT(problem_messages(kServer, "other: 1\n"),
               ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "server"})));
-  EXPECT_THAT(problems(kServer, "server:\n  port: 80\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server:\n  port: 80\n"), IsEmpty());
 }
 
 TEST(Schema, AppliesEquallyToEachFormat) {
-  EXPECT_THAT(problems(kServer, R"({"server": {"port": "80"}})", Format::json),
+  EXPECT_THAT(problem_messages(kServer, R"({"server": {"port": "80"}})", Format::json),
               ElementsAre(violation_at(1, 21, port_not_integer(), "\"80\"")));
-  EXPECT_THAT(problems(kServer, "\xEF\xBB\xBF{\"server\":\n{\"port\": 1.5}}", Format::json),
+  EXPECT_THAT(problem_messages(kServer, "\xEF\xBB\xBF{\"server\":\n{\"port\": 1.5}}", Format::json),
               ElementsAre(violation_at(2, 10, port_not_integer(), "1.5")));
-  EXPECT_THAT(problems(kServer, "[server]\nport = \"80\"\n", Format::toml),
+  EXPECT_THAT(problem_messages(kServer, "[server]\nport = \"80\"\n", Format::toml),
               ElementsAre(violation_at(2, 8, port_not_integer(), "\"80\"")));
-  EXPECT_THAT(problems(kServer, "# one\nserver.port=eighty\n", Format::properties),
+  EXPECT_THAT(problem_messages(kServer, "# one\nserver.port=eighty\n", Format::properties),
               ElementsAre(violation_at(2, 1, port_not_integer(), "\"eighty\"")));
 }
 
 TEST(Schema, DoesNotApplyToTextAndXml) {
-  EXPECT_THAT(problems(kServer, "anything", Format::text), IsEmpty());
-  EXPECT_THAT(problems(kServer, "<a/>", Format::xml), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "anything", Format::text), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "<a/>", Format::xml), IsEmpty());
 }
 
 TEST(Schema, ReportsMissingKeysInAnEmptyDocument) {
-  EXPECT_THAT(problems(kServer, ""), ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "server"})));
-  EXPECT_THAT(problems(R"({"type": "object"})", ""), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, ""), ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "server"})));
+  EXPECT_THAT(problem_messages(R"({"type": "object"})", ""), IsEmpty());
 }
 
 TEST(Schema, ConvertsPropertiesToTheRequiredType) {
-  EXPECT_THAT(problems(kServer, "server.port=80\nserver.hosts=a,b\nserver.tls=on\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problems(kServer, "server.port=80\nserver.hosts[0]=a\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problems(kServer, "server.port=0\n", Format::properties),
+  EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts=a,b\nserver.tls=on\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts[0]=a\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server.port=0\n", Format::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMinimum{.subject = "server.port", .limit = 1}, "0")));
   constexpr std::string_view kCode = R"({"properties": {"code": {"type": "string", "maxLength": 3}}})";
-  EXPECT_THAT(problems(kCode, "code=123\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problems(kCode, "code=1234\n", Format::properties),
+  EXPECT_THAT(problem_messages(kCode, "code=123\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kCode, "code=1234\n", Format::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMaxLength{.subject = "code", .limit = 3}, "4")));
-  EXPECT_THAT(problems(R"({"properties": {"n": {"enum": [1, "a"]}}})", "n=1\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problems(R"({"properties": {"n": {"minLength": 5}}})", "n=abc\n", Format::properties),
+  EXPECT_THAT(problem_messages(R"({"properties": {"n": {"enum": [1, "a"]}}})", "n=1\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(R"({"properties": {"n": {"minLength": 5}}})", "n=abc\n", Format::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMinLength{.subject = "n", .limit = 5}, "3")));
-  EXPECT_THAT(problems(R"({"not": {"properties": {"n": {"type": "integer"}}}})", "n=x\n", Format::properties),
+  EXPECT_THAT(problem_messages(R"({"not": {"properties": {"n": {"type": "integer"}}}})", "n=x\n", Format::properties),
               IsEmpty());
 }
 
 TEST(Schema, AcceptsDotsInKeysOfAMapInProperties) {
   constexpr std::string_view kLevels =
       R"({"properties": {"level": {"additionalProperties": {"enum": ["info", "debug"]}}}})";
-  EXPECT_THAT(problems(kLevels, "level.org.example=info\nlevel.root=debug\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problems(kLevels, "level.org.example=loud\n", Format::properties),
+  EXPECT_THAT(problem_messages(kLevels, "level.org.example=info\nlevel.root=debug\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kLevels, "level.org.example=loud\n", Format::properties),
               ElementsAre("1:1: level.org.example must be one of \"info\", \"debug\", not \"loud\""));
 }
 
 TEST(Schema, IgnoresPlaceholders) {
-  EXPECT_THAT(problems(kServer, "server:\n  port: ${PORT:8080}\n"), IsEmpty());
-  EXPECT_THAT(problems(kServer, "server.port=${PORT}\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problems(R"({"not": {"properties": {"a": {"const": 1}}, "required": ["a"]}})", "a: ${A}\n"), IsEmpty());
-  EXPECT_THAT(problems(R"({"properties": {"key": {"minLength": 200}}})", "key: SEALED(AAAA)\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server:\n  port: ${PORT:8080}\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server.port=${PORT}\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(R"({"not": {"properties": {"a": {"const": 1}}, "required": ["a"]}})", "a: ${A}\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(R"({"properties": {"key": {"minLength": 200}}})", "key: SEALED(AAAA)\n"), IsEmpty());
 }
 
 TEST(Schema, AppliesNoBranchIfAPlaceholderDecidesTheCondition) {
   constexpr std::string_view kTls = R"({"if": {"properties": {"tls": {"const": true}}, "required": ["tls", "port"]},
                                         "then": {"required": ["cert"]}, "else": {"required": ["plain"]}})";
-  EXPECT_THAT(problems(kTls, "port: 1\ntls: ${TLS:false}\n"), IsEmpty());
-  EXPECT_THAT(problems(kTls, "port: ${PORT}\ntls: true\n"),
+  EXPECT_THAT(problem_messages(kTls, "port: 1\ntls: ${TLS:false}\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(kTls, "port: ${PORT}\ntls: true\n"),
               ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "cert"})));
-  EXPECT_THAT(problems(kTls, "tls: ${TLS:false}\n"),
+  EXPECT_THAT(problem_messages(kTls, "tls: ${TLS:false}\n"),
               ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "plain"})))
       << "false without a port";
 }
 
 TEST(Schema, IgnoresPlaceholdersInListsThatAreComparedOrCounted) {
   constexpr std::string_view kOneLeader = R"({"contains": {"const": "leader"}, "maxContains": 1})";
-  EXPECT_THAT(problems(kOneLeader, "- leader\n- ${ROLE}\n"), IsEmpty());
-  EXPECT_THAT(problems(kOneLeader, "- ${ROLE}\n"), IsEmpty());
-  EXPECT_EQ(problems(kOneLeader, "- leader\n- ${ROLE}\n- leader\n").size(), 1);
-  EXPECT_THAT(problems(R"({"const": [1, 2]})", "- 1\n- ${B}\n"), IsEmpty());
-  EXPECT_EQ(problems(R"({"enum": [1, 2]})", "- ${B}\n").size(), 1) << "a list is no number";
+  EXPECT_THAT(problem_messages(kOneLeader, "- leader\n- ${ROLE}\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(kOneLeader, "- ${ROLE}\n"), IsEmpty());
+  EXPECT_EQ(problem_messages(kOneLeader, "- leader\n- ${ROLE}\n- leader\n").size(), 1);
+  EXPECT_THAT(problem_messages(R"({"const": [1, 2]})", "- 1\n- ${B}\n"), IsEmpty());
+  EXPECT_EQ(problem_messages(R"({"enum": [1, 2]})", "- ${B}\n").size(), 1) << "a list is no number";
 }
 
 TEST(Schema, AcceptsNamedGroupsInPatterns) {
   constexpr std::string_view kVersion = R"x({"pattern": "^(?<major>[0-9]+)[.](?<$minor>[0-9]+)[(?<a>]?$"})x";
-  EXPECT_THAT(problems(kVersion, "'1.2'"), IsEmpty());
-  EXPECT_THAT(problems(kVersion, "1.2a"), IsEmpty()) << "between brackets it is no group";
-  EXPECT_EQ(problems(kVersion, "one").size(), 1);
+  EXPECT_THAT(problem_messages(kVersion, "'1.2'"), IsEmpty());
+  EXPECT_THAT(problem_messages(kVersion, "1.2a"), IsEmpty()) << "between brackets it is no group";
+  EXPECT_EQ(problem_messages(kVersion, "one").size(), 1);
   for (const char* schema : {R"x({"pattern": "(?<=a>)b"})x", R"x({"pattern": "(?<a>b)\\k<a>"})x"})
     EXPECT_FALSE(Schema::parse(schema)) << schema;
 }
 
 TEST(Schema, ReadsYamlAsEachReaderOfTheApplication) {
   const auto read_by = [](std::initializer_list<std::string_view> names, std::string_view content) {
-    lint::Readers readers;
+    lint::Parsers parsers;
     for (const std::string_view name : names)
-      readers.push_back(*lint::parse_reader(name));
-    return problems(R"({"properties": {"on": {"type": "string"}, "mode": {"const": 644}, "tls": {"type": "boolean"}},
+      parsers.push_back(*lint::resolve_parser(name));
+    return problem_messages(R"({"properties": {"on": {"type": "string"}, "mode": {"const": 644}, "tls": {"type": "boolean"}},
                         "additionalProperties": false})",
-                    content, Format::yaml, true, readers);
+                    content, Format::yaml, true, parsers);
   };
   EXPECT_THAT(read_by({"js-yaml"}, "on: off\nmode: 0644\ntls: true\n"), IsEmpty());
   EXPECT_THAT(read_by({"js-yaml"}, "on: 2026-12-24\n"), IsEmpty());
@@ -172,87 +172,87 @@ TEST(Schema, ReadsYamlAsEachReaderOfTheApplication) {
 
 TEST(Schema, DoesNotQuoteValuesOfSecretConfigs) {
   const std::string_view content = "server:\n  port: secret\n  hosts: [SECRET]\n";
-  for (const std::string& problem : problems(kServer, content, Format::yaml, false)) {
+  for (const std::string& problem : problem_messages(kServer, content, Format::yaml, false)) {
     EXPECT_THAT(problem, testing::Not(HasSubstr("secret")));
     EXPECT_THAT(problem, testing::Not(HasSubstr("SECRET")));
   }
-  EXPECT_THAT(problems(R"({"properties": {"a": {"minLength": 9}}})", "a: secret\n", Format::yaml, false),
+  EXPECT_THAT(problem_messages(R"({"properties": {"a": {"minLength": 9}}})", "a: secret\n", Format::yaml, false),
               ElementsAre(violation_at(1, 4, errors::ViolationMinLength{.subject = "a", .limit = 9})));
 }
 
 TEST(Schema, CombinesTheDocumentsOfAFile) {
-  EXPECT_THAT(problems(kServer, "server:\n  tls: true\n---\nserver:\n  port: 80\n"), IsEmpty());
-  EXPECT_THAT(problems(kServer, "server:\n  port: eighty\n---\nserver:\n  port: 80\n"),
+  EXPECT_THAT(problem_messages(kServer, "server:\n  tls: true\n---\nserver:\n  port: 80\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server:\n  port: eighty\n---\nserver:\n  port: 80\n"),
               ElementsAre(violation_at(2, 9, port_not_integer(), "\"eighty\"")));
-  EXPECT_THAT(problems(kServer, "server:\n  tls: true\n---\nserver:\n  tls: false\n"),
+  EXPECT_THAT(problem_messages(kServer, "server:\n  tls: true\n---\nserver:\n  tls: false\n"),
               ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "server.port"})));
 }
 
 TEST(Schema, ReportsTheErrorsOfTheClosestAlternative) {
   constexpr std::string_view kPort = R"({"properties": {"port": {"anyOf": [{"type": "integer"}, {"type": "null"}]}}})";
-  EXPECT_THAT(problems(kPort, "port: x\n"), ElementsAre("1:7: port must be an integer or null, not \"x\""));
+  EXPECT_THAT(problem_messages(kPort, "port: x\n"), ElementsAre("1:7: port must be an integer or null, not \"x\""));
   constexpr std::string_view kStore = R"({"properties": {"store": {"oneOf": [
       {"type": "string"},
       {"type": "object", "required": ["url"], "properties": {"url": {"type": "string"}}}]}}})";
   EXPECT_THAT(
-      problems(kStore, "store:\n  url: 5\n"),
+      problem_messages(kStore, "store:\n  url: 5\n"),
       ElementsAre(violation_at(
           2, 8, errors::ViolationWrongValue{.subject = "store.url", .expected = errors::DescribedString{}}, "5")));
   constexpr std::string_view kOne = R"({"oneOf": [{"required": ["a"]}, {"required": ["b"]}]})";
   EXPECT_THAT(
-      problems(kOne, "a: 1\nb: 2\n"),
-      ElementsAre("1:1: " + message_for(errors::ViolationOneOf{.subject = errors::ViolatingDocument{}, .count = 2})));
+      problem_messages(kOne, "a: 1\nb: 2\n"),
+      ElementsAre("1:1: " + english_message(errors::ViolationOneOf{.subject = errors::ViolatingDocument{}, .count = 2})));
 }
 
 TEST(Schema, ResolvesOnlyReferencesWithinTheDocument) {
   constexpr std::string_view kTree = R"({"$defs": {"node": {"type": "object", "properties": {
       "children": {"type": "array", "items": {"$ref": "#/$defs/node"}}, "name": {"type": "string"}}}},
       "$ref": "#/$defs/node"})";
-  EXPECT_THAT(problems(kTree, "children: [{children: [{name: 1}]}]\n"),
+  EXPECT_THAT(problem_messages(kTree, "children: [{children: [{name: 1}]}]\n"),
               ElementsAre(violation_at(1, 31,
                                        errors::ViolationWrongValue{.subject = "children[0].children[0].name",
                                                                    .expected = errors::DescribedString{}},
                                        "1")));
-  EXPECT_EQ(refusal(R"({"properties": {"a": {"$ref": "https://example.com/a.json"}}})"),
-            message_for(errors::AtSchemaPointer{.pointer = "/properties/a"}) + ": " +
-                message_for(errors::SchemaReferenceExternal{.reference = "https://example.com/a.json"}));
-  EXPECT_EQ(refusal(R"({"$ref": "#/definitions/none"})"),
-            message_for(errors::SchemaReferenceNotFound{.reference = "#/definitions/none"}));
+  EXPECT_EQ(error(R"({"properties": {"a": {"$ref": "https://example.com/a.json"}}})"),
+            english_message(errors::AtSchemaPointer{.pointer = "/properties/a"}) + ": " +
+                english_message(errors::SchemaReferenceExternal{.reference = "https://example.com/a.json"}));
+  EXPECT_EQ(error(R"({"$ref": "#/definitions/none"})"),
+            english_message(errors::SchemaReferenceNotFound{.reference = "#/definitions/none"}));
 }
 
 TEST(Schema, RejectsInvalidSchemas) {
-  EXPECT_THAT(refusal("{\"type\": \"object\",}"), HasReason("syntax_error", {{"line", 1}, {"column", 19}}));
-  EXPECT_THAT(refusal(R"({"properties": {"a": {"type": "int"}}})"),
+  EXPECT_THAT(error("{\"type\": \"object\",}"), HasReason("syntax_error", {{"line", 1}, {"column", 19}}));
+  EXPECT_THAT(error(R"({"properties": {"a": {"type": "int"}}})"),
               HasReason("schema_keyword_invalid", {{"context", errors::AtSchemaPointer{.pointer = "/properties/a"}},
                                                    {"keyword", "type"},
                                                    {"expected", errors::KeywordTakesTypes{}}}));
-  EXPECT_EQ(refusal(R"({"required": true})"),
-            message_for(errors::SchemaKeywordInvalid{.keyword = "required", .expected = errors::KeywordTakesNames{}}));
-  EXPECT_EQ(refusal("[]"), message_for(errors::SchemaNotObject{}));
-  EXPECT_THAT(refusal(R"({"$schema": "http://json-schema.org/draft-03/schema#"})"), HasReason("schema_draft_unknown"));
-  EXPECT_EQ(refusal(R"({"unevaluatedProperties": false})"),
-            message_for(errors::SchemaKeywordNotSupported{.keyword = "unevaluatedProperties",
+  EXPECT_EQ(error(R"({"required": true})"),
+            english_message(errors::SchemaKeywordInvalid{.keyword = "required", .expected = errors::KeywordTakesNames{}}));
+  EXPECT_EQ(error("[]"), english_message(errors::SchemaNotObject{}));
+  EXPECT_THAT(error(R"({"$schema": "http://json-schema.org/draft-03/schema#"})"), HasReason("schema_draft_unknown"));
+  EXPECT_EQ(error(R"({"unevaluatedProperties": false})"),
+            english_message(errors::SchemaKeywordNotSupported{.keyword = "unevaluatedProperties",
                                                           .instead = "additionalProperties"}));
-  EXPECT_THAT(refusal(R"x({"pattern": "^(?!x)"})x"), HasReason("schema_pattern_invalid"));
+  EXPECT_THAT(error(R"x({"pattern": "^(?!x)"})x"), HasReason("schema_pattern_invalid"));
 }
 
 // --- hostile schemas and documents ---
 
 TEST(Schema, RejectsInfiniteRecursion) {
-  EXPECT_THAT(refusal(R"({"$ref": "#"})"), HasReason("schema_endless"));
-  EXPECT_THAT(refusal(R"({"$defs": {"a": {"allOf": [{"$ref": "#/$defs/b"}]}, "b": {"not": {"$ref": "#/$defs/a"}}},
+  EXPECT_THAT(error(R"({"$ref": "#"})"), HasReason("schema_endless"));
+  EXPECT_THAT(error(R"({"$defs": {"a": {"allOf": [{"$ref": "#/$defs/b"}]}, "b": {"not": {"$ref": "#/$defs/a"}}},
                           "properties": {"x": {"$ref": "#/$defs/a"}}})"),
               HasReason("schema_endless"));
   std::string chain = R"({"$ref": "#/$defs/s0", "$defs": {)";
   for (int i = 0; i < 4000; ++i)
     chain += fmt::format(R"("s{}": {{"$ref": "#/$defs/s{}"}}, )", i, i + 1);
-  EXPECT_THAT(refusal(chain + R"("s4000": {}}})"), HasReason("schema_endless"));
+  EXPECT_THAT(error(chain + R"("s4000": {}}})"), HasReason("schema_endless"));
 }
 
 TEST(Schema, MatchesPatternsInLinearTime) {
   const std::string schema = R"({"properties": {"a": {"pattern": "^(a+)+$"}}})";
-  EXPECT_EQ(problems(schema, "a: " + std::string(500'000, 'a') + "!\n").size(), 1);
-  EXPECT_THAT(refusal(R"({"pattern": "((a{1,100}){1,100}){1,100}"})"), HasReason("schema_pattern_invalid"));
+  EXPECT_EQ(problem_messages(schema, "a: " + std::string(500'000, 'a') + "!\n").size(), 1);
+  EXPECT_THAT(error(R"({"pattern": "((a{1,100}){1,100}){1,100}"})"), HasReason("schema_pattern_invalid"));
 }
 
 // Each schema refers twice to the next one, so the number of steps grows exponentially.
@@ -261,13 +261,13 @@ TEST(Schema, HandlesDeepDocumentsAndSchemas) {
       R"({"$defs": {"n": {"allOf": [{"anyOf": [{"oneOf": [{"additionalProperties": {"$ref": "#/$defs/n"},
       "items": {"$ref": "#/$defs/n"}}]}]}]}}, "$ref": "#/$defs/n"})";
   const std::string content = std::string(99, '[') + std::string(99, ']');
-  EXPECT_THAT(problems(kDeep, content), ElementsAre(HasReason("violation_too_deep")));
+  EXPECT_THAT(problem_messages(kDeep, content), ElementsAre(HasReason("violation_too_deep")));
   constexpr std::string_view kUsual = R"({"items": {"$ref": "#"}, "type": "array"})";
-  EXPECT_THAT(problems(kUsual, content), IsEmpty());
+  EXPECT_THAT(problem_messages(kUsual, content), IsEmpty());
 }
 
 TEST(Schema, LimitsTheSize) {
-  EXPECT_EQ(Schema::parse(std::string(kLargestSchema + 1, ' ')).error().code, Code::exhausted);
+  EXPECT_EQ(Schema::parse(std::string(kMaxSchemaBytes + 1, ' ')).error().code, Code::exhausted);
   std::string many = R"({"properties": {)";
   for (int i = 0; i < 6000; ++i)
     many += fmt::format(R"("p{}": {{}}, )", i);
@@ -277,7 +277,7 @@ TEST(Schema, LimitsTheSize) {
 TEST(Schema, CombinesSeveralSchemas) {
   const std::vector<std::string_view> texts{
       R"({"$defs": {"n": {"type": "integer"}}, "properties": {"a": {"$ref": "#/$defs/n"}}})", R"({"required": ["b"]})"};
-  EXPECT_THAT(problems(combine(texts), "a: x\n"),
+  EXPECT_THAT(problem_messages(combine(texts), "a: x\n"),
               ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "b"}),
                           violation_at(
                               1, 4, errors::ViolationWrongValue{.subject = "a", .expected = errors::DescribedInteger{}},

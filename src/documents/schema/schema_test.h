@@ -13,16 +13,16 @@
 namespace cc::schema {
 
 // "line:column: message" of each problem.
-inline std::vector<std::string> problems(std::string_view schema, std::string_view content,
-                                         Format format = Format::yaml, bool quotes_values = true,
-                                         const lint::Readers& readers = {}) {
+inline std::vector<std::string> problem_messages(std::string_view schema, std::string_view content,
+                                         Format format = Format::yaml, bool include_values = true,
+                                         const lint::Parsers& parsers = {}) {
   const auto parsed = Schema::parse(schema);
   EXPECT_TRUE(parsed) << parsed.error().message;
   std::vector<std::string> out;
   if (!parsed) return out;
-  for (const lint::Problem& problem : parsed->check(format, content, quotes_values, readers)) {
+  for (const lint::Problem& problem : parsed->check(format, content, include_values, parsers)) {
     EXPECT_EQ(problem.severity, lint::Severity::error);
-    EXPECT_EQ(problem.code, kSchema);
+    EXPECT_EQ(problem.code, kViolationCode);
     out.push_back(fmt::format("{}:{}: {}", problem.line, problem.column, problem.message));
   }
   return out;

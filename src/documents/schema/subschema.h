@@ -29,23 +29,23 @@ struct Subschema {
   using Ptr = const Subschema*;
   using Size = std::optional<std::uint64_t>;
 
-  bool never = false;                                       // the schema `false`
+  bool rejects_all = false;                                       // the schema `false`
   std::uint8_t types = 0;                                   // allowed types; 0: any
-  bool has_values = false;                                  // the value must be one of `values`
-  std::vector<std::pair<std::string, std::string>> values;  // canonical(), and the text in the schema
+  bool has_enum = false;                                  // the value must be one of `enum_values`
+  std::vector<std::pair<std::string, std::string>> enum_values;  // canonical(), and the text in the schema
 
-  std::optional<double> minimum, above, maximum, below, multiple_of;
+  std::optional<double> minimum, exclusive_minimum, maximum, exclusive_maximum, multiple_of;
   Size min_length, max_length, min_items, max_items, min_properties, max_properties, min_contains, max_contains;
   std::optional<Pattern> pattern;
   bool unique_items = false;
 
-  std::vector<Ptr> first_items;  // prefixItems
-  Ptr items = nullptr;           // those after `first_items`
+  std::vector<Ptr> prefix_items;  // prefixItems
+  Ptr items = nullptr;           // those after `prefix_items`
   Ptr contains = nullptr;
 
   std::map<std::string, Ptr, std::less<>> properties;
   std::vector<std::pair<Pattern, Ptr>> pattern_properties;
-  Ptr additional = nullptr;
+  Ptr additional_properties = nullptr;
   Ptr property_names = nullptr;
   std::vector<std::string> required;
   std::vector<std::pair<std::string, std::vector<std::string>>> dependent_required;
@@ -53,8 +53,8 @@ struct Subschema {
 
   Ptr ref = nullptr;
   std::vector<Ptr> all_of, any_of, one_of;
-  Ptr must_not = nullptr;
-  Ptr condition = nullptr, then_schema = nullptr, else_schema = nullptr;
+  Ptr not_schema = nullptr;
+  Ptr if_schema = nullptr, then_schema = nullptr, else_schema = nullptr;
 };
 
 // A deque, because the addresses of its elements are stable. The first one is the whole document.

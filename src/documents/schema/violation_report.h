@@ -20,20 +20,20 @@ namespace cc::schema {
 // A value of the document, and the position of its key, which is used for errors about missing members.
 struct Instance {
   const TreeNode* node = nullptr;
-  std::uint64_t key_place = 0;
-  bool is_settled = false;  // for properties: the type of the text has been selected
+  std::uint64_t key_position = 0;
+  bool is_type_resolved = false;  // for properties: the type of the text has been selected
 };
 
 // Makes the sentence of a violation about a subject. It may refer to the schema, but not to the document.
-using Wording = std::function<Error(const ErrorValue& subject)>;
+using ErrorFactory = std::function<Error(const ErrorValue& subject)>;
 
 // `values`: the fields of the reason that follow its subject.
-template <class Declared, class... Values>
-Wording wording(Values... values) {
-  return [... values = std::move(values)](const ErrorValue& subject) -> Error { return Declared{subject, values...}; };
+template <class ErrorType, class... Values>
+ErrorFactory make_error_factory(Values... values) {
+  return [... values = std::move(values)](const ErrorValue& subject) -> Error { return ErrorType{subject, values...}; };
 }
 
-inline Wording must_have_type(std::uint8_t types) {
+inline ErrorFactory type_error_factory(std::uint8_t types) {
   return [types](const ErrorValue& subject) -> Error {
     return errors::ViolationWrongValue{.subject = subject, .expected = describe_types(types)};
   };
@@ -41,41 +41,41 @@ inline Wording must_have_type(std::uint8_t types) {
 
 // A violation without its sentence. That is made last, because most violations of alternatives are dropped.
 struct Finding {
-  std::uint64_t place = 0;
+  std::uint64_t position = 0;
   std::string path;
-  Wording words;
+  ErrorFactory make_error;
   std::size_t depth = 0;                  // levels below the root of the document
   std::optional<Excerpt> actual{};        // only if messages may quote values
-  std::uint8_t types = 0;                 // allowed types; 0: the type is not the problem
-  bool is_wrong_value = false;            // another type or value would be valid
-  std::vector<std::size_t> nearest_of{};  // the numbers of alternatives among which it was chosen, innermost first
+  std::uint8_t allowed_types = 0;                 // allowed types; 0: the type is not the problem
+  bool is_value_mismatch = false;            // another type or value would be valid
+  std::vector<std::size_t> alternative_counts{};  // the numbers of alternatives among which it was chosen, innermost first
 };
 using Findings = std::vector<Finding>;
 
-inline Violation violation_of(const Finding& finding) {
-  Error error = finding.words(describe_path(finding.path));
+inline Violation to_violation(const Finding& finding) {
+  Error error = finding.make_error(describe_path(finding.path));
   if (finding.actual) error = std::move(error).with_advice(errors::ViolatingValue{.value = describe(*finding.actual)});
-  for (const std::size_t count : finding.nearest_of)
+  for (const std::size_t count : finding.alternative_counts)
     error = std::move(error).with_advice(errors::InNearestAlternative{.count = count});
-  return {.place = finding.place, .error = std::move(error)};
+  return {.position = finding.position, .error = std::move(error)};
 }
 
-// The base class of the evaluator. Violations are collected only while found_ is set.
-class ViolationReport {
+// The base class of the evaluator. Violations are collected only while sink_ is set.
+class ViolationCollector {
  protected:
   static constexpr std::size_t kMaxViolations = 100;
   // Writing so many bytes of a finding counts as a step. In deeply nested documents, findings have long paths, and
   // those of an alternative are dropped if another one matches.
-  static constexpr std::uint64_t kBytesOfFinding = 8;
-  static constexpr std::uint64_t kStepsOfFinding = 2;  // without its texts
+  static constexpr std::uint64_t kFindingBytesPerStep = 8;
+  static constexpr std::uint64_t kStepsPerFinding = 2;  // without its texts
 
-  ViolationReport(bool quotes_values, std::uint64_t& steps) : quotes_(quotes_values), steps_(steps) {}
+  ViolationCollector(bool include_values, std::uint64_t& steps) : include_values_(include_values), steps_(steps) {}
 
   std::string path(std::string_view last = {}) const {
     std::string out;
     const auto add = [&](std::string_view part) {
       if (!out.empty() && !part.starts_with('[')) out += '.';
-      out += printable(part, 100);
+      out += escape_unprintable(part, 100);
     };
     for (const std::string& part : path_)
       add(part);
@@ -83,76 +83,76 @@ class ViolationReport {
     return out;
   }
 
-  std::uint64_t place_of(const Instance& instance) const {
+  std::uint64_t error_position(const Instance& instance) const {
     const TreeNode& node = *instance.node;
     const bool is_scalar = node.kind == TreeKind::text || node.kind == TreeKind::value;
     // Values of an alias are located before its key.
-    return is_scalar && node.place > instance.key_place ? node.place : instance.key_place;
+    return is_scalar && node.position > instance.key_position ? node.position : instance.key_position;
   }
 
-  void spend(std::uint64_t steps) { steps_ += steps; }
+  void charge(std::uint64_t steps) { steps_ += steps; }
 
-  // Adds a violation. Always returns false, the result of the failed check. requires: tells()
+  // Adds a violation. Always returns false, the result of the failed check. requires: is_collecting()
   // `member`: the subject is this member of the current value.
-  bool tell(std::uint64_t place, Wording words, std::string_view member = {}) {
-    found_->push_back({.place = place, .path = path(member), .words = std::move(words), .depth = path_.size()});
-    spend(kStepsOfFinding + found_->back().path.size() / kBytesOfFinding);
+  bool report(std::uint64_t position, ErrorFactory make_error, std::string_view member = {}) {
+    sink_->push_back({.position = position, .path = path(member), .make_error = std::move(make_error), .depth = path_.size()});
+    charge(kStepsPerFinding + sink_->back().path.size() / kFindingBytesPerStep);
     return false;
   }
   // The same, with the value that was found instead.
-  bool tell_value(const Instance& instance, Wording words, Excerpt actual) {
-    tell(place_of(instance), std::move(words));
-    spend(actual.text.size() / kBytesOfFinding);
-    if (quotes_) found_->back().actual = std::move(actual);
+  bool report_value(const Instance& instance, ErrorFactory make_error, Excerpt actual) {
+    report(error_position(instance), std::move(make_error));
+    charge(actual.text.size() / kFindingBytesPerStep);
+    if (include_values_) sink_->back().actual = std::move(actual);
     return false;
   }
-  bool tell_value(const Instance& instance, Wording words) {
-    return tell_value(instance, std::move(words), excerpt_of(*instance.node));
+  bool report_value(const Instance& instance, ErrorFactory make_error) {
+    return report_value(instance, std::move(make_error), make_excerpt(*instance.node));
   }
   // Adds a violation that another type or value would solve. `types`: the allowed types; 0: the type is correct, but
   // the value is not.
-  bool tell_wrong_value(const Instance& instance, Wording words, std::uint8_t types) {
-    tell_value(instance, std::move(words));
-    found_->back().types = types;
-    found_->back().is_wrong_value = true;
+  bool report_mismatch(const Instance& instance, ErrorFactory make_error, std::uint8_t types) {
+    report_value(instance, std::move(make_error));
+    sink_->back().allowed_types = types;
+    sink_->back().is_value_mismatch = true;
     return false;
   }
   // Whether more violations are collected. If not, the caller can stop at the first one.
-  bool tells() const { return found_ != nullptr && found_->size() < kMaxViolations; }
+  bool is_collecting() const { return sink_ != nullptr && sink_->size() < kMaxViolations; }
 
   void add(Findings violations) {
-    for (Finding& each : violations) {
-      if (found_->size() < kMaxViolations) found_->push_back(std::move(each));
+    for (Finding& finding : violations) {
+      if (sink_->size() < kMaxViolations) sink_->push_back(std::move(finding));
     }
   }
 
   // If all alternatives fail, reports the violations of those that the value probably belongs to.
-  void tell_alternatives(std::vector<Findings> failures, const Instance& instance) {
-    const auto is_other_type = [&](const Findings& one) {
-      return !one.empty() && one.front().types != 0 && one.front().depth == path_.size();
+  void report_alternatives(std::vector<Findings> failures, const Instance& instance) {
+    const auto is_other_type = [&](const Findings& findings) {
+      return !findings.empty() && findings.front().allowed_types != 0 && findings.front().depth == path_.size();
     };
     std::uint8_t types = 0;
-    for (const Findings& one : failures) {
-      if (is_other_type(one)) types |= one.front().types;
+    for (const Findings& findings : failures) {
+      if (is_other_type(findings)) types |= findings.front().allowed_types;
     }
     const std::size_t alternatives = failures.size();
     std::erase_if(failures, is_other_type);
     if (failures.empty()) {
-      tell_wrong_value(instance, must_have_type(types), types);
+      report_mismatch(instance, type_error_factory(types), types);
       return;
     }
-    Findings& nearest_one = *std::ranges::min_element(failures, {}, &Findings::size);
+    Findings& closest = *std::ranges::min_element(failures, {}, &Findings::size);
     if (failures.size() > 1) {
-      for (Finding& each : nearest_one)
-        each.nearest_of.push_back(alternatives);
+      for (Finding& finding : closest)
+        finding.alternative_counts.push_back(alternatives);
     }
-    add(std::move(nearest_one));
+    add(std::move(closest));
   }
 
-  const bool quotes_;
+  const bool include_values_;
   std::vector<std::string> path_;
-  Findings own_;
-  Findings* found_ = &own_;  // null: violations are not collected
+  Findings findings_;
+  Findings* sink_ = &findings_;  // null: violations are not collected
   std::uint64_t& steps_;     // of the budget
 };
 

@@ -28,70 +28,70 @@ class YamlErrors {
 
   void add(int line, const ErrorValue& problem);
   // Adds "<place>: <problem>" at the line of the place, or of the nearest parent with a line.
-  void wrong(std::string_view place, const ErrorValue& problem);
-  bool has_error_at(std::string_view place) const { return reported_.contains(place); }
+  void add_field_error(std::string_view path, const ErrorValue& problem);
+  bool has_error_at(std::string_view path) const { return failed_paths_.contains(path); }
 
   // Returns invalid_argument with one error per line, in the order of the file.
-  Result<> verdict() const;
+  Result<> to_result() const;
 
  private:
   friend class YamlFields;
 
-  Error error_in_line(int line, const ErrorValue& problem) const;
-  void add_at(std::string_view place, const ErrorValue& problem);
-  void note(std::string place, int line) { lines_.emplace(std::move(place), line); }
+  Error make_line_error(int line, const ErrorValue& problem) const;
+  void add_at(std::string_view path, const ErrorValue& problem);
+  void record_line(std::string path, int line) { lines_.emplace(std::move(path), line); }
 
   std::string file_;
   std::map<std::string, int, std::less<>> lines_;
-  std::multimap<int, ErrorValue> found_;
-  std::set<std::string, std::less<>> reported_;  // places with an error
+  std::multimap<int, ErrorValue> errors_;
+  std::set<std::string, std::less<>> failed_paths_;  // places with an error
 };
 
 // What a file may be instead of a mapping.
-struct YamlRoot {
-  bool may_be_empty = false;
-  std::string_view key_of_list = {};        // if not empty, a list is read as the value of this key
-  std::optional<ErrorValue> expected = {};  // the error for anything else, if there is a better one than the default
+struct YamlRootOptions {
+  bool allow_empty = false;
+  std::string_view list_key = {};        // if not empty, a list is read as the value of this key
+  std::optional<ErrorValue> type_error = {};  // the error for anything else, if there is a better one than the default
 };
 
 // Reads the members of one mapping. A member without a value counts as missing. Members that were not asked for are
 // reported as unknown.
 class YamlFields {
  public:
-  using Read = std::function<void(YamlFields&)>;
+  using ReadCallback = std::function<void(YamlFields&)>;
 
   // Calls `read_root` for the mapping at the top, whose errors are added to `errors`. Returns invalid_argument only if
   // the text is not a single YAML document with a mapping.
-  static Result<> read_file(std::string_view text, YamlErrors& errors, const YamlRoot& root, const Read& read_root);
+  static Result<> read_document(std::string_view text, YamlErrors& errors, const YamlRootOptions& root, const ReadCallback& read_root);
 
   ~YamlFields();
   YamlFields(const YamlFields&) = delete;
   YamlFields& operator=(const YamlFields&) = delete;
 
   // A missing key leaves the value unchanged.
-  void read(std::string_view name, std::string& into);
-  void read(std::string_view name, std::filesystem::path& into);
-  void read(std::string_view name, bool& into);
+  void read(std::string_view name, std::string& out);
+  void read(std::string_view name, std::filesystem::path& out);
+  void read(std::string_view name, bool& out);
   void read(std::string_view name, std::uint16_t& port);  // 1 … 65535
-  void read(std::string_view name, std::uint64_t& into);
-  void read(std::string_view name, double& into);  // must not be negative
-  void read(std::string_view name, std::optional<double>& into);
-  void read(std::string_view name, std::chrono::milliseconds& into);
-  void read(std::string_view name, std::vector<std::string>& into);            // a list, or a single value
-  void read(std::string_view name, std::map<std::string, std::string>& into);  // nested members get dotted names
+  void read(std::string_view name, std::uint64_t& out);
+  void read(std::string_view name, double& out);  // must not be negative
+  void read(std::string_view name, std::optional<double>& out);
+  void read(std::string_view name, std::chrono::milliseconds& out);
+  void read(std::string_view name, std::vector<std::string>& out);            // a list, or a single value
+  void read(std::string_view name, std::map<std::string, std::string>& out);  // nested members get dotted names
   // A text that must be there, and not empty.
-  void read_required(std::string_view name, std::string& into, std::string_view example);
+  void read_required(std::string_view name, std::string& out, std::string_view example);
   // A value on one line, as a flag would have it: a list with commas, a list of mappings in flow style.
-  void read_as_line(std::string_view name, std::string& into);
-  // Settings of nodes, each on one line. A value is stored as `as`. The members of a mapping get dotted names.
-  void read_settings(std::string_view name, const std::string& as, std::map<std::string, std::string>& into);
+  void read_inline(std::string_view name, std::string& out);
+  // Settings of nodes, each on one line. A value is stored as `setting_name`. The members of a mapping get dotted names.
+  void read_settings(std::string_view name, const std::string& setting_name, std::map<std::string, std::string>& out);
   // Any type that can be parsed from text.
   template <class T>
-  void parse(std::string_view name, T& into, const std::function<Result<T>(std::string_view)>& read_text) {
+  void parse(std::string_view name, T& out, const std::function<Result<T>(std::string_view)>& parse_value) {
     std::string text;
-    if (!scalar(name, text)) return;
-    auto value = read_text(text);
-    value ? void(into = *std::move(value)) : wrong(name, value.error());
+    if (!read_scalar(name, text)) return;
+    auto value = parse_value(text);
+    value ? void(out = *std::move(value)) : add_error(name, value.error());
   }
 
   // These also make the key a known one.
@@ -101,11 +101,11 @@ class YamlFields {
   void require(std::string_view name, std::string_view example);
 
   // Call the function for the nested mappings, or not at all if there are none.
-  bool section(std::string_view name, const Read& read_it);
-  void each(std::string_view name, const std::function<void(const std::string& key, YamlFields&)>& read_one);
-  // With `read_single`, an item can also be a single value.
-  void list(std::string_view name, const Read& read_one,
-            const std::function<Result<>(const std::string&)>& read_single = {});
+  bool read_section(std::string_view name, const ReadCallback& callback);
+  void read_map(std::string_view name, const std::function<void(const std::string& key, YamlFields&)>& on_item);
+  // With `on_scalar`, an item can also be a single value.
+  void read_list(std::string_view name, const ReadCallback& on_item,
+            const std::function<Result<>(const std::string&)>& on_scalar = {});
 
   struct Key {
     std::string name;
@@ -113,23 +113,23 @@ class YamlFields {
   };
   std::vector<Key> keys() const;  // in the order of the file, also those without a value
 
-  void wrong(std::string_view name, const ErrorValue& problem);
-  void wrong(const ErrorValue& problem);  // of the mapping as a whole
-  std::string place_of(std::string_view name) const;
+  void add_error(std::string_view name, const ErrorValue& problem);
+  void add_error(const ErrorValue& problem);  // of the mapping as a whole
+  std::string field_path(std::string_view name) const;
 
  private:
-  YamlFields(YamlErrors& errors, const YAML::Node& mapping, std::string place);
-  static void read_mapping(YamlErrors& errors, const YAML::Node& mapping, std::string place, const Read& read_it);
+  YamlFields(YamlErrors& errors, const YAML::Node& mapping, std::string path);
+  static void read_mapping(YamlErrors& errors, const YAML::Node& mapping, std::string path, const ReadCallback& callback);
 
   YAML::Node member(std::string_view name);  // undefined when there is none
-  bool scalar(std::string_view name, std::string& text);
-  void flatten(const YAML::Node& mapping, const std::string& above, std::map<std::string, std::string>& into,
-               bool with_lists = false);
+  bool read_scalar(std::string_view name, std::string& text);
+  void flatten(const YAML::Node& mapping, const std::string& prefix, std::map<std::string, std::string>& out,
+               bool allow_lists = false);
 
   YamlErrors& errors_;
   const YAML::Node& mapping_;
-  std::string place_;
-  std::set<std::string, std::less<>> asked_;
+  std::string path_;
+  std::set<std::string, std::less<>> known_keys_;
 };
 
 }  // namespace cc

@@ -17,26 +17,26 @@
 namespace cc::curl {
 namespace {
 
-constexpr std::chrono::seconds kReloadCaStoreAfter{10};
+constexpr std::chrono::seconds kCaStoreTtl{10};
 
-struct LoadedCaStore {
+struct CachedCaStore {
   X509_STORE* store = nullptr;  // one reference; each connection has its own
-  Mono loaded{};
+  SteadyTime loaded_at{};
 };
 
-bool load_cas(X509_STORE* store, const std::string& file, Trust trust) {
-  if (!file.empty() && X509_STORE_load_file(store, file.c_str()) != 1) return false;
-  if (trust == Trust::file_or_machine) {
-    if (!file.empty()) return true;
+bool load_ca_certificates(X509_STORE* store, const std::string& ca_file, TrustPolicy trust) {
+  if (!ca_file.empty() && X509_STORE_load_file(store, ca_file.c_str()) != 1) return false;
+  if (trust == TrustPolicy::file_or_system) {
+    if (!ca_file.empty()) return true;
     if (::access(kInstalledCaFile, R_OK) == 0) X509_STORE_load_file(store, kInstalledCaFile);
   }
   return X509_STORE_set_default_paths(store) == 1;
 }
 
-X509_STORE* load_ca_store(const std::string& file, Trust trust) {
+X509_STORE* load_ca_store(const std::string& ca_file, TrustPolicy trust) {
   X509_STORE* const store = X509_STORE_new();
   if (store == nullptr) return nullptr;
-  if (!load_cas(store, file, trust)) {
+  if (!load_ca_certificates(store, ca_file, trust)) {
     X509_STORE_free(store);
     ERR_clear_error();
     return nullptr;
@@ -48,20 +48,20 @@ X509_STORE* load_ca_store(const std::string& file, Trust trust) {
 
 }  // namespace
 
-bool use_ca_store(void* ssl_context, const std::string& file, Trust trust) {
+bool install_ca_store(void* ssl_context, const std::string& ca_file, TrustPolicy trust) {
   static std::mutex mutex;
   // Never destroyed, because OpenSSL can be shut down earlier.
-  static auto* const stores = new std::map<std::pair<std::string, Trust>, LoadedCaStore>();
+  static auto* const stores = new std::map<std::pair<std::string, TrustPolicy>, CachedCaStore>();
   const std::lock_guard lock(mutex);
-  LoadedCaStore& known = (*stores)[std::pair(file, trust)];
-  if (known.store == nullptr || mono_now() - known.loaded >= kReloadCaStoreAfter) {
-    X509_STORE_free(known.store);
-    known.store = load_ca_store(file, trust);
-    known.loaded = mono_now();
+  CachedCaStore& cached = (*stores)[std::pair(ca_file, trust)];
+  if (cached.store == nullptr || steady_now() - cached.loaded_at >= kCaStoreTtl) {
+    X509_STORE_free(cached.store);
+    cached.store = load_ca_store(ca_file, trust);
+    cached.loaded_at = steady_now();
   }
   // SSL_CTX_set1_verify_cert_store(), without the cast in this macro.
-  return known.store != nullptr &&
-         SSL_CTX_ctrl(static_cast<SSL_CTX*>(ssl_context), SSL_CTRL_SET_VERIFY_CERT_STORE, 1, known.store) == 1;
+  return cached.store != nullptr &&
+         SSL_CTX_ctrl(static_cast<SSL_CTX*>(ssl_context), SSL_CTRL_SET_VERIFY_CERT_STORE, 1, cached.store) == 1;
 }
 
 }  // namespace cc::curl

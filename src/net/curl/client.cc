@@ -20,16 +20,16 @@
 namespace cc::curl {
 namespace {
 
-constexpr long kStalledBelow = 1000;  // bytes a second
+constexpr long kMinBytesPerSecond = 1000;  // bytes a second
 constexpr std::size_t kMaxHeaderBytes = 256u << 10;
 
-using List = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
+using SlistPtr = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
 
-void add(List& list, const std::string& line) {
+void slist_append(SlistPtr& list, const std::string& line) {
   list.reset(curl_slist_append(list.release(), line.c_str()));
 }
 
-std::string part_of(CURLU* url, CURLUPart part) {
+std::string get_url_part(CURLU* url, CURLUPart part) {
   char* text = nullptr;
   if (curl_url_get(url, part, &text, 0) != CURLUE_OK) return {};
   std::string out(text);
@@ -37,20 +37,20 @@ std::string part_of(CURLU* url, CURLUPart part) {
   return out;
 }
 
-std::string_view value_in(const Headers& headers, std::string_view name) {
+std::string_view find_header(const Headers& headers, std::string_view name) {
   const auto found =
-      std::ranges::find_if(headers, [&](const auto& each) { return equal_ignoring_case(each.first, name); });
+      std::ranges::find_if(headers, [&](const auto& header) { return equals_ignore_case(header.first, name); });
   return found == headers.end() ? std::string_view() : std::string_view(found->second);
 }
 
 bool is_loopback(const std::string& host) {
   in_addr v4{};
   if (::inet_pton(AF_INET, host.c_str(), &v4) == 1) return host.starts_with("127.");
-  return host == "::1" || equal_ignoring_case(host, "localhost");
+  return host == "::1" || equals_ignore_case(host, "localhost");
 }
 
 // An IPv4 address that is embedded in an IPv6 address (RFC 6052) is returned as IPv4.
-std::string text_of_address(const sockaddr& address) {
+std::string format_sockaddr(const sockaddr& address) {
   std::array<char, INET6_ADDRSTRLEN> text{};
   if (address.sa_family == AF_INET) {
     sockaddr_in v4{};
@@ -59,10 +59,10 @@ std::string text_of_address(const sockaddr& address) {
   } else if (address.sa_family == AF_INET6) {
     sockaddr_in6 v6{};
     std::memcpy(&v6, &address, sizeof v6);
-    constexpr std::array<unsigned char, 12> kTranslated{0, 0x64, 0xff, 0x9b};
+    constexpr std::array<unsigned char, 12> kNat64Prefix{0, 0x64, 0xff, 0x9b};
     const unsigned char* const bytes = v6.sin6_addr.s6_addr;
-    if (std::equal(kTranslated.begin(), kTranslated.end(), bytes)) {
-      ::inet_ntop(AF_INET, bytes + kTranslated.size(), text.data(), text.size());
+    if (std::equal(kNat64Prefix.begin(), kNat64Prefix.end(), bytes)) {
+      ::inet_ntop(AF_INET, bytes + kNat64Prefix.size(), text.data(), text.size());
     } else {
       ::inet_ntop(AF_INET6, bytes, text.data(), text.size());
     }
@@ -70,43 +70,43 @@ std::string text_of_address(const sockaddr& address) {
   return text.data();
 }
 
-Failure failure_of(CURLcode code) {
+TransferFailure to_transfer_failure(CURLcode code) {
   switch (code) {
     case CURLE_OK:
-      return Failure::none;
+      return TransferFailure::none;
     case CURLE_URL_MALFORMAT:
     case CURLE_UNSUPPORTED_PROTOCOL:
-      return Failure::invalid_url;
+      return TransferFailure::invalid_url;
     case CURLE_COULDNT_RESOLVE_HOST:
-      return Failure::unknown_host;
+      return TransferFailure::unknown_host;
     case CURLE_SSL_CACERT_BADFILE:
-      return Failure::unreadable_ca_file;
+      return TransferFailure::unreadable_ca_file;
     case CURLE_PEER_FAILED_VERIFICATION:
-      return Failure::untrusted;
+      return TransferFailure::untrusted;
     case CURLE_OPERATION_TIMEDOUT:
-      return Failure::timeout;
+      return TransferFailure::timeout;
     default:
-      return Failure::other;
+      return TransferFailure::other;
   }
 }
 
 // The state of one transfer, and the callbacks of libcurl.
-struct Running {
+struct TransferState {
   const Options& options;
   Response response{};
   std::size_t header_bytes = 0;
   bool too_large = false;
-  Mono ends{};  // set after a stop request
+  SteadyTime abort_at{};  // set after a stop request
 
-  static std::size_t take_body(char* bytes, std::size_t, std::size_t size, void* data) {
-    auto& self = *static_cast<Running*>(data);
-    const std::size_t taken = std::min(size, self.options.max_body - self.response.body.size());
-    self.response.body.append(bytes, taken);
-    self.too_large = taken < size;
-    return taken;
+  static std::size_t on_body(char* bytes, std::size_t, std::size_t size, void* data) {
+    auto& self = *static_cast<TransferState*>(data);
+    const std::size_t accepted = std::min(size, self.options.max_body_bytes - self.response.body.size());
+    self.response.body.append(bytes, accepted);
+    self.too_large = accepted < size;
+    return accepted;
   }
-  static std::size_t take_header(char* bytes, std::size_t, std::size_t size, void* data) {
-    auto& self = *static_cast<Running*>(data);
+  static std::size_t on_header(char* bytes, std::size_t, std::size_t size, void* data) {
+    auto& self = *static_cast<TransferState*>(data);
     self.header_bytes += size;
     if (self.header_bytes > kMaxHeaderBytes) return 0;
     const std::string_view line(bytes, size);
@@ -115,46 +115,46 @@ struct Running {
       self.response.headers.emplace_back(trim(line.substr(0, colon)), trim(line.substr(colon + 1)));
     return size;
   }
-  static int must_stop(void* data, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-    auto& self = *static_cast<Running*>(data);
+  static int on_progress(void* data, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+    auto& self = *static_cast<TransferState*>(data);
     if (!self.options.stop.stop_requested()) return 0;
-    if (self.ends == Mono()) self.ends = mono_now() + self.options.grace_at_stop;
-    return mono_now() >= self.ends ? 1 : 0;
+    if (self.abort_at == SteadyTime()) self.abort_at = steady_now() + self.options.stop_grace_period;
+    return steady_now() >= self.abort_at ? 1 : 0;
   }
   static CURLcode set_trusted_cas(CURL*, void* ssl_context, void* data) {
-    const Options& options = static_cast<Running*>(data)->options;
-    return use_ca_store(ssl_context, options.ca_file, options.trust) ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
+    const Options& options = static_cast<TransferState*>(data)->options;
+    return install_ca_store(ssl_context, options.ca_file, options.trust) ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
   }
   static curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* address) {
-    const Options& options = static_cast<Running*>(data)->options;
-    if (options.may_connect && !options.may_connect(text_of_address(address->addr))) return CURL_SOCKET_BAD;
+    const Options& options = static_cast<TransferState*>(data)->options;
+    if (options.can_connect && !options.can_connect(format_sockaddr(address->addr))) return CURL_SOCKET_BAD;
     return ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
   }
 };
 
-std::size_t give_mail(char* to, std::size_t, std::size_t size, void* data) {
+std::size_t read_mail_body(char* buffer, std::size_t, std::size_t size, void* data) {
   auto& rest = *static_cast<std::string_view*>(data);
-  const std::size_t given = rest.copy(to, size);
-  rest.remove_prefix(given);
-  return given;
+  const std::size_t copied = rest.copy(buffer, size);
+  rest.remove_prefix(copied);
+  return copied;
 }
 
 // libcurl does not report the recipients that a mail server refuses, except in its trace of the SMTP commands.
 struct RecipientTrace {
-  std::string asked{};  // the recipient whose reply comes next
-  std::vector<RefusedRecipient> refused{};
+  std::string pending_recipient{};  // the recipient whose reply comes next
+  std::vector<RejectedRecipient> rejected_recipients{};
 
-  static int take(CURL*, curl_infotype type, char* bytes, std::size_t size, void* data) {
+  static int on_debug(CURL*, curl_infotype type, char* bytes, std::size_t size, void* data) {
     constexpr std::string_view kCommand = "RCPT TO:<";
     auto& self = *static_cast<RecipientTrace*>(data);
     const std::string_view line(bytes, size);
     if (type == CURLINFO_HEADER_OUT && line.starts_with(kCommand)) {
-      self.asked = line.substr(kCommand.size(), line.rfind('>') - kCommand.size());
-    } else if (type == CURLINFO_HEADER_IN && !self.asked.empty()) {
+      self.pending_recipient = line.substr(kCommand.size(), line.rfind('>') - kCommand.size());
+    } else if (type == CURLINFO_HEADER_IN && !self.pending_recipient.empty()) {
       if (!line.starts_with('2'))
-        self.refused.push_back(
-            {.address = self.asked, .reply = std::string(line.substr(0, line.find_first_of("\r\n")))});
-      self.asked.clear();
+        self.rejected_recipients.push_back(
+            {.address = self.pending_recipient, .reply = std::string(line.substr(0, line.find_first_of("\r\n")))});
+      self.pending_recipient.clear();
     }
     return 0;
   }
@@ -166,7 +166,7 @@ void set_connection_options(CURL* c, const Options& options) {
   curl_easy_setopt(c, CURLOPT_QUICK_EXIT, 1L);  // does not wait for a DNS lookup that hangs
   curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, timeout);
   if (options.timeout_only_if_stalled) {
-    curl_easy_setopt(c, CURLOPT_LOW_SPEED_LIMIT, kStalledBelow);
+    curl_easy_setopt(c, CURLOPT_LOW_SPEED_LIMIT, kMinBytesPerSecond);
     curl_easy_setopt(c, CURLOPT_LOW_SPEED_TIME, std::max(1L, timeout / 1000));
   } else {
     curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, timeout);
@@ -176,45 +176,45 @@ void set_connection_options(CURL* c, const Options& options) {
     curl_easy_setopt(c, CURLOPT_IPRESOLVE,
                      static_cast<long>(options.ip_version == IpVersion::v6 ? CURL_IPRESOLVE_V6 : CURL_IPRESOLVE_V4));
   }
-  if (options.own_connection) {
+  if (options.fresh_connection) {
     curl_easy_setopt(c, CURLOPT_FRESH_CONNECT, 1L);
     curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
   }
 }
 
 // Adds what all protocols have in common to the options of the handle, and runs the transfer.
-Transfer perform(CURL* c, const std::string& url, const Options& options) {
-  if (c == nullptr) return {.failure = Failure::other, .cause = curl_easy_strerror(CURLE_FAILED_INIT)};
-  Running running{.options = options};
+TransferResult perform(CURL* c, const std::string& url, const Options& options) {
+  if (c == nullptr) return {.failure = TransferFailure::other, .cause = curl_easy_strerror(CURLE_FAILED_INIT)};
+  TransferState state{.options = options};
   std::array<char, CURL_ERROR_SIZE> cause{};
   curl_easy_setopt(c, CURLOPT_URL, url.c_str());
   curl_easy_setopt(c, CURLOPT_ERRORBUFFER, cause.data());
   set_connection_options(c, options);
   if (!options.ca_file.empty()) curl_easy_setopt(c, CURLOPT_CAINFO, options.ca_file.c_str());
-  if (curl_easy_setopt(c, CURLOPT_SSL_CTX_FUNCTION, &Running::set_trusted_cas) == CURLE_OK) {
+  if (curl_easy_setopt(c, CURLOPT_SSL_CTX_FUNCTION, &TransferState::set_trusted_cas) == CURLE_OK) {
     const char* const none = nullptr;
-    curl_easy_setopt(c, CURLOPT_SSL_CTX_DATA, &running);
+    curl_easy_setopt(c, CURLOPT_SSL_CTX_DATA, &state);
     curl_easy_setopt(c, CURLOPT_CAINFO, none);
     curl_easy_setopt(c, CURLOPT_CAPATH, none);
   }
-  curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, &Running::take_body);
-  curl_easy_setopt(c, CURLOPT_WRITEDATA, &running);
-  curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, &Running::take_header);
-  curl_easy_setopt(c, CURLOPT_HEADERDATA, &running);
+  curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, &TransferState::on_body);
+  curl_easy_setopt(c, CURLOPT_WRITEDATA, &state);
+  curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, &TransferState::on_header);
+  curl_easy_setopt(c, CURLOPT_HEADERDATA, &state);
   curl_easy_setopt(c, CURLOPT_NOPROGRESS, 0L);
-  curl_easy_setopt(c, CURLOPT_XFERINFOFUNCTION, &Running::must_stop);
-  curl_easy_setopt(c, CURLOPT_XFERINFODATA, &running);
-  curl_easy_setopt(c, CURLOPT_OPENSOCKETFUNCTION, &Running::open_socket);
-  curl_easy_setopt(c, CURLOPT_OPENSOCKETDATA, &running);
+  curl_easy_setopt(c, CURLOPT_XFERINFOFUNCTION, &TransferState::on_progress);
+  curl_easy_setopt(c, CURLOPT_XFERINFODATA, &state);
+  curl_easy_setopt(c, CURLOPT_OPENSOCKETFUNCTION, &TransferState::open_socket);
+  curl_easy_setopt(c, CURLOPT_OPENSOCKETDATA, &state);
 
   const CURLcode code = curl_easy_perform(c);
   long status = 0;
   curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &status);
   curl_easy_reset(c);  // forgets the options and the pointers to this stack, and keeps the connection
-  running.response.status = static_cast<unsigned>(std::max(status, 0L));
-  if (code == CURLE_OK) return {.response = std::move(running.response)};
-  return {.response = std::move(running.response),
-          .failure = running.too_large ? Failure::too_large : failure_of(code),
+  state.response.status = static_cast<unsigned>(std::max(status, 0L));
+  if (code == CURLE_OK) return {.response = std::move(state.response)};
+  return {.response = std::move(state.response),
+          .failure = state.too_large ? TransferFailure::too_large : to_transfer_failure(code),
           .cause = cause.front() != '\0' ? cause.data() : curl_easy_strerror(code)};
 }
 
@@ -229,15 +229,15 @@ Result<Url> parse_url(const std::string& text) {
   const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> url(curl_url(), &curl_url_cleanup);
   if (!text.contains("://") || curl_url_set(url.get(), CURLUPART_URL, text.c_str(), 0) != CURLUE_OK)
     return fail(errors::RemoteUrlInvalid{});
-  const std::string scheme = part_of(url.get(), CURLUPART_SCHEME), host = part_of(url.get(), CURLUPART_HOST),
-                    port = part_of(url.get(), CURLUPART_PORT);
+  const std::string scheme = get_url_part(url.get(), CURLUPART_SCHEME), host = get_url_part(url.get(), CURLUPART_HOST),
+                    port = get_url_part(url.get(), CURLUPART_PORT);
   if ((scheme != "http" && scheme != "https") || host.empty()) return fail(errors::RemoteUrlInvalid{});
   return Url{.host = host.starts_with('[') ? host.substr(1, host.size() - 2) : host,
              .origin = fmt::format("{}://{}{}{}", scheme, host, port.empty() ? "" : ":", port)};
 }
 
 std::string_view Response::header(std::string_view name) const {
-  return value_in(headers, name);
+  return find_header(headers, name);
 }
 
 std::chrono::seconds Response::retry_after() const {
@@ -249,39 +249,39 @@ Client::Client() : handle_(new_handle(), &curl_easy_cleanup) {}
 
 Result<Response> Client::send(const Request& request, const Options& options) {
   TRY(const Url url, parse_url(request.url));
-  Transfer done = transfer(request, options);
-  switch (done.failure) {
-    case Failure::none:
-      return std::move(done.response);
-    case Failure::unreadable_ca_file:
+  TransferResult result = transfer(request, options);
+  switch (result.failure) {
+    case TransferFailure::none:
+      return std::move(result.response);
+    case TransferFailure::unreadable_ca_file:
       return fail(errors::RemoteCaFileUnreadable{.file = options.ca_file});
-    case Failure::untrusted:
-      return fail(errors::RemoteNotTrusted{.server = url.origin, .cause = done.cause});
-    case Failure::timeout:
+    case TransferFailure::untrusted:
+      return fail(errors::RemoteNotTrusted{.server = url.origin, .cause = result.cause});
+    case TransferFailure::timeout:
       return fail(errors::RemoteTimeout{.server = url.origin, .milliseconds = options.timeout.count()});
-    case Failure::too_large:
-      return fail(errors::RemoteResponseTooLarge{.server = url.origin, .bytes = options.max_body});
+    case TransferFailure::too_large:
+      return fail(errors::RemoteResponseTooLarge{.server = url.origin, .bytes = options.max_body_bytes});
     default:
-      return fail(errors::RemoteUnreachable{.server = url.origin, .cause = done.cause});
+      return fail(errors::RemoteUnreachable{.server = url.origin, .cause = result.cause});
   }
 }
 
-Transfer Client::transfer(const Request& request, const Options& options) {
+TransferResult Client::transfer(const Request& request, const Options& options) {
   const Result<Url> url = parse_url(request.url);
-  if (!url) return {.failure = Failure::invalid_url, .cause = curl_easy_strerror(CURLE_URL_MALFORMAT)};
-  List headers(nullptr, &curl_slist_free_all);
+  if (!url) return {.failure = TransferFailure::invalid_url, .cause = curl_easy_strerror(CURLE_URL_MALFORMAT)};
+  SlistPtr headers(nullptr, &curl_slist_free_all);
   // A name without a value removes a default header of libcurl.
-  add(headers, "Expect:");
-  if (value_in(request.headers, "content-type").empty()) add(headers, "Content-Type:");
+  slist_append(headers, "Expect:");
+  if (find_header(request.headers, "content-type").empty()) slist_append(headers, "Content-Type:");
   for (const auto& [name, value] : request.headers)
-    add(headers, fmt::format("{}: {}", name, value));
+    slist_append(headers, fmt::format("{}: {}", name, value));
 
   CURL* const c = handle_.get();
   curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "http,https");
   curl_easy_setopt(c, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
   curl_easy_setopt(c, CURLOPT_USERAGENT, "config-center/" CC_VERSION);
   curl_easy_setopt(c, CURLOPT_HTTPHEADER, headers.get());
-  curl_easy_setopt(c, CURLOPT_PATH_AS_IS, options.resolves_dots ? 0L : 1L);
+  curl_easy_setopt(c, CURLOPT_PATH_AS_IS, options.normalize_path ? 0L : 1L);
   if (!options.proxy && is_loopback(url->host)) curl_easy_setopt(c, CURLOPT_PROXY, "");
   if (request.method == "HEAD") {
     curl_easy_setopt(c, CURLOPT_NOBODY, 1L);
@@ -295,14 +295,14 @@ Transfer Client::transfer(const Request& request, const Options& options) {
   return perform(c, request.url, options);
 }
 
-Transfer Client::mail(const MailServer& server, const Mail& mail, const Options& options) {
+TransferResult Client::send_mail(const MailServer& server, const Mail& mail, const Options& options) {
   using StartTls = MailServer::StartTls;
   const long tls = server.start_tls == StartTls::required  ? CURLUSESSL_ALL
-                   : server.start_tls == StartTls::offered ? CURLUSESSL_TRY
+                   : server.start_tls == StartTls::opportunistic ? CURLUSESSL_TRY
                                                            : CURLUSESSL_NONE;
-  List to(nullptr, &curl_slist_free_all);
-  for (const std::string& each : mail.to)
-    add(to, each);
+  SlistPtr to(nullptr, &curl_slist_free_all);
+  for (const std::string& recipient : mail.to)
+    slist_append(to, recipient);
   std::string_view rest = mail.text;
 
   CURL* const c = handle_.get();
@@ -316,15 +316,15 @@ Transfer Client::mail(const MailServer& server, const Mail& mail, const Options&
   curl_easy_setopt(c, CURLOPT_MAIL_RCPT, to.get());
   curl_easy_setopt(c, CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L);  // an invalid recipient does not affect the others
   curl_easy_setopt(c, CURLOPT_UPLOAD, 1L);
-  curl_easy_setopt(c, CURLOPT_READFUNCTION, &give_mail);
+  curl_easy_setopt(c, CURLOPT_READFUNCTION, &read_mail_body);
   curl_easy_setopt(c, CURLOPT_READDATA, &rest);
   RecipientTrace trace;
-  curl_easy_setopt(c, CURLOPT_DEBUGFUNCTION, &RecipientTrace::take);
+  curl_easy_setopt(c, CURLOPT_DEBUGFUNCTION, &RecipientTrace::on_debug);
   curl_easy_setopt(c, CURLOPT_DEBUGDATA, &trace);
   curl_easy_setopt(c, CURLOPT_VERBOSE, 1L);
-  Transfer done = perform(c, server.url, options);
-  done.refused = std::move(trace.refused);
-  return done;
+  TransferResult result = perform(c, server.url, options);
+  result.rejected_recipients = std::move(trace.rejected_recipients);
+  return result;
 }
 
 }  // namespace cc::curl

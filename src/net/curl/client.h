@@ -40,7 +40,7 @@ struct Response {
   Headers headers{};
   std::string body{};
 
-  bool good() const { return status >= 200 && status < 300; }
+  bool is_success() const { return status >= 200 && status < 300; }
   std::string_view header(std::string_view name) const;  // empty if the header is missing
   std::chrono::seconds retry_after() const;              // 0 unless the header Retry-After is in seconds
 };
@@ -48,7 +48,7 @@ struct Response {
 struct MailServer {
   std::string url{};  // smtp://host:port, or smtps:// for TLS from the start
   std::string username{}, password{};
-  enum class StartTls { required, offered, never } start_tls = StartTls::required;
+  enum class StartTls { required, opportunistic, never } start_tls = StartTls::required;
 };
 struct Mail {
   std::string from{};  // addresses without names
@@ -56,41 +56,41 @@ struct Mail {
   std::string text{};  // including the header fields (RFC 5322)
 };
 
-enum class Trust {
-  file_or_machine,  // only the CA file; without one, the CAs of the system and that of this host's installation
+enum class TrustPolicy {
+  file_or_system,  // only the CA file; without one, the CAs of the system and that of this host's installation
   file_and_system,  // the CA file, if there is one, and the CAs of the system
 };
 enum class IpVersion { any, v4, v6 };
 
 struct Options {
   std::string ca_file{};  // PEM
-  Trust trust = Trust::file_or_machine;
+  TrustPolicy trust = TrustPolicy::file_or_system;
   // Empty: none. Not set: that of https_proxy, http_proxy and no_proxy, but none for a loopback address.
   std::optional<std::string> proxy{};
   std::chrono::milliseconds timeout{35'000};
   bool timeout_only_if_stalled = false;  // a transfer may take any time while it makes progress
-  std::size_t max_body = std::numeric_limits<std::size_t>::max();
-  bool resolves_dots = false;  // "/a/../b" is sent as "/b"
+  std::size_t max_body_bytes = std::numeric_limits<std::size_t>::max();
+  bool normalize_path = false;  // "/a/../b" is sent as "/b"
   std::stop_token stop{};
-  std::chrono::milliseconds grace_at_stop{0};  // how long a running request may still take
+  std::chrono::milliseconds stop_grace_period{0};  // how long a running request may still take
   // Is asked for each IP address just before the connection is opened, so that DNS cannot change in between.
-  std::function<bool(const std::string& address)> may_connect{};
+  std::function<bool(const std::string& address)> can_connect{};
   IpVersion ip_version = IpVersion::any;
-  bool own_connection = false;  // neither uses an open connection nor leaves one
+  bool fresh_connection = false;  // neither uses an open connection nor leaves one
 };
 
-enum class Failure { none, invalid_url, unknown_host, unreadable_ca_file, untrusted, timeout, too_large, other };
+enum class TransferFailure { none, invalid_url, unknown_host, unreadable_ca_file, untrusted, timeout, too_large, other };
 
-struct RefusedRecipient {
+struct RejectedRecipient {
   std::string address{};
   std::string reply{};  // "550 no such user"
 };
 
-struct Transfer {
-  Response response{};  // what has arrived, also after a failure; at most Options::max_body of the body
-  Failure failure = Failure::none;
+struct TransferResult {
+  Response response{};  // what has arrived, also after a failure; at most Options::max_body_bytes of the body
+  TransferFailure failure = TransferFailure::none;
   std::string cause{};                      // in the words of libcurl
-  std::vector<RefusedRecipient> refused{};  // of a mail, which fails only if all are refused
+  std::vector<RejectedRecipient> rejected_recipients{};  // of a mail, which fails only if all are refused
 };
 
 // Keeps its connection for the next request. Not thread-safe.
@@ -101,8 +101,8 @@ class Client {
   // Returns a response with any status. Errors name only the origin of the URL.
   Result<Response> send(const Request& request, const Options& options);
   // For callers that retry, continue, or have their own errors.
-  Transfer transfer(const Request& request, const Options& options);
-  Transfer mail(const MailServer& server, const Mail& mail, const Options& options);
+  TransferResult transfer(const Request& request, const Options& options);
+  TransferResult send_mail(const MailServer& server, const Mail& mail, const Options& options);
 
  private:
   std::unique_ptr<void, void (*)(void*)> handle_;

@@ -21,17 +21,17 @@ namespace {
 
 using Progress = http::Transport::Status;
 
-constexpr std::chrono::seconds kLingerTime{2};
+constexpr std::chrono::seconds kLingerTimeout{2};
 constexpr std::size_t kPrefaceSize = 24;
-constexpr std::size_t kUsualRest = 1024;  // bytes of a partial frame; larger ones count against the memory budget
+constexpr std::size_t kUnaccountedBufferBytes = 1024;  // bytes of a partial frame; larger ones count against the memory budget
 // bytes; larger ones count immediately, smaller ones only for slow clients
-constexpr std::size_t kSmallAnswer = 64u << 10;
-constexpr std::size_t kMemoryOfCall = 512;
-constexpr std::uint32_t kMuchToSend = 256u << 10;  // bytes with a time limit of their own
+constexpr std::size_t kSmallResponseBytes = 64u << 10;
+constexpr std::size_t kCallOverheadBytes = 512;
+constexpr std::uint32_t kWriteProgressBytes = 256u << 10;  // bytes with a time limit of their own
 constexpr int kMaxReads = 16;
-constexpr std::string_view kNoRoomForRequest =
+constexpr std::string_view kRequestMemoryExhausted =
     "the node has reached its memory limit for requests; try again in a moment";
-constexpr std::string_view kNoRoomForAnswer =
+constexpr std::string_view kResponseMemoryExhausted =
     "the node has reached its memory limit for responses because clients are reading slowly; try again in a moment";
 
 Headers response_headers() {
@@ -39,7 +39,7 @@ Headers response_headers() {
 }
 
 // "" when the call was cancelled, which is not an error.
-std::string fault_of(const std::exception_ptr& exception) {
+std::string exception_message(const std::exception_ptr& exception) {
   try {
     std::rethrow_exception(exception);
   } catch (const boost::system::system_error& e) {
@@ -51,14 +51,14 @@ std::string fault_of(const std::exception_ptr& exception) {
 
 }  // namespace
 
-Connection::Connection(ConnectionManager& all, http::Socket socket, std::string address)
-    : all_(all),
-      transport_(std::move(socket), all.options().tls.get(), true),
-      http2_(*this, all.http2()),
+Connection::Connection(ConnectionManager& manager, http::Socket socket, std::string address)
+    : manager_(manager),
+      transport_(std::move(socket), manager.options().tls.get(), true),
+      http2_(*this, manager.http2_options()),
       address_(std::move(address)),
-      connected_(all.now()),
-      heard_(connected_),
-      trusted_(all.trusts_proxy(address_)) {}
+      connected_at_(manager.now()),
+      last_activity_(connected_at_),
+      trusted_(manager.is_trusted_proxy(address_)) {}
 
 Connection::~Connection() = default;
 
@@ -66,66 +66,66 @@ void Connection::start() {
   if (trusted_) {
     phase_ = Phase::proxy_header;
     proxy_header_ = std::make_unique<http::ProxyHeaderReader>();
-  } else if (transport_.encrypted()) {
+  } else if (transport_.is_tls()) {
     phase_ = Phase::handshake;
   }
-  await(Progress::want_read);
+  wait_for_socket(Progress::want_read);
 }
 
-void Connection::await(Progress wanted) {
-  const bool writes = wanted == Progress::want_write;
-  if (std::exchange(writes ? writes_ : reads_, true)) return;
-  transport_.socket().async_wait(writes ? http::Socket::wait_write : http::Socket::wait_read, Ready{this, writes});
+void Connection::wait_for_socket(Progress status) {
+  const bool is_write = status == Progress::want_write;
+  if (std::exchange(is_write ? write_pending_ : read_pending_, true)) return;
+  transport_.socket().async_wait(is_write ? http::Socket::wait_write : http::Socket::wait_read, ReadyHandler{this, is_write});
 }
 
 // A wait on the socket is always pending while the connection is idle. So it is destroyed only here or in Answered,
 // never while code of its service runs.
-void Connection::on_ready(bool writes, bool fine) {
-  (writes ? writes_ : reads_) = false;
+void Connection::on_ready(bool is_write, bool ok) {
+  (is_write ? write_pending_ : read_pending_) = false;
   busy_ = true;
   try {
-    if (phase_ != Phase::closed) fine ? proceed() : abort();
+    if (phase_ != Phase::closed) ok ? process_io() : abort();
   } catch (const std::exception& e) {
     kLog.error("a connection failed", {{"address", address_}, {"reason", e.what()}});
     abort();
   }
   busy_ = false;
-  conclude();
+  destroy_if_done();
 }
 
-void Connection::conclude() {
-  if (busy_ || phase_ < Phase::lingering || !running_.empty()) return;
+void Connection::destroy_if_done() {
+  if (busy_ || phase_ < Phase::lingering || !active_calls_.empty()) return;
   service_.reset();
-  if (phase_ == Phase::closed && !reads_ && !writes_) all_.remove(*this);
+  if (phase_ == Phase::closed && !read_pending_ && !write_pending_) manager_.remove(*this);
 }
 
-void Connection::proceed() {
+void Connection::process_io() {
   if (phase_ == Phase::proxy_header && !receive_proxy_header()) return;
   if (phase_ == Phase::handshake && !run_handshake()) return;
-  if (phase_ == Phase::lingering) return discard();
-  if (unsent_.empty() || write_rest()) receive();
+  if (phase_ == Phase::lingering) return discard_input();
+  if (unsent_.empty() || write_unsent()) receive();
 }
 
 bool Connection::receive_proxy_header() {
   using Kind = http::ProxyHeader::Kind;
   const auto header = proxy_header_->read(transport_.socket().native_handle(), trusted_);
-  if (proxy_header_->closed()) {
+  if (proxy_header_->is_closed()) {
     abort();
     return false;
   }
   if (!header || header->kind == Kind::partial) {
-    await(Progress::want_read);
+    wait_for_socket(Progress::want_read);
     return false;
   }
-  pending_ = header->kind == Kind::none ? proxy_header_->taken() : "";
-  if (header->kind == Kind::malformed || (transport_.encrypted() && !pending_.empty())) {
+  pending_ = header->kind == Kind::none ? proxy_header_->consumed_bytes() : "";
+  if (header->kind == Kind::malformed || (transport_.is_tls() && !pending_.empty())) {
     kLog.warn("a proxy sent a malformed PROXY protocol header", {{"address", address_}});
     abort();
     return false;
   }
-  if (!header->client.empty()) address_ = header->client;
+  if (!header->client_ip.empty()) address_ = header->client_ip;
   proxy_header_.reset();
-  phase_ = transport_.encrypted() ? Phase::handshake : Phase::open;
+  phase_ = transport_.is_tls() ? Phase::handshake : Phase::open;
   return true;
 }
 
@@ -135,33 +135,33 @@ bool Connection::run_handshake() {
     phase_ = Phase::open;
     return true;
   }
-  progress.status == Progress::closed ? abort() : await(progress.status);
+  progress.status == Progress::closed ? abort() : wait_for_socket(progress.status);
   return false;
 }
 
 void Connection::receive() {
   for (int reads = 0; reads < kMaxReads; ++reads) {
-    auto& buffer = all_.read_buffer();
+    auto& buffer = manager_.read_buffer();
     const auto progress = transport_.read(buffer.data(), buffer.size());
     if (progress.status == Progress::closed) return abort();
-    if (progress.status != Progress::done) return await(progress.status);
-    if (!take({buffer.data(), progress.bytes})) return;
-    if (!transport_.encrypted() && progress.bytes < buffer.size()) return await(Progress::want_read);
+    if (progress.status != Progress::done) return wait_for_socket(progress.status);
+    if (!process_input({buffer.data(), progress.bytes})) return;
+    if (!transport_.is_tls() && progress.bytes < buffer.size()) return wait_for_socket(Progress::want_read);
   }
   // More data may be available in the socket or in OpenSSL's buffer: let other connections run first.
-  reads_ = true;
+  read_pending_ = true;
   asio::post(transport_.socket().get_executor(), [this] { on_ready(false, true); });
 }
 
 // Returns false when no more data should be received now.
-bool Connection::take(std::string_view bytes) {
+bool Connection::process_input(std::string_view bytes) {
   const bool plain = transport_.needs_tls();
   if (plain) bytes = bytes.substr(0, kPrefaceSize - pending_.size());
   const bool fresh = pending_.empty();
   if (!fresh) bytes = pending_.append(bytes);
-  const bool first = !http2_.has_begun();
+  const bool first = !http2_.has_started();
   const std::size_t used = http2_.receive(bytes);
-  if (first && http2_.over() && http::is_proxy_header(bytes)) all_.log_untrusted_proxy(address_);
+  if (first && http2_.is_terminated() && http::is_proxy_header(bytes)) manager_.log_untrusted_proxy(address_);
   if (fresh) {
     pending_.assign(bytes.substr(used));
   } else {
@@ -171,14 +171,14 @@ bool Connection::take(std::string_view bytes) {
 
   if (pending_.empty()) {
     std::string().swap(pending_);
-    pending_share_.release();
-  } else if (pending_.capacity() > kUsualRest) {
-    http::MemoryBudget& budget = all_.usage().bodies;
-    if (!pending_share_.grow(budget, pending_.capacity(), budget.max))
-      http2_.fail(NGHTTP2_ENHANCE_YOUR_CALM, kNoRoomForRequest);
+    pending_reservation_.release();
+  } else if (pending_.capacity() > kUnaccountedBufferBytes) {
+    http::MemoryBudget& budget = manager_.usage().request_memory;
+    if (!pending_reservation_.try_grow_to(budget, pending_.capacity(), budget.max_bytes))
+      http2_.fail(NGHTTP2_ENHANCE_YOUR_CALM, kRequestMemoryExhausted);
   }
-  if (http2_.has_begun() && (used > 0 || fresh)) {
-    heard_ = all_.now();
+  if (http2_.has_started() && (used > 0 || fresh)) {
+    last_activity_ = manager_.now();
     pinged_ = false;
   }
   flush();
@@ -186,39 +186,39 @@ bool Connection::take(std::string_view bytes) {
 }
 
 // Closing a socket with unread bytes resets the connection, and the client may not receive the reason.
-void Connection::discard() {
-  ssize_t got = 1;
-  for (int reads = 0; got > 0 && reads < kMaxReads; ++reads) {
-    auto& buffer = all_.read_buffer();
-    got = ::recv(transport_.socket().native_handle(), buffer.data(), buffer.size(), MSG_DONTWAIT);
+void Connection::discard_input() {
+  ssize_t bytes_read = 1;
+  for (int reads = 0; bytes_read > 0 && reads < kMaxReads; ++reads) {
+    auto& buffer = manager_.read_buffer();
+    bytes_read = ::recv(transport_.socket().native_handle(), buffer.data(), buffer.size(), MSG_DONTWAIT);
   }
-  if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR)) return abort();
-  await(Progress::want_read);
+  if (bytes_read == 0 || (bytes_read < 0 && errno != EAGAIN && errno != EINTR)) return abort();
+  wait_for_socket(Progress::want_read);
 }
 
 void Connection::flush() {
   if (phase_ != Phase::open || !unsent_.empty()) return;
-  if (leaves_ && running_.empty() && stream_ != 0)
-    refuse(*http2_.find(stream_), Status::unavailable, "the node closes this connection");
-  std::size_t moved = 0;
-  for (std::string& out = all_.write_buffer();;) {
+  if (draining_ && active_calls_.empty() && bidi_stream_id_ != 0)
+    reject(*http2_.find(bidi_stream_id_), Status::unavailable, "the node closes this connection");
+  std::size_t bytes_written = 0;
+  for (std::string& out = manager_.write_buffer();;) {
     out.clear();
     http2_.take_output(out);
     if (out.empty()) break;
     const auto progress = transport_.write(out, {});
     if (progress.status == Progress::closed) return abort();
-    moved += progress.bytes;
+    bytes_written += progress.bytes;
     if (progress.bytes == out.size()) continue;
     unsent_ = out.substr(progress.bytes);
-    await(progress.status);
+    wait_for_socket(progress.status);
     break;
   }
-  track_progress(moved);
-  if (unsent_.empty() && (http2_.over() || (leaves_ && http2_.streams().empty()))) finish();
+  track_progress(bytes_written);
+  if (unsent_.empty() && (http2_.is_terminated() || (draining_ && http2_.streams().empty()))) start_lingering();
 }
 
 // Returns false when data is left, or the connection has ended.
-bool Connection::write_rest() {
+bool Connection::write_unsent() {
   const auto progress = transport_.write(unsent_, {});
   if (progress.status == Progress::closed) {
     abort();
@@ -227,50 +227,50 @@ bool Connection::write_rest() {
   if (progress.bytes < unsent_.size()) {
     unsent_.erase(0, progress.bytes);
     track_progress(progress.bytes);
-    await(progress.status);
+    wait_for_socket(progress.status);
     return false;
   }
   std::string().swap(unsent_);
-  unsent_share_.release();
+  unsent_reservation_.release();
   flush();
   return phase_ == Phase::open && unsent_.empty();
 }
 
 // Unsent data counts against the memory budget, and has a time limit.
-void Connection::track_progress(std::size_t moved) {
-  const bool waits = !unsent_.empty() || http2_.has_unsent();
-  moved_ += static_cast<std::uint32_t>(moved);
-  if (!waits || waits_since_ == Mono::max() || moved_ >= kMuchToSend) {
-    waits_since_ = waits ? all_.now() : Mono::max();
-    moved_ = 0;
+void Connection::track_progress(std::size_t bytes_written) {
+  const bool is_blocked = !unsent_.empty() || http2_.has_unsent();
+  bytes_since_blocked_ += static_cast<std::uint32_t>(bytes_written);
+  if (!is_blocked || write_blocked_since_ == SteadyTime::max() || bytes_since_blocked_ >= kWriteProgressBytes) {
+    write_blocked_since_ = is_blocked ? manager_.now() : SteadyTime::max();
+    bytes_since_blocked_ = 0;
   }
-  http::MemoryBudget& budget = all_.usage().answers;
-  bool room = unsent_.empty() || unsent_share_.grow(budget, unsent_.capacity(), budget.max);
+  http::MemoryBudget& budget = manager_.usage().response_memory;
+  bool has_capacity = unsent_.empty() || unsent_reservation_.try_grow_to(budget, unsent_.capacity(), budget.max_bytes);
   for (const auto& stream : http2_.streams()) {
     auto& call = static_cast<Call&>(*stream);
-    if (call.unsent() == 0) {
-      call.waiting.release();
+    if (call.unsent_bytes() == 0) {
+      call.send_memory.release();
     } else {
-      room = room && call.waiting.grow(budget, call.memory(), budget.max);
+      has_capacity = has_capacity && call.send_memory.try_grow_to(budget, call.memory_usage(), budget.max_bytes);
     }
   }
-  if (!room) abort();
+  if (!has_capacity) abort();
 }
 
-void Connection::finish() {
+void Connection::start_lingering() {
   if (phase_ != Phase::open) return;
   phase_ = Phase::lingering;
-  heard_ = all_.now();
+  last_activity_ = manager_.now();
   transport_.shut_down();
   cancel_calls();
   http2_.close();
-  await(Progress::want_read);
+  wait_for_socket(Progress::want_read);
 }
 
-void Connection::leave() {
+void Connection::drain() {
   if (phase_ < Phase::open) return abort();
   if (phase_ != Phase::open) return;
-  leaves_ = true;
+  draining_ = true;
   http2_.go_away();
   if (!busy_) flush();
 }
@@ -285,27 +285,27 @@ void Connection::abort() {
 // A service may end a call immediately, within emit().
 void Connection::cancel_calls() {
   const bool busy = std::exchange(busy_, true);
-  for (auto at = running_.begin(); at != running_.end();)
-    (at++)->signal.emit(asio::cancellation_type::terminal);
+  for (auto it = active_calls_.begin(); it != active_calls_.end();)
+    (it++)->signal.emit(asio::cancellation_type::terminal);
   busy_ = busy;
 }
 
-void Connection::check(Mono now, std::int32_t credit) {
+void Connection::check_timeouts(SteadyTime now, std::int32_t credit) {
   if (phase_ == Phase::closed) return;
   if (phase_ == Phase::lingering) {
-    if (now - heard_ >= kLingerTime) abort();
+    if (now - last_activity_ >= kLingerTimeout) abort();
     return;
   }
-  const Limits& limits = all_.limits();
-  const bool is_late = waits_since_ != Mono::max() && now - waits_since_ >= limits.write_time;
-  const bool is_partial = !http2_.has_begun() || !pending_.empty();
-  if ((is_partial && now - heard_ >= limits.receive_time) || (is_late && !unsent_.empty())) return abort();
+  const Limits& limits = manager_.limits();
+  const bool is_late = write_blocked_since_ != SteadyTime::max() && now - write_blocked_since_ >= limits.write_timeout;
+  const bool is_partial = !http2_.has_started() || !pending_.empty();
+  if ((is_partial && now - last_activity_ >= limits.receive_timeout) || (is_late && !unsent_.empty())) return abort();
   http2_.add_credit(credit);
   busy_ = true;
   try {
     if (is_late) http2_.fail(NGHTTP2_ENHANCE_YOUR_CALM, "the client is reading too slowly");
-    check_frames(now);
-    check_calls(now);
+    check_frame_timeouts(now);
+    check_call_timeouts(now);
   } catch (const std::exception& e) {
     kLog.error("a connection failed", {{"address", address_}, {"reason", e.what()}});
     abort();
@@ -314,31 +314,31 @@ void Connection::check(Mono now, std::int32_t credit) {
   if (http2_.has_unsent()) flush();
 }
 
-void Connection::check_frames(Mono now) {
-  const Limits& limits = all_.limits();
-  const auto silent = now - heard_;
-  if (http2_.awaits_headers() && silent >= limits.receive_time) {
+void Connection::check_frame_timeouts(SteadyTime now) {
+  const Limits& limits = manager_.limits();
+  const auto idle_duration = now - last_activity_;
+  if (http2_.has_partial_headers() && idle_duration >= limits.receive_timeout) {
     http2_.fail(NGHTTP2_ENHANCE_YOUR_CALM, "timeout while receiving a header");
-  } else if (http2_.has_begun() && !http2_.knows_settings() && now - connected_ >= limits.receive_time) {
+  } else if (http2_.has_started() && !http2_.is_settings_acked() && now - connected_at_ >= limits.receive_timeout) {
     http2_.fail(NGHTTP2_SETTINGS_TIMEOUT, "timeout while waiting for the acknowledgement of SETTINGS");
-  } else if (silent >= limits.idle_time) {
+  } else if (idle_duration >= limits.idle_timeout) {
     http2_.fail(NGHTTP2_NO_ERROR, "idle timeout");
-  } else if (silent >= limits.idle_time / 2 && !std::exchange(pinged_, true)) {
+  } else if (idle_duration >= limits.idle_timeout / 2 && !std::exchange(pinged_, true)) {
     http2_.ping();
   }
 }
 
-void Connection::check_calls(Mono now) {
+void Connection::check_call_timeouts(SteadyTime now) {
   for (const auto& stream : http2_.streams()) {
     const auto& call = static_cast<const Call&>(*stream);
-    if (call.begun != Mono::max() && !call.answered() && now - call.begun >= all_.limits().receive_time)
-      refuse(*stream, Status::deadline_exceeded, "timeout while receiving the message");
+    if (call.message_started_at != SteadyTime::max() && !call.is_finished() && now - call.message_started_at >= manager_.limits().receive_timeout)
+      reject(*stream, Status::deadline_exceeded, "timeout while receiving the message");
   }
 }
 
 std::unique_ptr<Stream> Connection::make_stream(std::int32_t id) {
   // Cancelled calls may still run.
-  if (running_.size() >= all_.limits().streams) return nullptr;
+  if (active_calls_.size() >= manager_.limits().max_streams) return nullptr;
   return std::make_unique<Call>(id);
 }
 
@@ -346,166 +346,166 @@ void Connection::on_request(Stream& stream, const RequestHead& head) {
   auto& call = static_cast<Call&>(stream);
   if (head.method != "POST") return http2_.finish(stream, {{":status", "405"}});
   if (!head.content_type.starts_with("application/grpc")) return http2_.finish(stream, {{":status", "415"}});
-  const auto among = [&](const std::vector<std::string>& paths) {
+  const auto match_path = [&](const std::vector<std::string>& paths) {
     const auto found = std::ranges::find(paths, head.path);
     call.path = found == paths.end() ? nullptr : &*found;
     return call.path != nullptr;
   };
-  call.streams = among(all_.options().streams);
-  if (!call.streams && !among(all_.options().calls)) {
-    return refuse(stream, Status::unimplemented,
+  call.is_streaming = match_path(manager_.options().streaming_methods);
+  if (!call.is_streaming && !match_path(manager_.options().unary_methods)) {
+    return reject(stream, Status::unimplemented,
                   fmt::format("no method at {}", std::string_view(head.path).substr(0, 200)));
   }
-  if (head.through_proxy) {
-    warn_of_proxy("a call has a header of a proxy, and was refused");
-    return refuse(stream, Status::failed_precondition, kForwardAsTcp);
+  if (head.is_proxied) {
+    log_proxy_warning("a call has a header of a proxy, and was refused");
+    return reject(stream, Status::failed_precondition, kL7ProxyErrorMessage);
   }
-  if (call.streams && stream_ != 0) {
+  if (call.is_streaming && bidi_stream_id_ != 0) {
     // Its calls could not be told from those of the first client.
-    warn_of_proxy("a second client registers on a connection, which was closed");
-    refuse(stream, Status::failed_precondition, "the connection already has such a stream");
-    return leave();
+    log_proxy_warning("a second client registers on a connection, which was closed");
+    reject(stream, Status::failed_precondition, "the connection already has such a stream");
+    return drain();
   }
-  if (!service_) service_ = all_.options().make_service(*this);
-  if (call.streams) {
-    stream_ = stream.id();
+  if (!service_) service_ = manager_.options().make_service(*this);
+  if (call.is_streaming) {
+    bidi_stream_id_ = stream.id();
     return http2_.respond(stream, response_headers());
   }
-  call.begun = all_.now();
-  http::MemoryBudget& budget = all_.usage().bodies;
-  if (!call.received.grow(budget, kMemoryOfCall, budget.max)) refuse(stream, Status::unavailable, kNoRoomForRequest);
+  call.message_started_at = manager_.now();
+  http::MemoryBudget& budget = manager_.usage().request_memory;
+  if (!call.receive_memory.try_grow_to(budget, kCallOverheadBytes, budget.max_bytes)) reject(stream, Status::unavailable, kRequestMemoryExhausted);
 }
 
 void Connection::on_data(Stream& stream, std::string_view data) {
   auto& call = static_cast<Call&>(stream);
-  while (!data.empty() && !call.answered()) {
-    if (!call.streams && call.reader.whole())
-      return refuse(stream, Status::unimplemented, "the call has more than one message");
-    switch (call.reader.take(data, all_.limits().message)) {
+  while (!data.empty() && !call.is_finished()) {
+    if (!call.is_streaming && call.reader.is_complete())
+      return reject(stream, Status::unimplemented, "the call has more than one message");
+    switch (call.reader.consume(data, manager_.limits().max_message_bytes)) {
       case MessageReader::Progress::partial:
-        if (call.streams && call.begun == Mono::max()) call.begun = all_.now();
+        if (call.is_streaming && call.message_started_at == SteadyTime::max()) call.message_started_at = manager_.now();
         reserve_memory(call);
         return;
-      case MessageReader::Progress::whole:
-        if (reserve_memory(call) && call.streams) on_whole_message(call);
+      case MessageReader::Progress::complete:
+        if (reserve_memory(call) && call.is_streaming) on_message_complete(call);
         break;
       case MessageReader::Progress::compressed:
-        return refuse(stream, Status::unimplemented, "messages must not be compressed");
+        return reject(stream, Status::unimplemented, "messages must not be compressed");
       case MessageReader::Progress::too_large:
-        return refuse(
+        return reject(
             stream, Status::resource_exhausted,
-            fmt::format("the message has {} bytes; {} are allowed", call.reader.announced(), all_.limits().message));
+            fmt::format("the message has {} bytes; {} are allowed", call.reader.declared_size(), manager_.limits().max_message_bytes));
       case MessageReader::Progress::malformed:
-        return refuse(stream, Status::internal, "this is not a gRPC message");
+        return reject(stream, Status::internal, "this is not a gRPC message");
     }
   }
 }
 
-void Connection::on_whole_message(Call& call) {
-  const http::MemoryReservation share = std::move(call.received);
-  call.begun = Mono::max();
+void Connection::on_message_complete(Call& call) {
+  const http::MemoryReservation reservation = std::move(call.receive_memory);
+  call.message_started_at = SteadyTime::max();
   call.admitted = false;
-  service_->on_message(*call.path, call.reader.release());
+  service_->on_message(*call.path, call.reader.take_message());
 }
 
 // Reserves memory for the received part of a message. Refuses messages that this client may not send, and those for
 // which there is no memory.
 bool Connection::reserve_memory(Call& call) {
-  const std::size_t size = call.reader.memory();
-  const bool large = std::max(size, call.reader.announced()) > Server::kSmallMessage;
-  if (large && !call.admitted && call.reader.received().size() >= Server::kFirstBytes) {
+  const std::size_t size = call.reader.memory_usage();
+  const bool large = std::max(size, call.reader.declared_size()) > Server::kSmallMessageBytes;
+  if (large && !call.admitted && call.reader.received().size() >= Server::kAdmissionPrefixBytes) {
     if (const auto admitted = service_->admit(*call.path, call.reader.received()); !admitted) {
-      refuse(call, status_of(admitted.error().code), admitted.error().message);
+      reject(call, to_grpc_status(admitted.error().code), admitted.error().message);
       return false;
     }
     call.admitted = true;
   }
-  http::MemoryBudget& budget = all_.usage().bodies;
-  if (size <= kUsualRest || call.received.grow(budget, size, large ? budget.max_for_large() : budget.max)) return true;
-  refuse(call, Status::unavailable, kNoRoomForRequest);
+  http::MemoryBudget& budget = manager_.usage().request_memory;
+  if (size <= kUnaccountedBufferBytes || call.receive_memory.try_grow_to(budget, size, large ? budget.large_transfer_limit() : budget.max_bytes)) return true;
+  reject(call, Status::unavailable, kRequestMemoryExhausted);
   return false;
 }
 
 void Connection::on_end(Stream& stream) {
   auto& call = static_cast<Call&>(stream);
-  if (call.answered()) return;
-  if (call.streams) {
-    stream_ = 0;
+  if (call.is_finished()) return;
+  if (call.is_streaming) {
+    bidi_stream_id_ = 0;
     http2_.finish(stream, {{"grpc-status", "0"}});
     return service_->on_stream_closed();
   }
-  call.begun = Mono::max();
-  if (!call.reader.whole()) return refuse(stream, Status::internal, "the message of the call is incomplete");
-  run(call);
+  call.message_started_at = SteadyTime::max();
+  if (!call.reader.is_complete()) return reject(stream, Status::internal, "the message of the call is incomplete");
+  dispatch(call);
 }
 
 void Connection::on_reset(Stream& stream) {
-  if (stream.id() == stream_) {
-    stream_ = 0;
+  if (stream.id() == bidi_stream_id_) {
+    bidi_stream_id_ = 0;
     return service_->on_stream_closed();
   }
-  const auto running = std::ranges::find(running_, stream.id(), &Running::stream);
-  if (running != running_.end()) running->signal.emit(asio::cancellation_type::terminal);
+  const auto active_call = std::ranges::find(active_calls_, stream.id(), &ActiveCall::stream_id);
+  if (active_call != active_calls_.end()) active_call->signal.emit(asio::cancellation_type::terminal);
 }
 
-void Connection::run(Call& call) {
-  Running& running = running_.emplace_front();
-  running.stream = call.id();
-  running.request = std::move(call.received);
-  asio::co_spawn(all_.context(), service_->answer(*call.path, call.reader.release()), Answered{this, running_.begin()});
+void Connection::dispatch(Call& call) {
+  ActiveCall& active_call = active_calls_.emplace_front();
+  active_call.stream_id = call.id();
+  active_call.request_memory = std::move(call.receive_memory);
+  asio::co_spawn(manager_.context(), service_->handle_call(*call.path, call.reader.take_message()), CompletionHandler{this, active_calls_.begin()});
 }
 
-void Connection::Answered::operator()(const std::exception_ptr& exception, Result<std::string> answer) const {
+void Connection::CompletionHandler::operator()(const std::exception_ptr& exception, Result<std::string> response) const {
   Connection& self = *connection;
-  const std::string fault = exception ? fault_of(exception) : "";
+  const std::string fault = exception ? exception_message(exception) : "";
   if (!fault.empty()) kLog.error("exception in a call", {{"address", self.address_}, {"reason", fault}});
-  if (auto* call = static_cast<Call*>(self.http2_.find(running->stream))) {
+  if (auto* call = static_cast<Call*>(self.http2_.find(active_call->stream_id))) {
     if (exception) {
-      self.refuse(*call, Status::internal, "internal error; the server's log has the reason");
-    } else if (!answer) {
-      self.refuse(*call, status_of(answer.error().code), answer.error().message);
+      self.reject(*call, Status::internal, "internal error; the server's log has the reason");
+    } else if (!response) {
+      self.reject(*call, to_grpc_status(response.error().code), response.error().message);
     } else {
-      self.answer(*call, *std::move(answer));
+      self.respond(*call, *std::move(response));
     }
   }
-  self.running_.erase(running);
+  self.active_calls_.erase(active_call);
   if (self.busy_) return;
   self.flush();
-  self.conclude();
+  self.destroy_if_done();
 }
 
-void Connection::answer(Call& call, std::string message) {
-  http::MemoryBudget& budget = all_.usage().answers;
-  if (message.size() > kSmallAnswer && !call.waiting.grow(budget, message.size(), budget.max_for_large()))
-    return refuse(call, Status::unavailable, kNoRoomForAnswer);
+void Connection::respond(Call& call, std::string message) {
+  http::MemoryBudget& budget = manager_.usage().response_memory;
+  if (message.size() > kSmallResponseBytes && !call.send_memory.try_grow_to(budget, message.size(), budget.large_transfer_limit()))
+    return reject(call, Status::unavailable, kResponseMemoryExhausted);
   http2_.respond(call, response_headers());
-  http2_.send(call, framed(message));
+  http2_.send(call, frame_message(message));
   http2_.finish(call, {{"grpc-status", "0"}});
 }
 
-void Connection::refuse(Stream& stream, Status status, std::string_view message) {
+void Connection::reject(Stream& stream, Status status, std::string_view message) {
   const auto& call = static_cast<const Call&>(stream);
-  const bool is_open_stream = call.id() == stream_;  // its response headers were sent
+  const bool is_open_stream = call.id() == bidi_stream_id_;  // its response headers were sent
   Headers trailers = is_open_stream ? Headers() : response_headers();
   trailers.emplace_back("grpc-status", std::to_string(static_cast<int>(status)));
-  trailers.emplace_back("grpc-message", percent_encoded(message));
+  trailers.emplace_back("grpc-message", encode_status_message(message));
   http2_.finish(stream, std::move(trailers));
   if (!is_open_stream) return;
-  stream_ = 0;
-  if (!leaves_) service_->on_stream_closed();
+  bidi_stream_id_ = 0;
+  if (!draining_) service_->on_stream_closed();
 }
 
-void Connection::warn_of_proxy(std::string_view evidence) {
-  all_.log_proxy_of_calls(address_, evidence);
+void Connection::log_proxy_warning(std::string_view evidence) {
+  manager_.log_l7_proxy(address_, evidence);
 }
 
 bool Connection::send(std::string message) {
-  if (phase_ != Phase::open || leaves_ || stream_ == 0) return false;
-  Stream* stream = http2_.find(stream_);
-  if (stream == nullptr || stream->unsent() > all_.limits().unsent) return false;
-  http2_.send(*stream, framed(message));
+  if (phase_ != Phase::open || draining_ || bidi_stream_id_ == 0) return false;
+  Stream* stream = http2_.find(bidi_stream_id_);
+  if (stream == nullptr || stream->unsent_bytes() > manager_.limits().max_unsent_bytes) return false;
+  http2_.send(*stream, frame_message(message));
   if (!busy_) flush();
   return true;
 }
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

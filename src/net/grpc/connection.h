@@ -22,72 +22,72 @@ namespace cc::grpc {
 
 class ConnectionManager;
 
-class Connection final : public Peer, private Http2::Handler {
+class Connection final : public Peer, private Http2Session::Handler {
  public:
-  Connection(ConnectionManager& all, http::Socket socket, std::string address);
+  Connection(ConnectionManager& manager, http::Socket socket, std::string address);
   ~Connection() override;
 
   void start();
   const std::string& address() const override { return address_; }
   bool send(std::string message) override;
-  void close() override { leave(); }
-  void warn_of_proxy(std::string_view evidence) override;
+  void close() override { drain(); }
+  void log_proxy_warning(std::string_view evidence) override;
 
-  void leave();                               // sends GOAWAY; closes when the running calls have ended
+  void drain();                               // sends GOAWAY; closes when the running calls have ended
   void abort();                               // ends now
-  void check(Mono now, std::int32_t credit);  // called by the sweep; closes the connection when a time limit is over
-  std::list<Connection>::iterator place;      // its position in the list that owns it
-  bool has_stream() const { return stream_ != 0; }
-  bool runs() const { return !running_.empty(); }
-  Mono heard() const { return heard_; }
+  void check_timeouts(SteadyTime now, std::int32_t credit);  // called by the sweep; closes the connection when a time limit is over
+  std::list<Connection>::iterator list_position;      // its position in the list that owns it
+  bool has_stream() const { return bidi_stream_id_ != 0; }
+  bool has_active_calls() const { return !active_calls_.empty(); }
+  SteadyTime last_activity() const { return last_activity_; }
 
  private:
   enum class Phase : std::uint8_t { proxy_header, handshake, open, lingering, closed };
 
-  struct Running {  // a unary call being handled by the service
-    std::int32_t stream = 0;
-    http::MemoryReservation request;
+  struct ActiveCall {  // a unary call being handled by the service
+    std::int32_t stream_id = 0;
+    http::MemoryReservation request_memory;
     asio::cancellation_signal signal;
   };
   // A stream with the memory of received data and of unsent data.
   struct Call final : Stream {
     using Stream::Stream;
     const std::string* path = nullptr;  // null: unknown method
-    bool streams = false, admitted = false;
+    bool is_streaming = false, admitted = false;
     MessageReader reader;
-    http::MemoryReservation received, waiting;
-    Mono begun = Mono::max();  // start of its message
+    http::MemoryReservation receive_memory, send_memory;
+    SteadyTime message_started_at = SteadyTime::max();  // start of its message
   };
   // Completion handlers for the socket and for calls. Small, since each idle client has one.
-  struct Ready {
-    void operator()(const boost::system::error_code& error) const { connection->on_ready(writes, !error); }
+  struct ReadyHandler {
+    void operator()(const boost::system::error_code& error) const { connection->on_ready(is_write, !error); }
     Connection* connection;
-    bool writes;
+    bool is_write;
   };
-  struct Answered {
+  struct CompletionHandler {
     using cancellation_slot_type = asio::cancellation_slot;
-    cancellation_slot_type get_cancellation_slot() const noexcept { return running->signal.slot(); }
-    void operator()(const std::exception_ptr& exception, Result<std::string> answer) const;
+    cancellation_slot_type get_cancellation_slot() const noexcept { return active_call->signal.slot(); }
+    void operator()(const std::exception_ptr& exception, Result<std::string> response) const;
     Connection* connection;
-    std::list<Running>::iterator running;
+    std::list<ActiveCall>::iterator active_call;
   };
 
-  void await(http::Transport::Status wanted);
-  void on_ready(bool writes, bool fine);
-  void conclude();  // may destroy `this`
-  void proceed();
+  void wait_for_socket(http::Transport::Status status);
+  void on_ready(bool is_write, bool ok);
+  void destroy_if_done();  // may destroy `this`
+  void process_io();
   bool receive_proxy_header();
   bool run_handshake();
   void receive();
-  bool take(std::string_view bytes);
-  void discard();
+  bool process_input(std::string_view bytes);
+  void discard_input();
   void flush();
-  bool write_rest();
-  void finish();
-  void track_progress(std::size_t moved);
+  bool write_unsent();
+  void start_lingering();
+  void track_progress(std::size_t bytes_written);
   void cancel_calls();
-  void check_frames(Mono now);
-  void check_calls(Mono now);
+  void check_frame_timeouts(SteadyTime now);
+  void check_call_timeouts(SteadyTime now);
 
   std::unique_ptr<Stream> make_stream(std::int32_t id) override;
   void on_request(Stream& stream, const RequestHead& head) override;
@@ -95,32 +95,32 @@ class Connection final : public Peer, private Http2::Handler {
   void on_end(Stream& stream) override;
   void on_reset(Stream& stream) override;
 
-  void on_whole_message(Call& call);
+  void on_message_complete(Call& call);
   bool reserve_memory(Call& call);
-  void run(Call& call);
-  void answer(Call& call, std::string message);
-  void refuse(Stream& stream, Status status, std::string_view message);
+  void dispatch(Call& call);
+  void respond(Call& call, std::string message);
+  void reject(Stream& stream, Status status, std::string_view message);
 
-  ConnectionManager& all_;
+  ConnectionManager& manager_;
   http::Transport transport_;
-  Http2 http2_;
+  Http2Session http2_;
   std::string address_;
   std::string pending_;  // received part of a frame
   std::string unsent_;   // data that the socket has not accepted yet
-  http::MemoryReservation pending_share_, unsent_share_;
+  http::MemoryReservation pending_reservation_, unsent_reservation_;
   std::unique_ptr<Service> service_;
   std::unique_ptr<http::ProxyHeaderReader> proxy_header_;
-  std::list<Running> running_;
-  const Mono connected_;
-  Mono heard_;                      // when the client last sent something
-  Mono waits_since_ = Mono::max();  // since when the client has not received pending data
-  std::uint32_t moved_ = 0;         // bytes since then
-  std::int32_t stream_ = 0;         // the bidirectional one
+  std::list<ActiveCall> active_calls_;
+  const SteadyTime connected_at_;
+  SteadyTime last_activity_;                      // when the client last sent something
+  SteadyTime write_blocked_since_ = SteadyTime::max();  // since when the client has not received pending data
+  std::uint32_t bytes_since_blocked_ = 0;         // bytes since then
+  std::int32_t bidi_stream_id_ = 0;         // the bidirectional one
   Phase phase_ = Phase::open;
   bool trusted_;                         // address_ belongs to a trusted proxy
-  bool reads_ = false, writes_ = false;  // a wait for the socket is pending
-  bool busy_ = false;  // code of this connection is running; it calls flush() and conclude() at its end
-  bool leaves_ = false, pinged_ = false;
+  bool read_pending_ = false, write_pending_ = false;  // a wait for the socket is pending
+  bool busy_ = false;  // code of this connection is running; it calls flush() and destroy_if_done() at its end
+  bool draining_ = false, pinged_ = false;
 };
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -29,7 +29,7 @@ class ConnectionManager {
   // them, are closed instead. When there are none, the new connection is closed.
   void add(http::Socket socket, std::string address);
   Task<> run_sweeps();  // runs until it is cancelled
-  Task<> stop(Mono deadline);
+  Task<> stop(SteadyTime deadline);
   std::size_t size() const { return connections_.size(); }
 
   // For connections.
@@ -37,33 +37,33 @@ class ConnectionManager {
   const Limits& limits() const { return options_.limits; }
   http::ResourceUsage& usage() { return usage_; }
   asio::io_context& context() { return context_; }
-  Mono now() const { return clock_.now(); }
-  bool trusts_proxy(std::string_view address) const { return options_.trusts_proxy && options_.trusts_proxy(address); }
+  SteadyTime now() const { return clock_.now(); }
+  bool is_trusted_proxy(std::string_view address) const { return options_.is_trusted_proxy && options_.is_trusted_proxy(address); }
   void log_untrusted_proxy(std::string_view address);  // logs, at a limited rate, that a proxy is not trusted
-  void log_proxy_of_calls(std::string_view address, std::string_view evidence);  // likewise; see Peer::warn_of_proxy()
+  void log_l7_proxy(std::string_view address, std::string_view evidence);  // likewise; see Peer::log_proxy_warning()
   void remove(Connection& connection);
-  const Http2::Options& http2() const { return http2_; }
+  const Http2Session::Options& http2_options() const { return http2_options_; }
   // Scratch buffers: do not use them across a wait.
   std::array<char, kReadSize>& read_buffer() { return *read_buffer_; }
   std::string& write_buffer() { return write_buffer_; }
 
  private:
-  bool evict(const std::string& for_address);
-  Task<> until_empty(Mono deadline);
+  bool evict(const std::string& new_client_address);
+  Task<> wait_until_empty(SteadyTime deadline);
 
   asio::io_context& context_;
   Server::Options options_;
   http::ResourceUsage& usage_;
   const Clock& clock_;
-  const std::chrono::milliseconds period_;
+  const std::chrono::milliseconds sweep_interval_;
   std::list<Connection> connections_;
-  asio::steady_timer ended_;  // cancelled when a connection ends while stop() waits
-  const Http2::Options http2_;
+  asio::steady_timer drained_;  // cancelled when a connection ends while stop() waits
+  const Http2Session::Options http2_options_;
   std::unique_ptr<std::array<char, kReadSize>> read_buffer_ = std::make_unique<std::array<char, kReadSize>>();
   std::string write_buffer_;
-  Mono full_until_{};  // evict() fails until then
-  http::WarningLimit untrusted_proxy_, proxy_of_calls_;
+  SteadyTime next_eviction_at_{};  // evict() fails until then
+  http::LogRateLimiter untrusted_proxy_log_limiter_, l7_proxy_log_limiter_;
   bool stopping_ = false;
 };
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

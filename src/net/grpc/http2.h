@@ -24,31 +24,31 @@ class Stream {
   Stream& operator=(const Stream&) = delete;
 
   std::int32_t id() const { return id_; }
-  bool answered() const { return finishing_ || closed_; }  // the end of the response was requested
-  std::size_t unsent() const { return out_.size() - out_at_; }
-  std::size_t memory() const { return out_.capacity(); }
+  bool is_finished() const { return finishing_ || closed_; }  // the end of the response was requested
+  std::size_t unsent_bytes() const { return out_.size() - out_offset_; }
+  std::size_t memory_usage() const { return out_.capacity(); }
 
  private:
-  friend class Http2;
+  friend class Http2Session;
 
   const std::int32_t id_;
   bool finishing_ = false, closed_ = false;
-  std::size_t out_at_ = 0;
-  std::string out_;   // unsent data, from out_at_ on
+  std::size_t out_offset_ = 0;
+  std::string out_;   // unsent data, from out_offset_ on
   Headers trailers_;  // wait for the unsent data, which they would otherwise overtake
 };
 
 struct RequestHead {
   std::string method, path, content_type;
-  bool through_proxy = false;  // it has a field that proxies add
+  bool is_proxied = false;  // it has a field that proxies add
 };
 
 // The first frame of this server, by which a client can tell it from a proxy.
-std::string server_settings(std::uint32_t max_streams);
+std::string encode_server_settings(std::uint32_t max_streams);
 
-class Http2 {
+class Http2Session {
  public:
-  static constexpr std::size_t kMaxToSend = 64u << 10;
+  static constexpr std::size_t kMaxOutputBytes = 64u << 10;
   static constexpr std::int32_t kMaxCredit = 10'000;  // see add_credit()
 
   // Called only within receive(), and never from inside nghttp2. A handler may throw, and may call everything except
@@ -65,22 +65,22 @@ class Http2 {
 
   struct Options {
     std::uint32_t max_streams = 100;
-    std::string text_for_http1;  // response to a client that uses HTTP/1.1
+    std::string http1_response;  // response to a client that uses HTTP/1.1
   };
 
   // Both arguments must outlive this object.
-  Http2(Handler& handler, const Options& options) : handler_(handler), options_(options) {}
-  Http2(const Http2&) = delete;
-  Http2& operator=(const Http2&) = delete;
+  Http2Session(Handler& handler, const Options& options) : handler_(handler), options_(options) {}
+  Http2Session(const Http2Session&) = delete;
+  Http2Session& operator=(const Http2Session&) = delete;
 
   // Processes complete frames and returns their size. Pass the rest again with the next bytes.
   std::size_t receive(std::string_view bytes);
-  bool has_begun() const { return begun_ || over_; }
-  bool awaits_headers() const { return header_block_size_ > 0; }
-  bool knows_settings() const { return knows_settings_; }  // whether the client has acknowledged the settings
+  bool has_started() const { return started_ || terminated_; }
+  bool has_partial_headers() const { return header_block_size_ > 0; }
+  bool is_settings_acked() const { return settings_acked_; }  // whether the client has acknowledged the settings
 
   // The connection has ended: take_output() returns the last bytes, including GOAWAY with the reason.
-  bool over() const { return over_; }
+  bool is_terminated() const { return terminated_; }
   void fail(std::uint32_t code, std::string_view reason);  // `code`: an nghttp2_error_code
   void go_away();                                          // refuses new streams; existing ones continue
   void ping();
@@ -95,46 +95,46 @@ class Http2 {
   Stream* find(std::int32_t id);  // null: it has ended
   const std::vector<std::unique_ptr<Stream>>& streams() const { return streams_; }
 
-  // Appends data that may be sent now, about `max` bytes.
-  void take_output(std::string& out, std::size_t max = kMaxToSend);
+  // Appends data that may be sent now, about `max_bytes` bytes.
+  void take_output(std::string& out, std::size_t max_bytes = kMaxOutputBytes);
   bool has_unsent() const;  // includes data blocked by flow control
 
   // Protects against floods of control frames: useless frames cost credit, requests and responses earn it. Without
   // credit the connection is closed.
-  void add_credit(std::int32_t more);
+  void add_credit(std::int32_t amount);
 
  private:
   struct Callbacks;
-  struct DeleteSession {
+  struct SessionDeleter {
     void operator()(nghttp2_session* session) const noexcept;
   };
   // What nghttp2 has reported about one frame.
-  struct Events {
-    std::int32_t stream = 0;
-    bool request = false, end = false;
+  struct FrameEvents {
+    std::int32_t stream_id = 0;
+    bool is_request = false, end_stream = false;
     std::string data;
   };
 
   void open_session();
   std::size_t receive_preface(std::string_view bytes);
   void receive_frame(std::string_view frame);
-  bool dispatch(const Events& events);
-  void serialize(std::string& out, std::size_t max);
+  bool dispatch(const FrameEvents& events);
+  void serialize(std::string& out, std::size_t max_bytes);
   void remove_closed();
 
   Handler& handler_;
   const Options& options_;
-  std::unique_ptr<nghttp2_session, DeleteSession> session_;  // null until the preface, so a silent client is cheap
+  std::unique_ptr<nghttp2_session, SessionDeleter> session_;  // null until the preface, so a silent client is cheap
   std::vector<std::unique_ptr<Stream>> streams_;
-  Events events_;
+  FrameEvents events_;
   RequestHead head_;
   std::size_t header_block_size_ = 0, header_list_size_ = 0;  // of the current headers: compressed, and decoded
-  std::string control_;                                       // frames other than DATA that wait for take_output()
+  std::string control_frames_;                                       // frames other than DATA that wait for take_output()
   std::string* out_ = nullptr;  // this and max_out_ are the arguments of the running serialize()
   std::size_t max_out_ = 0;
   std::int32_t last_stream_ = 0;  // the newest one that the handler has seen
   std::int32_t credit_ = kMaxCredit;
-  bool begun_ = false, knows_settings_ = false, going_away_ = false, over_ = false;
+  bool started_ = false, settings_acked_ = false, going_away_ = false, terminated_ = false;
 };
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

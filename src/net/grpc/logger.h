@@ -7,4 +7,4 @@ namespace cc::grpc {
 
 inline const Logger kLog{"grpc"};
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -6,13 +6,13 @@
 namespace cc::grpc {
 namespace {
 
-constexpr std::size_t kPrefix = 5;
-constexpr std::size_t kMaxOfText = 1000;
-constexpr std::size_t kSurelyComes = 64u << 10;  // bytes; then memory for the whole message is allocated
+constexpr std::size_t kPrefixSize = 5;
+constexpr std::size_t kMaxStatusMessageBytes = 1000;
+constexpr std::size_t kPreallocateThreshold = 64u << 10;  // bytes; then memory for the whole message is allocated
 
 }  // namespace
 
-Status status_of(Code code) {
+Status to_grpc_status(Code code) {
   switch (code) {
     case Code::invalid_argument:
       return Status::invalid_argument;
@@ -40,9 +40,9 @@ Status status_of(Code code) {
   return Status::internal;
 }
 
-std::string percent_encoded(std::string_view text) {
+std::string encode_status_message(std::string_view text) {
   constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::size_t end = std::min(text.size(), kMaxOfText);
+  std::size_t end = std::min(text.size(), kMaxStatusMessageBytes);
   while (end > 0 && end < text.size() && (static_cast<unsigned char>(text[end]) & 0xc0u) == 0x80)
     --end;  // do not cut within a character
   std::string out;
@@ -57,38 +57,38 @@ std::string percent_encoded(std::string_view text) {
   return out;
 }
 
-std::string framed(std::string_view message) {
+std::string frame_message(std::string_view message) {
   const auto size = static_cast<std::uint32_t>(message.size());
-  const std::array<char, kPrefix> prefix{0, static_cast<char>(size >> 24u), static_cast<char>(size >> 16u),
+  const std::array<char, kPrefixSize> prefix{0, static_cast<char>(size >> 24u), static_cast<char>(size >> 16u),
                                          static_cast<char>(size >> 8u), static_cast<char>(size)};
   std::string out;
   out.reserve(prefix.size() + message.size());
   return out.append(prefix.data(), prefix.size()).append(message);
 }
 
-MessageReader::Progress MessageReader::take(std::string_view& data, std::size_t max) {
-  while (prefix_size_ < kPrefix) {
+MessageReader::Progress MessageReader::consume(std::string_view& data, std::size_t max_bytes) {
+  while (prefix_size_ < kPrefixSize) {
     if (data.empty()) return Progress::partial;
     prefix_[prefix_size_++] = static_cast<unsigned char>(data.front());
     data.remove_prefix(1);
-    if (prefix_size_ < kPrefix) continue;
-    for (std::size_t i = 1; i < kPrefix; ++i)
-      announced_ = announced_ << 8u | prefix_[i];
+    if (prefix_size_ < kPrefixSize) continue;
+    for (std::size_t i = 1; i < kPrefixSize; ++i)
+      declared_size_ = declared_size_ << 8u | prefix_[i];
   }
   if (prefix_[0] == 1) return Progress::compressed;
   if (prefix_[0] != 0) return Progress::malformed;
-  if (announced_ > max) return Progress::too_large;
-  const std::size_t size = std::min(data.size(), announced_ - message_.size());
-  if (message_.size() + size > kSurelyComes) message_.reserve(announced_);
+  if (declared_size_ > max_bytes) return Progress::too_large;
+  const std::size_t size = std::min(data.size(), declared_size_ - message_.size());
+  if (message_.size() + size > kPreallocateThreshold) message_.reserve(declared_size_);
   message_.append(data.substr(0, size));
   data.remove_prefix(size);
-  return whole() ? Progress::whole : Progress::partial;
+  return is_complete() ? Progress::complete : Progress::partial;
 }
 
-std::string MessageReader::release() {
+std::string MessageReader::take_message() {
   prefix_size_ = 0;
-  announced_ = 0;
+  declared_size_ = 0;
   return std::exchange(message_, {});
 }
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -27,33 +27,33 @@ enum class Status : std::uint8_t {
   data_loss = 15,
   unauthenticated = 16,
 };
-Status status_of(Code code);
+Status to_grpc_status(Code code);
 
 // For the field grpc-message; uses the first 1000 bytes of `text`.
-std::string percent_encoded(std::string_view text);
+std::string encode_status_message(std::string_view text);
 
 // "\0", the length, the message.
-std::string framed(std::string_view message);
+std::string frame_message(std::string_view message);
 
 // Assembles a message from pieces.
 class MessageReader {
  public:
-  enum class Progress { partial, whole, compressed, too_large, malformed };
+  enum class Progress { partial, complete, compressed, too_large, malformed };
 
-  // Consumes bytes of `data` up to the end of the message. too_large: its announced length exceeds `max`.
-  Progress take(std::string_view& data, std::size_t max);
-  std::string release();  // returns the complete message and resets the reader
-  bool begun() const { return prefix_size_ > 0; }
-  bool whole() const { return prefix_size_ == prefix_.size() && message_.size() == announced_; }
+  // Consumes bytes of `data` up to the end of the message. too_large: its announced length exceeds `max_bytes`.
+  Progress consume(std::string_view& data, std::size_t max_bytes);
+  std::string take_message();  // returns the complete message and resets the reader
+  bool has_started() const { return prefix_size_ > 0; }
+  bool is_complete() const { return prefix_size_ == prefix_.size() && message_.size() == declared_size_; }
   std::string_view received() const { return message_; }
-  std::size_t announced() const { return announced_; }
-  std::size_t memory() const { return message_.capacity(); }
+  std::size_t declared_size() const { return declared_size_; }
+  std::size_t memory_usage() const { return message_.capacity(); }
 
  private:
   std::string message_;
-  std::uint32_t announced_ = 0;
+  std::uint32_t declared_size_ = 0;
   std::array<unsigned char, 5> prefix_{};
   std::uint8_t prefix_size_ = 0;
 };
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -24,8 +24,8 @@ Server::~Server() = default;
 Result<std::unique_ptr<Server>> Server::listen(asio::io_context& context, Options options, http::ResourceUsage& usage,
                                                const Clock& clock) {
   auto impl = std::make_unique<Impl>(context, std::move(options), usage, clock);
-  const Options& wanted = impl->connections.options();
-  TRYV(impl->listener.open(wanted.host, wanted.port, wanted.port_setting));
+  const Options& listen_options = impl->connections.options();
+  TRYV(impl->listener.open(listen_options.host, listen_options.port, listen_options.port_setting_name));
   return std::unique_ptr<Server>(new Server(std::move(impl)));
 }
 
@@ -35,7 +35,7 @@ std::uint16_t Server::port() const {
 
 void Server::start() {
   ConnectionManager& connections = impl_->connections;
-  impl_->tasks.spawn("accept", impl_->listener.accept([&connections](http::Socket socket, std::string address) {
+  impl_->tasks.spawn("accept", impl_->listener.run_accept_loop([&connections](http::Socket socket, std::string address) {
     connections.add(std::move(socket), std::move(address));
   }));
   impl_->tasks.spawn("sweep", connections.run_sweeps());
@@ -45,15 +45,15 @@ void Server::stop_accepting() {
   impl_->listener.close();
 }
 
-Task<> Server::stop(Mono deadline) {
+Task<> Server::stop(SteadyTime deadline) {
   stop_accepting();
   co_await impl_->connections.stop(deadline);
   impl_->tasks.cancel();
   co_await impl_->tasks.join();
 }
 
-std::size_t Server::connections() const {
+std::size_t Server::connection_count() const {
   return impl_->connections.size();
 }
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

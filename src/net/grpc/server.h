@@ -34,10 +34,10 @@ class Peer {
   // Closes the connection with GOAWAY after the pending data. The service is destroyed after this call has returned.
   virtual void close() = 0;
   // Logs, at a limited rate, that the connection does not seem to be that of one client, and why.
-  virtual void warn_of_proxy(std::string_view /*evidence*/) {}
+  virtual void log_proxy_warning(std::string_view /*evidence*/) {}
 };
 
-inline constexpr std::string_view kForwardAsTcp =
+inline constexpr std::string_view kL7ProxyErrorMessage =
     "a proxy forwards single gRPC calls, so its clients cannot be told apart; let it forward this port as TCP";
 
 // Handles the calls of one connection. Created at its first call, destroyed with the connection, after running calls
@@ -45,40 +45,40 @@ inline constexpr std::string_view kForwardAsTcp =
 class Service {
  public:
   virtual ~Service() = default;
-  // Called once for a message larger than kSmallMessage, with at least its first kFirstBytes bytes. An error ends the
+  // Called once for a message larger than kSmallMessageBytes, with at least its first kAdmissionPrefixBytes bytes. An error ends the
   // call before the rest is received.
   virtual Result<> admit(std::string_view /*path*/, std::string_view /*begun*/) { return {}; }
   // A unary call. An Error becomes a gRPC status with its message.
-  virtual Task<Result<std::string>> answer(std::string path, std::string message) = 0;
+  virtual Task<Result<std::string>> handle_call(std::string path, std::string message) = 0;
   // Called for each message on the client's bidirectional stream, in order, but not when it is opened.
   virtual void on_message(std::string_view path, std::string message) = 0;
   virtual void on_stream_closed() = 0;  // by the client, or because of its error; not when the connection ends
 };
 
 struct Limits {
-  std::size_t message = 10u << 20;                 // larger messages get RESOURCE_EXHAUSTED
-  std::uint32_t streams = 100;                     // maximum number of concurrent streams of a connection
-  std::size_t unsent = 1u << 20;                   // bytes waiting on the bidirectional stream; see Peer::send()
-  std::chrono::milliseconds receive_time{30'000};  // for a message, from its first byte
-  std::chrono::milliseconds write_time{30'000};    // without progress while data is pending
-  std::chrono::milliseconds idle_time{300'000};    // without a frame from the client
+  std::size_t max_message_bytes = 10u << 20;                 // larger messages get RESOURCE_EXHAUSTED
+  std::uint32_t max_streams = 100;                     // maximum number of concurrent streams of a connection
+  std::size_t max_unsent_bytes = 1u << 20;                   // bytes waiting on the bidirectional stream; see Peer::send()
+  std::chrono::milliseconds receive_timeout{30'000};  // for a message, from its first byte
+  std::chrono::milliseconds write_timeout{30'000};    // without progress while data is pending
+  std::chrono::milliseconds idle_timeout{300'000};    // without a frame from the client
 };
 
 class Server {
  public:
-  static constexpr std::size_t kSmallMessage = 16u << 10;
-  static constexpr std::size_t kFirstBytes = 4u << 10;
+  static constexpr std::size_t kSmallMessageBytes = 16u << 10;
+  static constexpr std::size_t kAdmissionPrefixBytes = 4u << 10;
 
   struct Options {
     std::string host = "127.0.0.1";
     std::uint16_t port = 9848;              // 0: any free port, see port()
-    std::string_view port_setting;          // the setting that error messages name
-    std::vector<std::string> calls = {};    // paths of unary calls, "/Request/request"
-    std::vector<std::string> streams = {};  // paths of bidirectional streams; any other path is UNIMPLEMENTED
+    std::string_view port_setting_name;          // the setting that error messages name
+    std::vector<std::string> unary_methods = {};    // paths of unary calls, "/Request/request"
+    std::vector<std::string> streaming_methods = {};  // paths of bidirectional streams; any other path is UNIMPLEMENTED
     Limits limits;
     std::shared_ptr<http::TlsContext> tls;  // null: without TLS
     // Whether the proxy with this address may send the address of its client with the PROXY protocol.
-    std::function<bool(std::string_view address)> trusts_proxy;
+    std::function<bool(std::string_view address)> is_trusted_proxy;
     std::function<std::unique_ptr<Service>(Peer& peer)> make_service;
   };
   // Opens the listening socket (SO_REUSEPORT); unavailable when the port is in use. `usage` and `clock` must outlive
@@ -91,8 +91,8 @@ class Server {
   void start();           // starts accepting; on the I/O thread, or before it runs
   void stop_accepting();  // on the I/O thread; existing connections stay
   // On the I/O thread. Stops accepting, sends GOAWAY, lets running calls finish until `deadline`, and closes the rest.
-  Task<> stop(Mono deadline);
-  std::size_t connections() const;
+  Task<> stop(SteadyTime deadline);
+  std::size_t connection_count() const;
 
  private:
   struct Impl;
@@ -100,4 +100,4 @@ class Server {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -22,12 +22,12 @@
 
 namespace cc::grpc {
 
-inline const std::string kCall = "/test.Test/call", kStream = "/test.Test/stream";
+inline const std::string kUnaryPath = "/test.Test/call", kStreamPath = "/test.Test/stream";
 
-inline std::string header_of_call() {
-  return header_block({{":method", "POST"},
+inline std::string call_header_block() {
+  return encode_header_block({{":method", "POST"},
                        {":scheme", "http"},
-                       {":path", kCall},
+                       {":path", kUnaryPath},
                        {":authority", "a"},
                        {"content-type", "application/grpc"}});
 }
@@ -35,14 +35,14 @@ inline std::string header_of_call() {
 struct ServerTest : ::testing::Test {
   // Responds to "x" with "answer to x"; to "wait" after wake(); to "error" with an Error; to a number with that many
   // bytes.
-  struct Echo final : Service {
-    Echo(ServerTest& test_, Peer& peer_) : test(test_), peer(peer_) { ++test.services; }
-    ~Echo() override { --test.services; }
-    Result<> admit(std::string_view, std::string_view begun) override {
-      if (begun.starts_with("stranger")) return fail(Code::unauthenticated, "Login required");
+  struct EchoService final : Service {
+    EchoService(ServerTest& test_, Peer& peer_) : test(test_), peer(peer_) { ++test.services; }
+    ~EchoService() override { --test.services; }
+    Result<> admit(std::string_view, std::string_view prefix) override {
+      if (prefix.starts_with("stranger")) return fail(Code::unauthenticated, "Login required");
       return {};
     }
-    Task<Result<std::string>> answer(std::string, std::string message) override {
+    Task<Result<std::string>> handle_call(std::string, std::string message) override {
       if (message == "error") co_return fail(Code::not_found, "no config \"ä\", 100% sure");
       if (message == "throw") throw std::runtime_error("as the test wants");
       if (message == "address") co_return peer.address();
@@ -69,9 +69,9 @@ struct ServerTest : ::testing::Test {
 
   ServerTest() {
     options.port = 0;
-    options.calls = {kCall};
-    options.streams = {kStream};
-    options.make_service = [this](Peer& peer) { return std::make_unique<Echo>(*this, peer); };
+    options.unary_methods = {kUnaryPath};
+    options.streaming_methods = {kStreamPath};
+    options.make_service = [this](Peer& peer) { return std::make_unique<EchoService>(*this, peer); };
   }
   ~ServerTest() override {
     clock.advance(std::chrono::hours(24));
@@ -79,22 +79,22 @@ struct ServerTest : ::testing::Test {
     work.reset();
     if (thread.joinable()) thread.join();
     EXPECT_EQ(usage.connections, 0u);
-    EXPECT_EQ(usage.bodies.used, 0u);
-    EXPECT_EQ(usage.answers.used, 0u);
+    EXPECT_EQ(usage.request_memory.used_bytes, 0u);
+    EXPECT_EQ(usage.response_memory.used_bytes, 0u);
     EXPECT_EQ(services, 0);
   }
 
   Task<> wait() {
-    struct Count {
-      explicit Count(std::atomic<int>& all_) : all(all_) { ++all; }
-      ~Count() { --all; }
-      std::atomic<int>& all;
+    struct ScopedCount {
+      explicit ScopedCount(std::atomic<int>& target) : counter(target) { ++counter; }
+      ~ScopedCount() { --counter; }
+      std::atomic<int>& counter;
     } count(waiting);
     boost::system::error_code woken;
     co_await wakeup.async_wait(asio::redirect_error(asio::use_awaitable, woken));
   }
   void wake() {
-    on_thread([&] { wakeup.expires_after(std::chrono::seconds(0)); });
+    run_on_io_thread([&] { wakeup.expires_after(std::chrono::seconds(0)); });
   }
 
   void start() {
@@ -104,16 +104,16 @@ struct ServerTest : ::testing::Test {
     server->start();
     thread = std::thread([this] { io.run(); });
   }
-  std::future<void> begin_to_stop(std::chrono::milliseconds timeout) {
+  std::future<void> stop_async(std::chrono::milliseconds timeout) {
     stopped = true;
     return asio::co_spawn(io, server->stop(clock.now() + timeout), asio::use_future);
   }
   void stop(std::chrono::milliseconds timeout) {
-    if (server && !stopped) begin_to_stop(timeout).get();
+    if (server && !stopped) stop_async(timeout).get();
   }
   std::uint16_t port() const { return server->port(); }
   template <class Work>
-  void on_thread(Work work_) {
+  void run_on_io_thread(Work work_) {
     std::promise<void> done;
     asio::post(io, [&] {
       work_();
@@ -121,9 +121,9 @@ struct ServerTest : ::testing::Test {
     });
     done.get_future().get();
   }
-  std::size_t connections() {
+  std::size_t connection_count() {
     std::size_t count = 0;
-    on_thread([&] { count = server->connections(); });
+    run_on_io_thread([&] { count = server->connection_count(); });
     return count;
   }
   template <class Condition>
@@ -133,7 +133,7 @@ struct ServerTest : ::testing::Test {
 
   asio::io_context io{1};
   std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work{io.get_executor()};
-  asio::steady_timer wakeup{io, Mono::max()};
+  asio::steady_timer wakeup{io, SteadyTime::max()};
   ManualClock clock;  // only advanced by tests
   http::ResourceUsage usage;
   Server::Options options;
@@ -143,4 +143,4 @@ struct ServerTest : ::testing::Test {
   bool stopped = false;
 };
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -17,12 +17,12 @@
 
 namespace cc::grpc {
 
-class Client {
+class TestClient {
  public:
   struct Call {
     std::map<std::string, std::string> fields;  // of the headers and the trailers
     std::string received, out;
-    bool ends = true, closed = false, deferred = false;
+    bool end_stream = true, closed = false, deferred = false;
     std::uint32_t error = 0;
 
     std::string status() const { return field("grpc-status"); }
@@ -30,19 +30,19 @@ class Client {
     std::string field(const std::string& name) const { return fields.contains(name) ? fields.at(name) : ""; }
     // The messages so far, each followed by a blank.
     std::string messages() const {
-      std::string all;
+      std::string joined;
       MessageReader reader;
       for (std::string_view rest = received; !rest.empty();) {
-        if (reader.take(rest, 100u << 20) != MessageReader::Progress::whole) return all + "...";
-        all += reader.release() + " ";
+        if (reader.consume(rest, 100u << 20) != MessageReader::Progress::complete) return joined + "...";
+        joined += reader.take_message() + " ";
       }
-      return all;
+      return joined;
     }
   };
 
-  // `before`: bytes that a proxy sends first.
-  explicit Client(std::uint16_t port, std::uint32_t window = 65'535, std::string_view before = "") : raw_(port) {
-    raw_.send(before);
+  // `preamble`: bytes that a proxy sends first.
+  explicit TestClient(std::uint16_t port, std::uint32_t window = 65'535, std::string_view preamble = "") : raw_(port) {
+    raw_.send(preamble);
     nghttp2_session_callbacks* callbacks = nullptr;
     nghttp2_session_callbacks_new(&callbacks);
     nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
@@ -55,37 +55,37 @@ class Client {
     nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, &settings, 1);
     flush();
   }
-  ~Client() { nghttp2_session_del(session_); }
-  Client(const Client&) = delete;
-  Client& operator=(const Client&) = delete;
+  ~TestClient() { nghttp2_session_del(session_); }
+  TestClient(const TestClient&) = delete;
+  TestClient& operator=(const TestClient&) = delete;
 
-  // Starts a call with these bytes; `ends`: the client sends nothing else.
-  std::int32_t begin(std::string path, std::string bytes, bool ends = true,
-                     std::map<std::string, std::string> more = {}) {
+  // Starts a call with these bytes; `end_stream`: the client sends nothing else.
+  std::int32_t start_call(std::string path, std::string bytes, bool end_stream = true,
+                     std::map<std::string, std::string> extra_headers = {}) {
     std::map<std::string, std::string> fields{
         {":method", "POST"}, {":path", std::move(path)},           {":scheme", "http"},
         {":authority", "a"}, {"content-type", "application/grpc"}, {"te", "trailers"}};
-    for (auto& [name, value] : more)
+    for (auto& [name, value] : extra_headers)
       fields[name] = value;
-    std::vector<nghttp2_nv> all;
-    const auto text = [](const std::string& one) {
-      return const_cast<std::uint8_t*>(reinterpret_cast<const std::uint8_t*>(one.data()));
+    std::vector<nghttp2_nv> name_values;
+    const auto text = [](const std::string& str) {
+      return const_cast<std::uint8_t*>(reinterpret_cast<const std::uint8_t*>(str.data()));
     };
     for (const auto& [name, value] : fields)
-      all.push_back({text(name), text(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE});
-    auto made = std::make_unique<Call>();
-    made->out = std::move(bytes);
-    made->ends = ends;
-    nghttp2_data_provider data{.source = {.ptr = made.get()}, .read_callback = read_data};
-    const std::int32_t id = nghttp2_submit_request(session_, nullptr, all.data(), all.size(), &data, nullptr);
-    calls_[id] = std::move(made);
+      name_values.push_back({text(name), text(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE});
+    auto call = std::make_unique<Call>();
+    call->out = std::move(bytes);
+    call->end_stream = end_stream;
+    nghttp2_data_provider data{.source = {.ptr = call.get()}, .read_callback = read_data};
+    const std::int32_t id = nghttp2_submit_request(session_, nullptr, name_values.data(), name_values.size(), &data, nullptr);
+    calls_[id] = std::move(call);
     flush();
     return id;
   }
-  void send(std::int32_t id, std::string_view bytes, bool ends = false) {
+  void send(std::int32_t id, std::string_view bytes, bool end_stream = false) {
     Call& call = *calls_.at(id);
     call.out += bytes;
-    call.ends = ends;
+    call.end_stream = end_stream;
     nghttp2_session_resume_data(session_, id);
     flush();
   }
@@ -106,37 +106,37 @@ class Client {
     }
     return true;
   }
-  const Call& result(std::int32_t id) {
+  const Call& wait_for_result(std::int32_t id) {
     receive_until(id, [](const Call& call) { return call.closed; });
     return *calls_.at(id);
   }
-  const Call& ask(std::string path, std::string message) {
-    return result(begin(std::move(path), framed(std::move(message))));
+  const Call& unary_call(std::string path, std::string message) {
+    return wait_for_result(start_call(std::move(path), frame_message(std::move(message))));
   }
   // Receives messages of a stream until they end with `last`.
-  std::string messages_until(std::int32_t id, std::string_view last) {
+  std::string receive_messages_until(std::int32_t id, std::string_view last) {
     receive_until(id, [&](const Call& call) { return call.messages().ends_with(last); });
     return calls_.at(id)->messages();
   }
   // Receives until the server closes the connection. Returns the text of GOAWAY.
-  std::string rest() {
+  std::string receive_until_closed() {
     while (receive()) {
     }
     return goaway_;
   }
   bool receive() {
     char buffer[65536];
-    const ssize_t got = ::recv(raw_.socket(), buffer, sizeof buffer, 0);
-    if (got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) ADD_FAILURE() << "the server neither answered nor closed";
-    if (got <= 0) return false;
+    const ssize_t bytes_read = ::recv(raw_.socket(), buffer, sizeof buffer, 0);
+    if (bytes_read < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) ADD_FAILURE() << "the server neither answered nor closed";
+    if (bytes_read <= 0) return false;
     const auto used = nghttp2_session_mem_recv(session_, reinterpret_cast<const std::uint8_t*>(buffer),
-                                               static_cast<std::size_t>(got));
-    EXPECT_EQ(used, got) << nghttp2_strerror(static_cast<int>(used));
+                                               static_cast<std::size_t>(bytes_read));
+    EXPECT_EQ(used, bytes_read) << nghttp2_strerror(static_cast<int>(used));
     flush();
-    return used == got;
+    return used == bytes_read;
   }
   const std::string& goaway() const { return goaway_; }
-  unsigned pings() const { return pings_; }
+  unsigned ping_ack_count() const { return pings_; }
   http::RawClient& raw() { return raw_; }
 
  private:
@@ -147,20 +147,20 @@ class Client {
       raw_.send({reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size)});
     }
   }
-  static Client& of(void* client) { return *static_cast<Client*>(client); }
+  static TestClient& from_user_data(void* client) { return *static_cast<TestClient*>(client); }
   static int on_header(nghttp2_session*, const nghttp2_frame* frame, const std::uint8_t* name, std::size_t name_size,
                        const std::uint8_t* value, std::size_t value_size, std::uint8_t, void* client) {
-    of(client).calls_.at(frame->hd.stream_id)->fields[{reinterpret_cast<const char*>(name), name_size}] = {
+    from_user_data(client).calls_.at(frame->hd.stream_id)->fields[{reinterpret_cast<const char*>(name), name_size}] = {
         reinterpret_cast<const char*>(value), value_size};
     return 0;
   }
   static int on_data(nghttp2_session*, std::uint8_t, std::int32_t id, const std::uint8_t* data, std::size_t size,
                      void* client) {
-    of(client).calls_.at(id)->received.append(reinterpret_cast<const char*>(data), size);
+    from_user_data(client).calls_.at(id)->received.append(reinterpret_cast<const char*>(data), size);
     return 0;
   }
   static int on_close(nghttp2_session*, std::int32_t id, std::uint32_t error, void* client) {
-    Call& call = *of(client).calls_.at(id);
+    Call& call = *from_user_data(client).calls_.at(id);
     call.closed = true;
     call.error = error;
     return 0;
@@ -168,20 +168,20 @@ class Client {
   static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* client) {
     if (frame->hd.type == NGHTTP2_GOAWAY) {
       const auto& data = frame->goaway;
-      of(client).goaway_ = std::to_string(data.error_code) + " " +
+      from_user_data(client).goaway_ = std::to_string(data.error_code) + " " +
                            std::string(reinterpret_cast<const char*>(data.opaque_data), data.opaque_data_len);
     }
-    if (frame->hd.type == NGHTTP2_PING && (frame->hd.flags & NGHTTP2_FLAG_ACK) != 0) ++of(client).pings_;
+    if (frame->hd.type == NGHTTP2_PING && (frame->hd.flags & NGHTTP2_FLAG_ACK) != 0) ++from_user_data(client).pings_;
     return 0;
   }
-  static ssize_t read_data(nghttp2_session*, std::int32_t, std::uint8_t* to, std::size_t size, std::uint32_t* flags,
+  static ssize_t read_data(nghttp2_session*, std::int32_t, std::uint8_t* buffer, std::size_t size, std::uint32_t* flags,
                            nghttp2_data_source* source, void*) {
     Call& call = *static_cast<Call*>(source->ptr);
-    if (call.out.empty() && !call.ends) return NGHTTP2_ERR_DEFERRED;
+    if (call.out.empty() && !call.end_stream) return NGHTTP2_ERR_DEFERRED;
     const std::size_t count = std::min(size, call.out.size());
-    std::ranges::copy(call.out.substr(0, count), to);
+    std::ranges::copy(call.out.substr(0, count), buffer);
     call.out.erase(0, count);
-    if (call.out.empty() && call.ends) *flags |= NGHTTP2_DATA_FLAG_EOF;
+    if (call.out.empty() && call.end_stream) *flags |= NGHTTP2_DATA_FLAG_EOF;
     return static_cast<ssize_t>(count);
   }
 
@@ -192,4 +192,4 @@ class Client {
   unsigned pings_ = 0;
 };
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -24,7 +24,7 @@ enum class FrameType : std::uint8_t {
 };
 inline constexpr std::uint8_t kEndStream = 0x1, kAck = 0x1, kEndHeaders = 0x4, kPadded = 0x8, kWithPriority = 0x20;
 
-inline std::string frame(FrameType type, std::uint8_t flags, std::uint32_t stream, std::string_view payload = "") {
+inline std::string encode_frame(FrameType type, std::uint8_t flags, std::uint32_t stream, std::string_view payload = "") {
   const auto big_endian = [](std::size_t n) {
     return std::string{static_cast<char>(n >> 24u), static_cast<char>(n >> 16u), static_cast<char>(n >> 8u),
                        static_cast<char>(n)};
@@ -33,10 +33,10 @@ inline std::string frame(FrameType type, std::uint8_t flags, std::uint32_t strea
          big_endian(stream) + std::string(payload);
 }
 
-inline const std::string kBegin = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(FrameType::settings, 0, 0);
+inline const std::string kClientPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + encode_frame(FrameType::settings, 0, 0);
 
 // Encodes without compression. Names and values must be shorter than 127 bytes.
-inline std::string header_block(const Headers& headers) {
+inline std::string encode_header_block(const Headers& headers) {
   std::string block;
   for (const auto& [name, value] : headers)
     block.append({'\0', static_cast<char>(name.size())})
@@ -47,7 +47,7 @@ inline std::string header_block(const Headers& headers) {
 }
 
 // The big-endian number in the first four bytes.
-inline std::uint32_t number32(std::string_view bytes) {
+inline std::uint32_t read_uint32_be(std::string_view bytes) {
   std::uint32_t number = 0;
   for (const char byte : bytes.substr(0, 4))
     number = number << 8u | static_cast<unsigned char>(byte);
@@ -64,11 +64,11 @@ struct Frame {
 inline std::vector<Frame> parse_frames(std::string_view bytes) {
   std::vector<Frame> frames;
   for (;;) {
-    const std::size_t length = number32(bytes) >> 8u;
+    const std::size_t length = read_uint32_be(bytes) >> 8u;
     if (bytes.size() < Frame::kHeaderSize + length) return frames;
     frames.push_back({static_cast<FrameType>(bytes[3]), std::string(bytes.substr(Frame::kHeaderSize, length))});
     bytes.remove_prefix(Frame::kHeaderSize + length);
   }
 }
 
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -16,13 +16,13 @@ struct GrpcTls : ServerTest {
   }
 
   // Calls with this message, and returns the protocol chosen by ALPN and the response up to `end`.
-  std::string ask(const std::string& message, std::string_view protocols, std::string_view end) {
-    std::string request = kBegin + frame(FrameType::headers, kEndHeaders, 1, header_of_call());
-    const std::string data = framed(message);
+  std::string call_over_tls(const std::string& message, std::string_view protocols, std::string_view end) {
+    std::string request = kClientPreface + encode_frame(FrameType::headers, kEndHeaders, 1, call_header_block());
+    const std::string data = frame_message(message);
     constexpr std::size_t kFrame = 16'384;
     for (std::size_t at = 0; at < data.size(); at += kFrame) {
       const std::uint8_t end_of_data = at + kFrame < data.size() ? 0 : kEndStream;
-      request += frame(FrameType::data, end_of_data, 1, data.substr(at, kFrame));
+      request += encode_frame(FrameType::data, end_of_data, 1, data.substr(at, kFrame));
     }
 
     http::RawClient client(port());
@@ -36,35 +36,35 @@ struct GrpcTls : ServerTest {
     unsigned size = 0;
     SSL_get0_alpn_selected(session.get(), &agreed, &size);
     SSL_write(session.get(), request.data(), static_cast<int>(request.size()));
-    std::string answer;
+    std::string response;
     char buffer[4096];
-    while (!answer.contains(end)) {
-      const int got = SSL_read(session.get(), buffer, sizeof buffer);
-      if (got <= 0) return "no answer";
-      answer.append(buffer, static_cast<std::size_t>(got));
+    while (!response.contains(end)) {
+      const int bytes_read = SSL_read(session.get(), buffer, sizeof buffer);
+      if (bytes_read <= 0) return "no answer";
+      response.append(buffer, static_cast<std::size_t>(bytes_read));
     }
     return std::string(reinterpret_cast<const char*>(agreed), size) + ": " + std::string(end);
   }
 
   TempDirectory directory;
-  TestAuthority authority{directory.path()};
+  TestCertificateAuthority authority{directory.path()};
 };
 
 TEST_F(GrpcTls, NegotiatesHttp2) {
   start();
-  EXPECT_EQ(ask("a", "\x08http/1.1\x02h2", "answer to a"), "h2: answer to a");
-  EXPECT_EQ(ask("a", "", "answer to a"), ": answer to a");
-  EXPECT_EQ(ask(std::string(100'000, 'm'), "\x02h2", "100000 bytes"), "h2: 100000 bytes");
-  EXPECT_EQ(ask("100000", "\x02h2", std::string(10'000, 'x')), "h2: " + std::string(10'000, 'x'));
+  EXPECT_EQ(call_over_tls("a", "\x08http/1.1\x02h2", "answer to a"), "h2: answer to a");
+  EXPECT_EQ(call_over_tls("a", "", "answer to a"), ": answer to a");
+  EXPECT_EQ(call_over_tls(std::string(100'000, 'm'), "\x02h2", "100000 bytes"), "h2: 100000 bytes");
+  EXPECT_EQ(call_over_tls("100000", "\x02h2", std::string(10'000, 'x')), "h2: " + std::string(10'000, 'x'));
 }
 
 TEST_F(GrpcTls, ReportsMissingTls) {
   start();
-  Client client(port());
-  client.begin(kCall, framed("a"));
-  EXPECT_EQ(client.rest(), "12 this port speaks TLS");
+  TestClient client(port());
+  client.start_call(kUnaryPath, frame_message("a"));
+  EXPECT_EQ(client.receive_until_closed(), "12 this port speaks TLS");
   EXPECT_EQ(services, 0);
 }
 
 }  // namespace
-}  // namespace cc::grpc
+}  // namespace cc::grpc_handler

@@ -19,11 +19,11 @@ struct HttpBackground : ServerTest {
   HttpBackground() {
     add_routes(router, "home");
     add_routes(background_router, "background");
-    background = Server::for_background(background_io, options, background_router, usage, clock);
+    background = Server::create_background(background_io, options, background_router, usage, clock);
     add_routes(reads_router, "reads");
-    for_reads = Server::for_background(reads_io, options, reads_router, usage, clock);
+    for_reads = Server::create_background(reads_io, options, reads_router, usage, clock);
     server = Server::listen(io, options, router, usage, clock).value();
-    server->use_background(*background, *for_reads);
+    server->set_background_servers(*background, *for_reads);
     server->start();
     background->start();
     for_reads->start();
@@ -44,15 +44,15 @@ struct HttpBackground : ServerTest {
   }
 
   void add_routes(Router& to, const std::string& name) {
-    const auto say_thread = [name](Request&) -> Task<Response> { co_return Response::text(200, name); };
-    to.add(Method::get, "/cheap", say_thread, Cost::bounded);
-    to.add(Method::get, "/expensive", say_thread);
+    const auto respond_with_thread_name = [name](Request&) -> Task<Response> { co_return Response::text(200, name); };
+    to.add(Method::get, "/cheap", respond_with_thread_name, HandlerCost::bounded);
+    to.add(Method::get, "/expensive", respond_with_thread_name);
     to.add(
         Method::get, "/deferred",
         [name](Request& request) -> Task<Response> {
-          co_return Response::text(200, request.defer() ? "discarded" : name);
+          co_return Response::text(200, request.try_defer() ? "discarded" : name);
         },
-        Cost::bounded);
+        HandlerCost::bounded);
     to.add(Method::get, "/blocks", [this](Request&) -> Task<Response> {
       is_blocked = true;
       unblocked.wait();
@@ -61,7 +61,7 @@ struct HttpBackground : ServerTest {
     to.add(
         Method::get, "/large",
         [this](Request&) -> Task<Response> { co_return Response::text(200, "").shared_body(large, *large); },
-        Cost::bounded);
+        HandlerCost::bounded);
   }
   void block_background(RawClient& client) {
     client.send(request_for("/blocks"));
@@ -89,32 +89,32 @@ struct HttpBackground : ServerTest {
 TEST_F(HttpBackground, OneConnectionGetsEachResponseFromTheRightThreadInOrder) {
   RawClient client(port());
   client.send(request_for("/expensive") + request_for("/cheap") + request_for("/deferred") +
-              request_for("/cheap?" + std::string(Server::kSmallRequest, 'a')) + request_for("/cheap"));
+              request_for("/cheap?" + std::string(Server::kSmallRequestBytes, 'a')) + request_for("/cheap"));
   for (const char* expected : {"background", "home", "reads", "reads", "home"})
-    EXPECT_EQ(client.answer().body, expected);
+    EXPECT_EQ(client.read_response().body, expected);
 }
 
 TEST_F(HttpBackground, RequestThatHoldsItsThreadDelaysNoCheapOne) {
   RawClient expensive(port()), cheap(port());
   block_background(expensive);
-  EXPECT_EQ(cheap.ask(request_for("/cheap")).body, "home");
-  EXPECT_EQ(cheap.ask(request_for("/large")).body, *large);
-  EXPECT_EQ(cheap.ask(request_for("/deferred")).body, "reads");
-  EXPECT_EQ(cheap.ask(request_for("/cheap?" + std::string(Server::kSmallRequest, 'a'))).body, "reads");
-  EXPECT_EQ(decode_gzip(cheap.ask(request_for("/large", "Accept-Encoding: gzip\r\n")).body), *large);
+  EXPECT_EQ(cheap.round_trip(request_for("/cheap")).body, "home");
+  EXPECT_EQ(cheap.round_trip(request_for("/large")).body, *large);
+  EXPECT_EQ(cheap.round_trip(request_for("/deferred")).body, "reads");
+  EXPECT_EQ(cheap.round_trip(request_for("/cheap?" + std::string(Server::kSmallRequestBytes, 'a'))).body, "reads");
+  EXPECT_EQ(decode_gzip(cheap.round_trip(request_for("/large", "Accept-Encoding: gzip\r\n")).body), *large);
   go_on();
-  EXPECT_EQ(expensive.answer().body, "done");
+  EXPECT_EQ(expensive.read_response().body, "done");
 }
 
 TEST_F(HttpBackground, CompressesALargeBody) {
   RawClient client(port());
-  EXPECT_EQ(decode_gzip(client.ask(request_for("/large", "Accept-Encoding: gzip\r\n")).body), *large);
+  EXPECT_EQ(decode_gzip(client.round_trip(request_for("/large", "Accept-Encoding: gzip\r\n")).body), *large);
 }
 
 TEST_F(HttpBackground, ConnectionsThatEndThereAreNoLongerCounted) {
   RawClient closes(port()), resets(port());
-  EXPECT_EQ(closes.ask(request_for("/expensive", "Connection: close\r\n")).body, "background");
-  EXPECT_TRUE(closes.closed_without_more());
+  EXPECT_EQ(closes.round_trip(request_for("/expensive", "Connection: close\r\n")).body, "background");
+  EXPECT_TRUE(closes.is_at_eof());
   closes.close();
   block_background(resets);
   resets.reset();
@@ -125,20 +125,20 @@ TEST_F(HttpBackground, ConnectionsThatEndThereAreNoLongerCounted) {
 TEST_F(HttpBackground, StopWaitsForARequestThere) {
   RawClient client(port());
   block_background(client);
-  auto stopping = begin_to_stop(std::chrono::seconds(1000));
+  auto stopping = stop_async(std::chrono::seconds(1000));
   stopped = true;
-  EXPECT_EQ(connections(), 0U);  // returns after the stop has begun
+  EXPECT_EQ(connection_count(), 0U);  // returns after the stop has begun
   EXPECT_EQ(stopping.wait_for(std::chrono::milliseconds(20)), std::future_status::timeout);
   go_on();
-  EXPECT_EQ(client.answer().body, "done");
+  EXPECT_EQ(client.read_response().body, "done");
   stopping.get();
 }
 
 TEST_F(HttpBackground, RequestsStayAtHomeWhenItHasStopped) {
   stop_background();
   RawClient client(port());
-  EXPECT_EQ(client.ask(request_for("/expensive")).body, "home");
-  EXPECT_EQ(client.ask(request_for("/deferred")).body, "home");
+  EXPECT_EQ(client.round_trip(request_for("/expensive")).body, "home");
+  EXPECT_EQ(client.round_trip(request_for("/deferred")).body, "home");
 }
 
 }  // namespace

@@ -15,61 +15,61 @@
 namespace cc::http {
 namespace {
 
-constexpr std::chrono::seconds kLingerTime{2};
+constexpr std::chrono::seconds kLingerTimeout{2};
 // Consecutive requests answered without waiting, before other connections get their turn.
-constexpr unsigned kMaxAnswers = 32;
+constexpr unsigned kMaxConsecutiveResponses = 32;
 
 }  // namespace
 
-Connection::Connection(ConnectionManager& all, Socket socket, std::string remote_address, bool reserved)
-    : home_(all),
-      all_(&all),
-      transport_(std::move(socket), all.options().tls.get()),
+Connection::Connection(ConnectionManager& manager, Socket socket, std::string remote_address, bool probe_only)
+    : owner_(manager),
+      manager_(&manager),
+      transport_(std::move(socket), manager.options().tls.get()),
       remote_address_(std::move(remote_address)),
-      reserved_(reserved),
-      trusted_(all.trusts_proxy(remote_address_)) {}
+      probe_only_(probe_only),
+      trusted_(manager.is_trusted_proxy(remote_address_)) {}
 
-void Connection::begin(Phase phase) {
-  begin(phase, all_->now());
+void Connection::enter_phase(Phase phase) {
+  enter_phase(phase, manager_->now());
 }
 
 // Reads the clock instead of using the time of the last sweep, which may be long ago when the thread was blocked.
-void Connection::begin(Phase phase, Mono now) {
+void Connection::enter_phase(Phase phase, SteadyTime now) {
   phase_ = phase;
   expired_ = false;
-  const Limits& limits = all_->limits();
+  const Limits& limits = manager_->limits();
   switch (phase) {
     case Phase::handshake:
     case Phase::header:
-      deadline_ = now + limits.header_time;
+      deadline_ = now + limits.header_timeout;
       break;
     case Phase::idle:
-      deadline_ = now + (reserved_ ? limits.header_time : limits.idle_time);
+      deadline_ = now + (probe_only_ ? limits.header_timeout : limits.idle_timeout);
       break;
     case Phase::body:
-      deadline_ = now + limits.body_time;
+      deadline_ = now + limits.body_timeout;
       break;
     case Phase::sending:
-      deadline_ = now + limits.write_time;
+      deadline_ = now + limits.write_timeout;
       break;
     case Phase::lingering:
-      deadline_ = now + std::min<std::chrono::milliseconds>(kLingerTime, limits.write_time);
+      deadline_ = now + std::min<std::chrono::milliseconds>(kLingerTimeout, limits.write_timeout);
       break;
     case Phase::handling:
-      waited_ = false;
-      deadline_ = Mono::max();
+      seen_by_sweep_ = false;
+      deadline_ = SteadyTime::max();
       break;
   }
 }
 
 // Waits until the socket is ready for want_. Sets error_.
-Task<> Connection::wait() {
-  answered_ = 0;
+Task<> Connection::wait_for_socket() {
+  consecutive_responses_ = 0;
   return transport_.socket().async_wait(want_ == Transport::Status::want_write ? Socket::wait_write : Socket::wait_read,
                                         asio::redirect_error(asio::use_awaitable, error_));
 }
 
-void Connection::check_deadline(Mono now) {
+void Connection::check_deadline(SteadyTime now) {
   if (!has_response_memory()) return abort();
   if (now < deadline_) return;
   expired_ = true;
@@ -90,14 +90,14 @@ void Connection::abort() {
 }
 
 void Connection::evict() {
-  leaves_ = true;
-  open_ = false;
+  evicted_ = true;
+  keep_alive_ = false;
   boost::system::error_code ignored;
   transport_.socket().cancel(ignored);
 }
 
 unsigned Connection::eviction_priority() const {
-  if (leaves_) return kNotEvictable;
+  if (evicted_) return kNotEvictable;
   switch (phase_) {
     case Phase::idle:
     case Phase::handshake:
@@ -115,90 +115,90 @@ unsigned Connection::eviction_priority() const {
   return kNotEvictable;
 }
 
-Mono Connection::request_waits() {
-  all_->watch_for_disconnect(*this);
-  const std::chrono::milliseconds longest = all_->limits().wait;
-  return began_ + std::min(longest, wait_allowed_by_proxy(*request_).value_or(longest));
+SteadyTime Connection::on_wait_started() {
+  manager_->watch_for_disconnect(*this);
+  const std::chrono::milliseconds max_wait = manager_->limits().max_wait;
+  return started_at_ + std::min(max_wait, proxy_wait_limit(*request_).value_or(max_wait));
 }
 
-bool Connection::has_long_waited() {
-  return phase_ == Phase::handling && std::exchange(waited_, true);
+bool Connection::check_long_running() {
+  return phase_ == Phase::handling && std::exchange(seen_by_sweep_, true);
 }
 
 void Connection::move_to(ConnectionManager& manager, asio::io_context& context) {
-  all_ = &manager;
+  manager_ = &manager;
   transport_.move_to(context);
   if (!transport_.socket().is_open()) aborted_ = true;
-  begin(Phase::handling, {});
+  enter_phase(Phase::handling, {});
 }
 
 Task<> Connection::run() {
-  if ((trusted_ || transport_.encrypted()) && !co_await receive_proxy_header()) co_return;
-  if (transport_.encrypted() && !co_await run_handshake()) co_return;
+  if ((trusted_ || transport_.is_tls()) && !co_await receive_proxy_header()) co_return;
+  if (transport_.is_tls() && !co_await run_handshake()) co_return;
   if (transport_.needs_tls()) {
-    refuse({400, errors::PortSpeaksHttps{}});
-    answer_refusal();
-    if (!unfinished_) co_await linger();
+    reject({400, errors::PortSpeaksHttps{}});
+    send_rejection();
+    if (!pending_response_) co_await linger();
     co_return;
   }
   co_await resume();
 }
 
 Task<> Connection::resume() {
-  Mono now = all_->now();
-  while ((open_ || request_) && !aborted_) {
-    Received received = Received::request;
+  SteadyTime now = manager_->now();
+  while ((keep_alive_ || request_) && !aborted_) {
+    ReceiveResult received = ReceiveResult::request;
     if (!request_) {
-      moved_ = false;
-      begin(Phase::idle, now);
-      received = first_look();
+      offloaded_ = false;
+      enter_phase(Phase::idle, now);
+      received = start_receive();
     }
-    while (received == Received::more) {
+    while (received == ReceiveResult::need_more) {
       if (!reserve_header_memory()) {
-        received = refuse({503, errors::NoMemoryForRequests{}});
+        received = reject({503, errors::NoMemoryForRequests{}});
         break;
       }
-      co_await wait();
-      if (phase_ == Phase::body && !error_ && !all_->turns_of_changes().try_take())
-        co_await all_->turns_of_changes().take();
-      received = error_ ? interrupted() : receive();
+      co_await wait_for_socket();
+      if (phase_ == Phase::body && !error_ && !manager_->write_limiter().try_acquire())
+        co_await manager_->write_limiter().acquire();
+      received = error_ ? handle_wait_error() : receive();
     }
-    if (received == Received::closed) co_return;
+    if (received == ReceiveResult::closed) co_return;
 
-    const bool had_moved = moved_;
-    if (received == Received::refused) {
-      answer_refusal();
+    const bool was_offloaded = offloaded_;
+    if (received == ReceiveResult::rejected) {
+      send_rejection();
     } else if (const Handler* handler = route()) {
-      if (request_->method == Method::put && !moved_ && !all_->turns_of_changes().try_take()) {
-        co_await all_->turns_of_changes().take();
+      if (request_->method == Method::put && !offloaded_ && !manager_->write_limiter().try_acquire()) {
+        co_await manager_->write_limiter().acquire();
         if (aborted_) co_return;
       }
       try {
         Response response = co_await (*handler)(*request_);
-        if (!had_moved && request_->is_deferred()) {
-          moved_ = true;
+        if (!was_offloaded && request_->is_deferred()) {
+          offloaded_ = true;
           co_return;
         }
-        if (needs_guard(*request_, response)) {
-          co_await all_->options().guard_secrets(*request_, response);
-        } else if (all_->options().compress && is_compressible(response)) {
+        if (needs_secret_guard(*request_, response)) {
+          co_await manager_->options().guard_secrets(*request_, response);
+        } else if (manager_->options().compress && is_compressible(response)) {
           response.header("Vary", "Accept-Encoding");
-          if (request_->coding != Coding::identity) co_await all_->compress(*request_, response);
+          if (request_->preferred_encoding != ContentEncoding::identity) co_await manager_->compress(*request_, response);
         }
-        answer(std::move(response));
+        respond(std::move(response));
       } catch (const std::exception& e) {
-        answer_fault(e.what());
+        respond_internal_error(e.what());
       }
-    } else if (moved_ != had_moved) {
+    } else if (offloaded_ != was_offloaded) {
       co_return;
     }
-    if (unfinished_) co_await finish_answer();
+    if (pending_response_) co_await finish_response();
     if (aborted_) co_return;
-    now = conclude();
+    now = complete_request();
     if (is_in_background()) co_return;
     // Otherwise a client that pipelines cheap requests could monopolise the thread.
-    if (++answered_ >= kMaxAnswers) {
-      answered_ = 0;
+    if (++consecutive_responses_ >= kMaxConsecutiveResponses) {
+      consecutive_responses_ = 0;
       co_await asio::post(transport_.socket().get_executor(), asio::use_awaitable);
     }
   }
@@ -207,18 +207,18 @@ Task<> Connection::resume() {
 
 // Runs before anything else, also before TLS. Reads exactly the header from the socket.
 Task<bool> Connection::receive_proxy_header() {
-  if (all_->stopping()) co_return false;
-  begin(transport_.encrypted() ? Phase::handshake : Phase::idle);
+  if (manager_->is_stopping()) co_return false;
+  enter_phase(transport_.is_tls() ? Phase::handshake : Phase::idle);
   want_ = Transport::Status::want_read;
   for (ProxyHeaderReader reader;;) {
-    co_await wait();
+    co_await wait_for_socket();
     if (error_) co_return false;
-    const std::optional<ProxyHeader> header = reader.read(descriptor(), trusted_);
-    if (reader.closed()) co_return false;
+    const std::optional<ProxyHeader> header = reader.read(fd(), trusted_);
+    if (reader.is_closed()) co_return false;
     if (!header) continue;
     if (header->kind != ProxyHeader::Kind::none && !trusted_) {
-      // Without TLS the client also gets an error: refuse_beginning().
-      all_->log_untrusted_proxy(remote_address_);
+      // Without TLS the client also gets an error: reject_request_line().
+      manager_->log_untrusted_proxy(remote_address_);
       co_return false;
     }
     if (header->kind == ProxyHeader::Kind::malformed) {
@@ -228,35 +228,35 @@ Task<bool> Connection::receive_proxy_header() {
     if (header->kind == ProxyHeader::Kind::partial) continue;
     if (header->kind == ProxyHeader::Kind::none) {
       // The first bytes looked like such a header, but were not.
-      if (!reader.taken().empty() && transport_.encrypted()) co_return false;
-      pending_ = reader.taken();
-    } else if (!header->client.empty()) {
-      remote_address_ = header->client;
+      if (!reader.consumed_bytes().empty() && transport_.is_tls()) co_return false;
+      pending_ = reader.consumed_bytes();
+    } else if (!header->client_ip.empty()) {
+      remote_address_ = header->client_ip;
       has_proxy_header_ = true;
-      trusted_ = all_->trusts_proxy(remote_address_);
+      trusted_ = manager_->is_trusted_proxy(remote_address_);
     }
     co_return true;
   }
 }
 
 Task<bool> Connection::run_handshake() {
-  begin(Phase::handshake);
+  enter_phase(Phase::handshake);
   for (;;) {
     const auto progress = transport_.handshake();
     if (progress.status == Transport::Status::done) co_return true;
     if (progress.status == Transport::Status::closed) co_return false;
     want_ = progress.status;
-    co_await wait();
+    co_await wait_for_socket();
     if (error_) co_return false;
   }
 }
 
 // Reports the request to metrics and the log, and frees it. Returns the current time.
-Mono Connection::conclude() {
-  const Mono now = all_->now();
-  if (const OnAnswered& on_answered = all_->options().on_answered)
-    on_answered(request_->route, request_->method, status_,
-                request_->waits() ? std::nullopt : std::optional<std::chrono::nanoseconds>(now - began_));
+SteadyTime Connection::complete_request() {
+  const SteadyTime now = manager_->now();
+  if (const ResponseCallback& on_response = manager_->options().on_response)
+    on_response(request_->route, request_->method, status_,
+                request_->is_long_polling() ? std::nullopt : std::optional<std::chrono::nanoseconds>(now - started_at_));
   if (kLog.enabled(LogLevel::debug)) {
     kLog.debug("answered",
                {{"method", to_string(request_->method)},
@@ -266,7 +266,7 @@ Mono Connection::conclude() {
                 {"address", request_->remote_address.empty() ? remote_address_ : request_->remote_address}});
   }
   request_.reset();
-  refusal_.reset();
+  rejection_.reset();
   return now;
 }
 

@@ -22,30 +22,30 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kReserved = 64;    // most connections reserved for health checks
-constexpr std::size_t kMaxAtOnce = 64;   // most idle connections closed at a time
-constexpr std::size_t kPartAtOnce = 16;  // closes 1/16 of the connections from one address
+constexpr std::size_t kMaxProbeConnections = 64;    // most connections reserved for health checks
+constexpr std::size_t kMaxEvictionBatch = 64;   // most idle connections closed at a time
+constexpr std::size_t kEvictionDivisor = 16;  // closes 1/16 of the connections from one address
 
 // Reserved connections of all servers in this process, since each needs a file descriptor.
-std::atomic<std::size_t> reserved_in_all{0};
+std::atomic<std::size_t> g_probe_connections{0};
 
 // One client usually has a whole /64 of IPv6 addresses.
-std::string network_of(const std::string& address) {
-  boost::system::error_code none;
-  const auto v6 = asio::ip::make_address_v6(address, none);
-  if (none) return address;
+std::string client_network(const std::string& address) {
+  boost::system::error_code error;
+  const auto v6 = asio::ip::make_address_v6(address, error);
+  if (error) return address;
   const auto bytes = v6.to_bytes();
   return {bytes.begin(), bytes.begin() + 8};
 }
 
 // A quarter of the shortest time limit, between 10 and 500 ms.
-std::chrono::milliseconds period_for(const Limits& limits) {
-  const auto shortest = std::min({limits.header_time, limits.body_time, limits.write_time, limits.idle_time});
-  return std::clamp<std::chrono::milliseconds>(shortest / 4, std::chrono::milliseconds(10),
+std::chrono::milliseconds sweep_interval(const Limits& limits) {
+  const auto min_timeout = std::min({limits.header_timeout, limits.body_timeout, limits.write_timeout, limits.idle_timeout});
+  return std::clamp<std::chrono::milliseconds>(min_timeout / 4, std::chrono::milliseconds(10),
                                                std::chrono::milliseconds(500));
 }
 
-void report(const std::exception_ptr& exception) {
+void log_exception(const std::exception_ptr& exception) {
   try {
     std::rethrow_exception(exception);
   } catch (const boost::system::system_error& e) {
@@ -64,10 +64,10 @@ ConnectionManager::ConnectionManager(asio::io_context& context, Server::Options 
       router_(&router),
       usage_(usage),
       clock_(clock),
-      period_(period_for(options_.limits)),
-      ended_(context, Mono::max()),
+      sweep_interval_(sweep_interval(options_.limits)),
+      drained_(context, SteadyTime::max()),
       id_prefix_(random_id().substr(18)) {
-  tick();
+  update_date();
 }
 
 ConnectionManager::~ConnectionManager() = default;
@@ -75,53 +75,53 @@ ConnectionManager::~ConnectionManager() = default;
 void ConnectionManager::add(Socket socket, std::string remote_address) {
   if (stopping_) return;
   const bool full = usage_.connections.fetch_add(1, std::memory_order_relaxed) >= usage_.max_connections;
-  const bool reserved = full && !evict(false);
-  if (reserved) {
+  const bool probe_only = full && !evict(false);
+  if (probe_only) {
     usage_.connections.fetch_sub(1, std::memory_order_relaxed);
-    const auto max = std::clamp<std::size_t>(usage_.max_connections / kPartAtOnce, 4, kReserved);
+    const auto max = std::clamp<std::size_t>(usage_.max_connections / kEvictionDivisor, 4, kMaxProbeConnections);
     // If this thread has no reserved connection to close, the new one is accepted anyway.
-    if (reserved_in_all >= max) evict(true);
-    if (reserved_in_all >= 4 * kReserved) return;
-    ++reserved_in_all;
+    if (g_probe_connections >= max) evict(true);
+    if (g_probe_connections >= 4 * kMaxProbeConnections) return;
+    ++g_probe_connections;
   }
   const auto connection =
-      connections_.emplace(connections_.end(), *this, std::move(socket), std::move(remote_address), reserved);
+      connections_.emplace(connections_.end(), *this, std::move(socket), std::move(remote_address), probe_only);
   serve(connection, connection->run());
 }
 
 // The list owns the coroutine; stop() cancels it and waits.
 void ConnectionManager::serve(std::list<Connection>::iterator connection, Task<> task) {
-  asio::co_spawn(context_, std::move(task), Ended{*this, connection});
+  asio::co_spawn(context_, std::move(task), CompletionHandler{*this, connection});
 }
 
 // A connection is removed only by the manager that accepted it, whose stop() therefore waits for it.
-void ConnectionManager::ended(std::list<Connection>::iterator connection) {
+void ConnectionManager::on_connection_done(std::list<Connection>::iterator connection) {
   // Its descriptor may be closed, and in use again.
-  const auto watched = static_cast<std::size_t>(std::exchange(connection->watched_descriptor, -1));
+  const auto watched = static_cast<std::size_t>(std::exchange(connection->watched_fd, -1));
   if (watched < watched_.size() && watched_[watched] == &*connection) watched_[watched] = nullptr;
-  if (&connection->home() != this) return send(connection, connection->home());
-  if (!connection->has_unanswered_request()) return remove(connection);
-  ++in_background_;
-  send(connection, connection->has_bounded_read() ? *for_reads_ : *background_);
+  if (&connection->owner() != this) return hand_off(connection, connection->owner());
+  if (!connection->has_pending_request()) return remove(connection);
+  ++offloaded_count_;
+  hand_off(connection, connection->has_bounded_read() ? *read_background_ : *background_);
 }
 
 // Moves the node of the list, so the connection keeps its address.
-void ConnectionManager::send(std::list<Connection>::iterator connection, ConnectionManager& to) {
-  std::list<Connection> one;
-  one.splice(one.end(), connections_, connection);
-  if (is_empty()) ended_.cancel();
-  connection->move_to(to, to.context_);
-  asio::post(to.context_, [&to, one = std::move(one)]() mutable { to.receive(std::move(one)); });
+void ConnectionManager::hand_off(std::list<Connection>::iterator connection, ConnectionManager& target) {
+  std::list<Connection> node;
+  node.splice(node.end(), connections_, connection);
+  if (is_empty()) drained_.cancel();
+  connection->move_to(target, target.context_);
+  asio::post(target.context_, [&target, node = std::move(node)]() mutable { target.adopt(std::move(node)); });
 }
 
-void ConnectionManager::receive(std::list<Connection> one) {
-  const auto connection = one.begin();
-  connections_.splice(connections_.end(), one);
-  if (&connection->home() != this) {
+void ConnectionManager::adopt(std::list<Connection> node) {
+  const auto connection = node.begin();
+  connections_.splice(connections_.end(), node);
+  if (&connection->owner() != this) {
     // After stop() nothing would enforce time limits here. The request returns, and is handled at home.
-    if (stopping_) return send(connection, connection->home());
+    if (stopping_) return hand_off(connection, connection->owner());
   } else {
-    --in_background_;
+    --offloaded_count_;
     if (aborted_ || connection->is_aborted()) return remove(connection);
   }
   serve(connection, connection->resume());
@@ -129,14 +129,14 @@ void ConnectionManager::receive(std::list<Connection> one) {
 
 Task<> ConnectionManager::compress(const Request& request, Response& response) {
   if (response.release() != nullptr && options().compress_content) return options().compress_content(request, response);
-  constexpr std::size_t kLargestQuick = 16u << 10;  // about 0.1 ms
-  if (!has_background() || response.bytes().size() <= kLargestQuick) {
-    http::compress(response, request.coding);
+  constexpr std::size_t kMaxInlineBytes = 16u << 10;  // about 0.1 ms
+  if (!has_background() || response.bytes().size() <= kMaxInlineBytes) {
+    http::compress(response, request.preferred_encoding);
     return []() -> Task<> { co_return; }();
   }
-  return run_on(for_reads_->context_.get_executor(), [&] {
+  return run_on(read_background_->context_.get_executor(), [&] {
     try {
-      http::compress(response, request.coding);
+      http::compress(response, request.preferred_encoding);
     } catch (const std::bad_alloc&) {
       return;  // it is sent as it is
     }
@@ -145,42 +145,42 @@ Task<> ConnectionManager::compress(const Request& request, Response& response) {
 
 // Closes connections that are idle or nearly so, from the address with most of them; false when there are none. Closes
 // several at once, since finding them needs a scan of all connections.
-bool ConnectionManager::evict(bool reserved) {
+bool ConnectionManager::evict(bool probe_only) {
   std::unordered_map<std::string, std::vector<Connection*>> by_network;
-  for (Connection& each : connections_) {
-    if (each.reserved() == reserved && each.eviction_priority() != Connection::kNotEvictable)
-      by_network[network_of(each.remote_address())].push_back(&each);
+  for (Connection& connection : connections_) {
+    if (connection.is_probe_only() == probe_only && connection.eviction_priority() != Connection::kNotEvictable)
+      by_network[client_network(connection.remote_address())].push_back(&connection);
   }
   if (by_network.empty()) return false;
-  auto& theirs = std::ranges::max_element(by_network, {}, [](const auto& one) { return one.second.size(); })->second;
-  const auto order = [](const Connection* one) { return std::pair(one->eviction_priority(), one->deadline()); };
-  const std::size_t count = std::clamp<std::size_t>(theirs.size() / kPartAtOnce, 1, kMaxAtOnce);
-  std::ranges::partial_sort(theirs, theirs.begin() + static_cast<std::ptrdiff_t>(count), {}, order);
+  auto& candidates = std::ranges::max_element(by_network, {}, [](const auto& entry) { return entry.second.size(); })->second;
+  const auto order = [](const Connection* connection) { return std::pair(connection->eviction_priority(), connection->deadline()); };
+  const std::size_t count = std::clamp<std::size_t>(candidates.size() / kEvictionDivisor, 1, kMaxEvictionBatch);
+  std::ranges::partial_sort(candidates, candidates.begin() + static_cast<std::ptrdiff_t>(count), {}, order);
   for (std::size_t i = 0; i < count; ++i)
-    theirs[i]->evict();
+    candidates[i]->evict();
   return true;
 }
 
 bool ConnectionManager::is_probe(std::string_view path) const {
-  return std::ranges::find(options_.probes, path) != options_.probes.end();
+  return std::ranges::find(options_.probe_paths, path) != options_.probe_paths.end();
 }
 
-void ConnectionManager::Ended::operator()(const std::exception_ptr& exception) const {
+void ConnectionManager::CompletionHandler::operator()(const std::exception_ptr& exception) const {
   if (exception) {
-    report(exception);
-    connection->give_up();
+    log_exception(exception);
+    connection->mark_aborted();
   }
-  all.ended(connection);
+  manager.on_connection_done(connection);
 }
 
 void ConnectionManager::remove(std::list<Connection>::iterator connection) {
-  if (connection->reserved()) {
-    --reserved_in_all;
+  if (connection->is_probe_only()) {
+    --g_probe_connections;
   } else {
     usage_.connections.fetch_sub(1, std::memory_order_relaxed);
   }
   connections_.erase(connection);
-  if (is_empty()) ended_.cancel();
+  if (is_empty()) drained_.cancel();
 }
 
 std::string ConnectionManager::next_request_id() {
@@ -193,13 +193,13 @@ std::string ConnectionManager::next_request_id() {
 }
 
 void ConnectionManager::log_untrusted_proxy(std::string_view address) {
-  if (!untrusted_proxy_.allows(now())) return;
+  if (!untrusted_proxy_log_limiter_.should_log(now())) return;
   kLog.warn("a connection with a PROXY protocol header was rejected: its address is not in server.trusted_proxies",
             {{"address", address}});
 }
 
 void ConnectionManager::log_ignored_client_address(std::string_view proxy) {
-  if (!ignored_address_.allows(now())) return;
+  if (!ignored_address_log_limiter_.should_log(now())) return;
   kLog.warn(
       "a proxy names its clients, but is not in server.trusted_proxies; so they all have its address for gray "
       "releases, "
@@ -207,40 +207,40 @@ void ConnectionManager::log_ignored_client_address(std::string_view proxy) {
       {{"address", proxy}});
 }
 
-void ConnectionManager::tick() {
-  date_ = http_date(std::chrono::floor<std::chrono::seconds>(clock_.wall()));
+void ConnectionManager::update_date() {
+  date_ = format_http_date(std::chrono::floor<std::chrono::seconds>(clock_.wall_time()));
 }
 
 Task<> ConnectionManager::run_sweeps() {
   asio::steady_timer timer(context_);
   for (;;) {
-    timer.expires_after(period_);
+    timer.expires_after(sweep_interval_);
     boost::system::error_code error;
     co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, error));
     if (error) co_return;
-    tick();
-    const Mono now = clock_.now();
-    for (auto at = connections_.begin(); at != connections_.end();)
-      (at++)->check_deadline(now);
+    update_date();
+    const SteadyTime now = clock_.now();
+    for (auto it = connections_.begin(); it != connections_.end();)
+      (it++)->check_deadline(now);
     abort_disconnected_clients();
   }
 }
 
 void ConnectionManager::watch_for_disconnect(Connection& connection) {
-  const int descriptor = connection.descriptor();
-  if (descriptor < 0 || connection.watched_descriptor >= 0) return;
+  const int descriptor = connection.fd();
+  if (descriptor < 0 || connection.watched_fd >= 0) return;
   const auto index = static_cast<std::size_t>(descriptor);
   if (index >= watched_.size()) watched_.resize(index + 1);
   watched_[index] = &connection;
-  connection.watched_descriptor = descriptor;
-  disconnects_.watch(descriptor);
+  connection.watched_fd = descriptor;
+  disconnect_watcher_.watch(descriptor);
 }
 
-Task<> ConnectionManager::run_disconnects() {
-  return disconnects_.run([this](int descriptor) {
+Task<> ConnectionManager::run_disconnect_watcher() {
+  return disconnect_watcher_.run([this](int descriptor) {
     Connection* const connection = watched_[static_cast<std::size_t>(descriptor)];
     if (connection == nullptr || !connection->is_waiting()) return;
-    pollfd socket{.fd = connection->descriptor(), .events = POLLRDHUP, .revents = 0};
+    pollfd socket{.fd = connection->fd(), .events = POLLRDHUP, .revents = 0};
     if (::poll(&socket, 1, 0) > 0) connection->abort();
   });
 }
@@ -248,12 +248,12 @@ Task<> ConnectionManager::run_disconnects() {
 void ConnectionManager::abort_disconnected_clients() {
   std::array<pollfd, 256> sockets;
   std::array<Connection*, 256> waiting;
-  for (auto at = connections_.begin(); at != connections_.end();) {
+  for (auto it = connections_.begin(); it != connections_.end();) {
     nfds_t count = 0;
-    for (; at != connections_.end() && count < sockets.size(); ++at) {
-      if (!at->has_long_waited()) continue;
-      sockets[count] = {.fd = at->descriptor(), .events = POLLRDHUP, .revents = 0};
-      waiting[count++] = &*at;
+    for (; it != connections_.end() && count < sockets.size(); ++it) {
+      if (!it->check_long_running()) continue;
+      sockets[count] = {.fd = it->fd(), .events = POLLRDHUP, .revents = 0};
+      waiting[count++] = &*it;
     }
     if (count == 0 || ::poll(sockets.data(), count, 0) <= 0) continue;
     for (nfds_t i = 0; i < count; ++i) {
@@ -262,23 +262,23 @@ void ConnectionManager::abort_disconnected_clients() {
   }
 }
 
-Task<> ConnectionManager::until_empty(Mono deadline) {
-  for (Mono now = clock_.now(); !is_empty() && now < deadline; now = clock_.now()) {
-    ended_.expires_after(deadline - now);
+Task<> ConnectionManager::wait_until_empty(SteadyTime deadline) {
+  for (SteadyTime now = clock_.now(); !is_empty() && now < deadline; now = clock_.now()) {
+    drained_.expires_after(deadline - now);
     boost::system::error_code ignored;
-    co_await ended_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+    co_await drained_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
   }
 }
 
-Task<> ConnectionManager::stop(Mono deadline) {
+Task<> ConnectionManager::stop(SteadyTime deadline) {
   stopping_ = true;
-  for (auto at = connections_.begin(); at != connections_.end();)
-    (at++)->close_when_idle();
-  co_await until_empty(deadline);
+  for (auto it = connections_.begin(); it != connections_.end();)
+    (it++)->close_when_idle();
+  co_await wait_until_empty(deadline);
   aborted_ = true;
-  for (auto at = connections_.begin(); at != connections_.end();)
-    (at++)->abort();
-  co_await until_empty(Mono::max());
+  for (auto it = connections_.begin(); it != connections_.end();)
+    (it++)->abort();
+  co_await wait_until_empty(SteadyTime::max());
 }
 
 }  // namespace cc::http

@@ -34,20 +34,20 @@ class ConnectionManager {
   ConnectionManager& operator=(const ConnectionManager&) = delete;
 
   // Serves an accepted connection. At the limit, an idle connection from the address with most connections is closed
-  // instead. When there is none, up to kReserved connections are accepted that answer only health checks, so that
+  // instead. When there is none, up to kMaxProbeConnections connections are accepted that answer only health checks, so that
   // monitoring does not consider the node dead; other requests get 503.
   void add(Socket socket, std::string remote_address);
 
   Task<> run_sweeps();       // runs until it is cancelled
-  Task<> run_disconnects();  // likewise
-  void use(const Router& router) { router_ = &router; }
+  Task<> run_disconnect_watcher();  // likewise
+  void set_router(const Router& router) { router_ = &router; }
   // See Server.
-  void use_background(ConnectionManager& background, ConnectionManager& for_reads) {
+  void set_background_managers(ConnectionManager& background, ConnectionManager& read_background) {
     background_ = &background;
-    for_reads_ = &for_reads;
+    read_background_ = &read_background;
   }
-  void close_after_answers() { last_answers_ = true; }
-  Task<> stop(Mono deadline);
+  void disable_keep_alive() { keep_alive_disabled_ = true; }
+  Task<> stop(SteadyTime deadline);
   std::size_t size() const { return connections_.size(); }
 
   // For connections.
@@ -56,61 +56,61 @@ class ConnectionManager {
   const Router& router() const { return *router_; }
   void watch_for_disconnect(Connection& connection);  // until it leaves this manager
   bool is_probe(std::string_view path) const;
-  bool stopping() const { return stopping_; }
-  bool trusts_proxy(std::string_view address) const { return options_.trusts_proxy && options_.trusts_proxy(address); }
+  bool is_stopping() const { return stopping_; }
+  bool is_trusted_proxy(std::string_view address) const { return options_.is_trusted_proxy && options_.is_trusted_proxy(address); }
   void log_untrusted_proxy(std::string_view address);       // logs, at a limited rate, that a proxy is not trusted
   void log_ignored_client_address(std::string_view proxy);  // likewise
-  bool last_answers() const { return last_answers_ || stopping_; }
+  bool is_keep_alive_disabled() const { return keep_alive_disabled_ || stopping_; }
   std::string_view date() const { return date_; }
   std::string next_request_id();
-  Mono now() const { return clock_.now(); }
+  SteadyTime now() const { return clock_.now(); }
   ResourceUsage& usage() { return usage_; }
   // Scratch buffers: do not use them across a wait.
   std::array<char, kReadSize>& read_buffer() { return read_buffer_; }
   std::string& head_buffer() { return head_buffer_; }
   bool has_background() const { return background_ != nullptr && !stopping_; }
-  TurnQueue& turns_of_changes() { return turns_of_changes_; }   // for their bodies and handlers: reads take no turns
+  TimeSliceLimiter& write_limiter() { return write_limiter_; }   // for their bodies and handlers: reads take no turns
   Task<> compress(const Request& request, Response& response);  // requires: is_compressible(response)
 
  private:
   // Completion handler of a connection's coroutine. It needs less memory than a lambda with bind_cancellation_slot().
-  struct Ended {
+  struct CompletionHandler {
     using cancellation_slot_type = asio::cancellation_slot;
     cancellation_slot_type get_cancellation_slot() const noexcept { return connection->signal().slot(); }
     void operator()(const std::exception_ptr& exception) const;
 
-    ConnectionManager& all;
+    ConnectionManager& manager;
     std::list<Connection>::iterator connection;
   };
 
   void serve(std::list<Connection>::iterator connection, Task<> task);
-  void ended(std::list<Connection>::iterator connection);
-  void send(std::list<Connection>::iterator connection, ConnectionManager& to);
-  void receive(std::list<Connection> one);
+  void on_connection_done(std::list<Connection>::iterator connection);
+  void hand_off(std::list<Connection>::iterator connection, ConnectionManager& target);
+  void adopt(std::list<Connection> node);
   void remove(std::list<Connection>::iterator connection);
-  bool is_empty() const { return connections_.empty() && in_background_ == 0; }
-  Task<> until_empty(Mono deadline);
-  void tick();
+  bool is_empty() const { return connections_.empty() && offloaded_count_ == 0; }
+  Task<> wait_until_empty(SteadyTime deadline);
+  void update_date();
   void abort_disconnected_clients();
-  bool evict(bool reserved);
+  bool evict(bool probe_only);
 
   asio::io_context& context_;
   Server::Options options_;
   const Router* router_;
   ResourceUsage& usage_;
   const Clock& clock_;
-  const std::chrono::milliseconds period_;
-  TurnQueue turns_of_changes_{context_, clock_, std::chrono::microseconds(300)};
+  const std::chrono::milliseconds sweep_interval_;
+  TimeSliceLimiter write_limiter_{context_, clock_, std::chrono::microseconds(300)};
   std::list<Connection> connections_;
   ConnectionManager* background_ = nullptr;
-  ConnectionManager* for_reads_ = nullptr;  // null if background_ is
-  std::size_t in_background_ = 0;           // connections of this manager that are there, or on their way
-  asio::steady_timer ended_;                // cancelled when a connection ends while stop() waits
+  ConnectionManager* read_background_ = nullptr;  // null if background_ is
+  std::size_t offloaded_count_ = 0;           // connections of this manager that are there, or on their way
+  asio::steady_timer drained_;                // cancelled when a connection ends while stop() waits
   std::string id_prefix_;
   std::uint64_t id_count_ = 0;
-  bool last_answers_ = false, stopping_ = false, aborted_ = false;
-  WarningLimit untrusted_proxy_, ignored_address_;
-  DisconnectWatcher disconnects_{context_};
+  bool keep_alive_disabled_ = false, stopping_ = false, aborted_ = false;
+  LogRateLimiter untrusted_proxy_log_limiter_, ignored_address_log_limiter_;
+  DisconnectWatcher disconnect_watcher_{context_};
   std::vector<Connection*> watched_;  // by their descriptors; null: none
   std::string date_, head_buffer_;
   std::array<char, kReadSize> read_buffer_;

@@ -15,13 +15,13 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kMuchToSend = 1u << 20;      // bytes with a time limit of their own
-constexpr std::size_t kMaxAtOneWrite = 64u << 10;  // bytes of a body; then other connections get their turn
-constexpr std::size_t kSmallAnswer = 64u << 10;
+constexpr std::size_t kWriteProgressBytes = 1u << 20;      // bytes with a time limit of their own
+constexpr std::size_t kMaxWriteBytes = 64u << 10;  // bytes of a body; then other connections get their turn
+constexpr std::size_t kSmallResponseBytes = 64u << 10;
 constexpr std::string_view kLastChunk = "0\r\n\r\n";
 
 Response error_response(unsigned status, const Error& error, std::string_view request_id) {
-  return Response::error(status, restore_error(code_of_status(status), error.reason, error.values, error.message),
+  return Response::error(status, restore_error(status_to_error_code(status), error.reason, error.values, error.message),
                          request_id);
 }
 
@@ -30,144 +30,144 @@ Response error_response(unsigned status, const Error& error, std::string_view re
 // Writes each piece as one chunk. For HTTP/1.0 it writes the bytes only, and the end of the connection ends the stream.
 class ChunkWriter final : public StreamWriter {
  public:
-  explicit ChunkWriter(Connection& connection) : connection_(connection), allowance_(connection.allowance()) {}
+  explicit ChunkWriter(Connection& connection) : connection_(connection), write_budget_(connection.make_write_budget()) {}
 
-  Task<Result<>> write(std::string piece) override {
-    if (connection_.all_->stopping()) co_return fail(errors::HttpServerStopping{});
-    if (broken_) co_return fail(errors::ClientDisconnected{});
-    if (piece.empty()) co_return Result<>{};
+  Task<Result<>> write(std::string chunk) override {
+    if (connection_.manager_->is_stopping()) co_return fail(errors::HttpServerStopping{});
+    if (failed_) co_return fail(errors::ClientDisconnected{});
+    if (chunk.empty()) co_return Result<>{};
     if (connection_.http11_) {
-      piece.insert(0, fmt::format("{:x}\r\n", piece.size()));
-      piece += "\r\n";
+      chunk.insert(0, fmt::format("{:x}\r\n", chunk.size()));
+      chunk += "\r\n";
     }
-    auto written = co_await connection_.write_all(std::move(piece), {}, allowance_);
-    connection_.begin(Connection::Phase::handling);
-    broken_ = !written;
+    auto written = co_await connection_.write_all(std::move(chunk), {}, write_budget_);
+    connection_.enter_phase(Connection::Phase::handling);
+    failed_ = !written;
     co_return written;
   }
 
-  void abort_stream() override { broken_ = true; }
-  bool broken() const { return broken_; }
+  void abort_stream() override { failed_ = true; }
+  bool has_failed() const { return failed_; }
 
  private:
   Connection& connection_;
-  Connection::Allowance allowance_;
-  bool broken_ = false;
+  Connection::WriteBudget write_budget_;
+  bool failed_ = false;
 };
 
 const Handler* Connection::route() {
-  if (!moved_) began_ = all_->now();
+  if (!offloaded_) started_at_ = manager_->now();
   release_buffer();
-  begin(Phase::handling, began_);
-  if (all_->options().compress) request_->coding = accepted_.best();
-  const Router::Match match = all_->router().match(*request_);
+  enter_phase(Phase::handling, started_at_);
+  if (manager_->options().compress) request_->preferred_encoding = accepted_encodings_.preferred();
+  const Router::Match match = manager_->router().match(*request_);
   if (match.handler != nullptr) {
-    if (!moved_ && all_->options().on_probe && all_->is_probe(match.pattern)) all_->options().on_probe(*request_);
-    if (moved_ || !all_->has_background()) return match.handler;
-    bounded_read_ = match.cost == Cost::bounded && request_->method != Method::put;  // long polls can be POST
-    moved_ = match.cost == Cost::unbounded || request_->target.size() + request_->body.size() > Server::kSmallRequest;
-    if (moved_) return nullptr;
+    if (!offloaded_ && manager_->options().on_probe && manager_->is_probe(match.pattern)) manager_->options().on_probe(*request_);
+    if (offloaded_ || !manager_->has_background()) return match.handler;
+    bounded_read_ = match.cost == HandlerCost::bounded && request_->method != Method::put;  // long polls can be POST
+    offloaded_ = match.cost == HandlerCost::unbounded || request_->target.size() + request_->body.size() > Server::kSmallRequestBytes;
+    if (offloaded_) return nullptr;
     request_->deferral_ = Request::Deferral::possible;
     return match.handler;
   }
 
   const std::string& id = request_->request_id;
   if (match.status == 405 && request_->method == Method::options) {
-    answer(Response(204).header("Allow", match.allow));
+    respond(Response(204).header("Allow", match.allowed_methods));
   } else if (match.status == 405) {
-    answer(error_response(405, errors::MethodNotAllowed{.methods = match.allow}, id).header("Allow", match.allow));
+    respond(error_response(405, errors::MethodNotAllowed{.methods = match.allowed_methods}, id).header("Allow", match.allowed_methods));
   } else if (match.status == 400) {
-    answer(error_response(400, match.error, id));
+    respond(error_response(400, match.error, id));
   } else {
-    answer(error_response(404, errors::NoResourceAtPath{.path = request_->path()}, id));
+    respond(error_response(404, errors::NoResourceAtPath{.path = request_->path()}, id));
   }
   return nullptr;
 }
 
-void Connection::answer_fault(std::string_view reason) {
+void Connection::respond_internal_error(std::string_view reason) {
   if (aborted_) return;
   kLog.error("exception in a handler",
              {{"route", request_->route}, {"request_id", request_->request_id}, {"reason", reason}});
-  answer(error_response(500, errors::RequestFailedInternally{}, request_->request_id));
+  respond(error_response(500, errors::RequestFailedInternally{}, request_->request_id));
 }
 
-void Connection::answer_refusal() {
+void Connection::send_rejection() {
   if (!request_) request_ = std::make_unique<Request>();
-  if (request_->request_id.empty()) request_->request_id = all_->next_request_id();
+  if (request_->request_id.empty()) request_->request_id = manager_->next_request_id();
   request_->keep_alive = false;
-  began_ = all_->now();
-  answer(error_response(refusal_->status, refusal_->error, request_->request_id));
+  started_at_ = manager_->now();
+  respond(error_response(rejection_->status, rejection_->error, request_->request_id));
 }
 
 // Reserves memory for a response. Small responses count only when the client receives them slowly.
 bool Connection::reserve_response_memory(const Response& response) {
-  MemoryReservation& share = request_->answer_share;
-  if (response.stream() || (share.bytes() == 0 && response.bytes().size() <= kSmallAnswer)) return true;
-  const std::uint64_t own = response.own_bytes();
-  share.shrink(own);
-  MemoryBudget& budget = all_->usage().answers;
-  return share.grow(budget, own, budget.max_for_large());
+  MemoryReservation& reservation = request_->response_reservation;
+  if (response.stream() || (reservation.bytes() == 0 && response.bytes().size() <= kSmallResponseBytes)) return true;
+  const std::uint64_t owned = response.owned_bytes();
+  reservation.shrink_to(owned);
+  MemoryBudget& budget = manager_->usage().response_memory;
+  return reservation.try_grow_to(budget, owned, budget.large_transfer_limit());
 }
 
 // A body that was shared when the response began may now belong to this connection only: the config was replaced, or a
 // cache has dropped it.
 bool Connection::has_response_memory() {
-  if (phase_ != Phase::sending || !unfinished_) return true;
-  MemoryBudget& budget = all_->usage().answers;
-  return request_->answer_share.grow(budget, unfinished_->response.own_bytes(), budget.max);
+  if (phase_ != Phase::sending || !pending_response_) return true;
+  MemoryBudget& budget = manager_->usage().response_memory;
+  return request_->response_reservation.try_grow_to(budget, pending_response_->response.owned_bytes(), budget.max_bytes);
 }
 
-// Writes as much as the socket accepts; the rest is kept in unfinished_.
-void Connection::answer(Response response) {
+// Writes as much as the socket accepts; the rest is kept in pending_response_.
+void Connection::respond(Response response) {
   if (aborted_) return;
-  if (response.status >= 400 && all_->options().on_refusal) all_->options().on_refusal(response);
+  if (response.status >= 400 && manager_->options().on_error_response) manager_->options().on_error_response(response);
   if (!reserve_response_memory(response)) {
-    request_->answer_share.release();
+    request_->response_reservation.release();
     response = error_response(503, errors::NoMemoryForResponses{}, request_->request_id);
   }
-  const bool streams = response.stream() && request_->method != Method::head && !has_no_body(response.status);
-  open_ = request_->keep_alive && !all_->last_answers() && (http11_ || !response.stream());
+  const bool is_streaming = response.stream() && request_->method != Method::head && !has_no_body(response.status);
+  keep_alive_ = request_->keep_alive && !manager_->is_keep_alive_disabled() && (http11_ || !response.stream());
   status_ = static_cast<unsigned short>(response.status);
 
-  std::string& head = all_->head_buffer();
+  std::string& head = manager_->head_buffer();
   head.clear();
   append_head(head, response,
               {.request_id = request_->request_id,
-               .date = all_->date(),
-               .persistence = !open_    ? Persistence::close
-                              : http11_ ? Persistence::implied
-                                        : Persistence::keep_alive,
+               .date = manager_->date(),
+               .connection = !keep_alive_    ? ConnectionHeader::close
+                              : http11_ ? ConnectionHeader::omitted
+                                        : ConnectionHeader::keep_alive,
                .chunked = response.stream() && http11_ && !has_no_body(response.status),
-               .until_close = response.stream() && !http11_});
-  const bool with_body = request_->method != Method::head && !has_no_body(response.status) && !streams;
+               .close_delimited = response.stream() && !http11_});
+  const bool with_body = request_->method != Method::head && !has_no_body(response.status) && !is_streaming;
   const std::string_view body = with_body ? response.bytes() : std::string_view{};
-  const auto progress = transport_.write(head, body.substr(0, kMaxAtOneWrite));
+  const auto progress = transport_.write(head, body.substr(0, kMaxWriteBytes));
   if (progress.status == Transport::Status::closed) {
     aborted_ = true;
-  } else if (streams || progress.bytes < head.size() + body.size()) {
-    unfinished_ = std::make_unique<Unfinished>();
-    unfinished_->response = std::move(response);
-    unfinished_->head = head.substr(std::min(progress.bytes, head.size()));
+  } else if (is_streaming || progress.bytes < head.size() + body.size()) {
+    pending_response_ = std::make_unique<PendingResponse>();
+    pending_response_->response = std::move(response);
+    pending_response_->head = head.substr(std::min(progress.bytes, head.size()));
     if (with_body) {
-      unfinished_->body = unfinished_->response.bytes();
-      unfinished_->body.remove_prefix(progress.bytes - (head.size() - unfinished_->head.size()));
+      pending_response_->body = pending_response_->response.bytes();
+      pending_response_->body.remove_prefix(progress.bytes - (head.size() - pending_response_->head.size()));
     }
   }
 }
 
-Task<> Connection::finish_answer() {
-  request_->release();
-  Allowance allowed = allowance();
-  if (!co_await write_all(std::move(unfinished_->head), unfinished_->body, allowed)) {
+Task<> Connection::finish_response() {
+  request_->free_buffers();
+  WriteBudget write_budget = make_write_budget();
+  if (!co_await write_all(std::move(pending_response_->head), pending_response_->body, write_budget)) {
     aborted_ = true;
-  } else if (unfinished_->response.stream() && request_->method != Method::head) {
-    co_await send_stream(unfinished_->response);
+  } else if (pending_response_->response.stream() && request_->method != Method::head) {
+    co_await send_stream(pending_response_->response);
   }
-  unfinished_.reset();
+  pending_response_.reset();
 }
 
 Task<> Connection::send_stream(const Response& response) {
-  begin(Phase::handling);
+  enter_phase(Phase::handling);
   ChunkWriter writer(*this);
   try {
     co_await response.stream()(writer);
@@ -177,42 +177,42 @@ Task<> Connection::send_stream(const Response& response) {
     co_return;
   }
   if (aborted_) co_return;
-  Allowance allowed = allowance();
-  aborted_ = writer.broken() || (http11_ && !co_await write_all(std::string(kLastChunk), {}, allowed));
+  WriteBudget write_budget = make_write_budget();
+  aborted_ = writer.has_failed() || (http11_ && !co_await write_all(std::string(kLastChunk), {}, write_budget));
 }
 
-Connection::Allowance Connection::allowance() const {
-  return {.left = all_->limits().write_time};
+Connection::WriteBudget Connection::make_write_budget() const {
+  return {.time_remaining = manager_->limits().write_timeout};
 }
 
-Task<Result<>> Connection::write_all(std::string head, std::string_view body, Allowance& allowance) {
-  Mono began = all_->now();
-  begin(Phase::sending, began);
-  deadline_ = began + allowance.left;
-  const std::uint64_t reserved = request_->answer_share.bytes();
+Task<Result<>> Connection::write_all(std::string head, std::string_view body, WriteBudget& write_budget) {
+  SteadyTime started_at = manager_->now();
+  enter_phase(Phase::sending, started_at);
+  deadline_ = started_at + write_budget.time_remaining;
+  const std::uint64_t reserved = request_->response_reservation.bytes();
   std::string_view first = head;
   for (;;) {
-    const auto progress = transport_.write(first, body.substr(0, kMaxAtOneWrite));
-    const std::size_t of_first = std::min(progress.bytes, first.size());
-    first.remove_prefix(of_first);
-    body.remove_prefix(progress.bytes - of_first);
-    allowance.moved += progress.bytes;
-    if (allowance.moved >= kMuchToSend) {
-      allowance = this->allowance();
-      began = all_->now();
-      deadline_ = began + allowance.left;
+    const auto progress = transport_.write(first, body.substr(0, kMaxWriteBytes));
+    const std::size_t head_bytes = std::min(progress.bytes, first.size());
+    first.remove_prefix(head_bytes);
+    body.remove_prefix(progress.bytes - head_bytes);
+    write_budget.bytes_written += progress.bytes;
+    if (write_budget.bytes_written >= kWriteProgressBytes) {
+      write_budget = this->make_write_budget();
+      started_at = manager_->now();
+      deadline_ = started_at + write_budget.time_remaining;
     }
     if (progress.status == Transport::Status::done && body.empty()) {
-      allowance.left -= all_->now() - began;
-      request_->answer_share.shrink(reserved);
+      write_budget.time_remaining -= manager_->now() - started_at;
+      request_->response_reservation.shrink_to(reserved);
       co_return Result<>{};
     }
     if (progress.status == Transport::Status::closed) co_return fail(errors::ClientDisconnected{});
-    MemoryBudget& budget = all_->usage().answers;
-    const std::uint64_t held = head.capacity() + (body.empty() ? 0 : unfinished_->response.own_bytes());
-    if (!request_->answer_share.grow(budget, held, budget.max)) co_return fail(errors::NoMemoryForResponses{});
+    MemoryBudget& budget = manager_->usage().response_memory;
+    const std::uint64_t held = head.capacity() + (body.empty() ? 0 : pending_response_->response.owned_bytes());
+    if (!request_->response_reservation.try_grow_to(budget, held, budget.max_bytes)) co_return fail(errors::NoMemoryForResponses{});
     want_ = progress.status == Transport::Status::done ? Transport::Status::want_write : progress.status;
-    co_await wait();
+    co_await wait_for_socket();
     if (error_) {
       co_return expired_ ? fail(errors::ClientReceivesTooSlowly{}) : fail(errors::ClientDisconnected{});
     }

@@ -25,7 +25,7 @@ void DisconnectWatcher::watch(int socket) {
   if (epoll_.is_open()) ::epoll_ctl(epoll_.native_handle(), EPOLL_CTL_ADD, socket, &event);
 }
 
-Task<> DisconnectWatcher::run(std::function<void(int socket)> disconnected) {
+Task<> DisconnectWatcher::run(std::function<void(int socket)> on_disconnect) {
   std::array<epoll_event, 64> events{};
   while (epoll_.is_open()) {
     boost::system::error_code error;
@@ -35,7 +35,7 @@ Task<> DisconnectWatcher::run(std::function<void(int socket)> disconnected) {
     for (int count = 1; count > 0;) {
       count = ::epoll_wait(epoll_.native_handle(), events.data(), static_cast<int>(events.size()), 0);
       for (int i = 0; i < count; ++i)
-        disconnected(events[static_cast<std::size_t>(i)].data.fd);
+        on_disconnect(events[static_cast<std::size_t>(i)].data.fd);
     }
   }
 }

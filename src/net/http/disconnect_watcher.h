@@ -18,8 +18,8 @@ class DisconnectWatcher {
 
   // The socket is reported once at most. Closing it ends the watch.
   void watch(int socket);
-  // Runs until it is cancelled. The descriptor that `disconnected` gets may belong to a newer socket by then.
-  Task<> run(std::function<void(int socket)> disconnected);
+  // Runs until it is cancelled. The descriptor that `on_disconnect` gets may belong to a newer socket by then.
+  Task<> run(std::function<void(int socket)> on_disconnect);
 
  private:
   asio::posix::stream_descriptor epoll_;

@@ -16,36 +16,36 @@ using ::testing::HasSubstr;
 
 struct HttpLimits : ServerTest {
   HttpLimits() {
-    options.limits.header = 4096;
-    options.limits.body = 10'000;
-    add(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
-    add(Method::put, "/echo", [](Request& request) { return Response::text(200, request.body); });
-    add(Method::get, "/large", [](Request&) { return Response::text(200, std::string(64u << 20, 'x')); });
+    options.limits.max_header_bytes = 4096;
+    options.limits.max_body_bytes = 10'000;
+    add_route(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
+    add_route(Method::put, "/echo", [](Request& request) { return Response::text(200, request.body); });
+    add_route(Method::get, "/large", [](Request&) { return Response::text(200, std::string(64u << 20, 'x')); });
   }
 
   // The status of the response to `bytes`; the server must then close the connection.
-  unsigned refusal(std::string_view bytes, bool late = false) {
+  unsigned rejection(std::string_view bytes, bool late = false) {
     RawClient client(port());
     client.send(bytes);
-    if (late) pass_time_until_answered(client);
-    const Answer answer = client.answer();
-    EXPECT_EQ(answer.header("Connection"), "close") << bytes.substr(0, 200);
-    EXPECT_EQ(answer.header("Content-Type"), "application/json") << bytes.substr(0, 200);
-    EXPECT_FALSE(answer.header("X-Request-Id").empty());
-    EXPECT_FALSE(answer.has("Retry-After")) << "a client that sent it again would be refused again";
-    EXPECT_TRUE(client.closed_without_more()) << bytes.substr(0, 200);
-    return answer.status;
+    if (late) advance_until_readable(client);
+    const RawResponse response = client.read_response();
+    EXPECT_EQ(response.header("Connection"), "close") << bytes.substr(0, 200);
+    EXPECT_EQ(response.header("Content-Type"), "application/json") << bytes.substr(0, 200);
+    EXPECT_FALSE(response.header("X-Request-Id").empty());
+    EXPECT_FALSE(response.has_header("Retry-After")) << "a client that sent it again would be refused again";
+    EXPECT_TRUE(client.is_at_eof()) << bytes.substr(0, 200);
+    return response.status;
   }
 };
 
 TEST_F(HttpLimits, RejectsLargeHeaders) {
   start();
-  EXPECT_EQ(refusal("GET /hello HTTP/1.1\r\nHost: a\r\nX-Large: " + std::string(5000, 'x') + "\r\n\r\n"), 431U);
-  EXPECT_EQ(refusal("GET /hello HTTP/1.1\r\nHost: a\r\nX-Large: " + std::string(5000, 'x')), 431U);
+  EXPECT_EQ(rejection("GET /hello HTTP/1.1\r\nHost: a\r\nX-Large: " + std::string(5000, 'x') + "\r\n\r\n"), 431U);
+  EXPECT_EQ(rejection("GET /hello HTTP/1.1\r\nHost: a\r\nX-Large: " + std::string(5000, 'x')), 431U);
   std::string many = "GET /hello HTTP/1.1\r\nHost: a\r\n";
   for (int i = 0; i < 101; ++i)
     many += fmt::format("A{}: b\r\n", i);
-  EXPECT_EQ(refusal(many + "\r\n"), 431U);
+  EXPECT_EQ(rejection(many + "\r\n"), 431U);
 }
 
 TEST_F(HttpLimits, AcceptsHeadersUpToTheLimit) {
@@ -54,25 +54,25 @@ TEST_F(HttpLimits, AcceptsHeadersUpToTheLimit) {
   std::string request = "GET /hello HTTP/1.1\r\nHost: a\r\nX-Large: ";
   request += std::string(4096 - request.size() - 4, 'x') + "\r\n\r\n";
   ASSERT_EQ(request.size(), 4096U);
-  EXPECT_EQ(client.ask(request).status, 200U);
+  EXPECT_EQ(client.round_trip(request).status, 200U);
   std::string many = "GET /hello HTTP/1.1\r\nHost: a\r\n";
   for (int i = 0; i < 99; ++i)
     many += fmt::format("A{}: b\r\n", i);
-  EXPECT_EQ(client.ask(many + "\r\n").status, 200U);
+  EXPECT_EQ(client.round_trip(many + "\r\n").status, 200U);
 }
 
 TEST_F(HttpLimits, RejectsLongTargets) {
   start();
-  EXPECT_EQ(refusal("GET /" + std::string(3000, 'x') + " HTTP/1.1\r\nHost: a\r\n\r\n"), 414U);
-  EXPECT_EQ(refusal("GET /" + std::string(9000, 'x')), 414U);
+  EXPECT_EQ(rejection("GET /" + std::string(3000, 'x') + " HTTP/1.1\r\nHost: a\r\n\r\n"), 414U);
+  EXPECT_EQ(rejection("GET /" + std::string(9000, 'x')), 414U);
 }
 
 TEST_F(HttpLimits, RejectsLargeBodiesBeforeTheyAreSent) {
   start();
-  EXPECT_EQ(refusal("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 10001\r\n\r\n"), 413U);
-  EXPECT_EQ(refusal("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 18446744073709551615\r\n\r\n"), 413U);
-  EXPECT_EQ(refusal("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2711\r\n"), 413U);
-  EXPECT_EQ(refusal("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2710\r\n" +
+  EXPECT_EQ(rejection("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 10001\r\n\r\n"), 413U);
+  EXPECT_EQ(rejection("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 18446744073709551615\r\n\r\n"), 413U);
+  EXPECT_EQ(rejection("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2711\r\n"), 413U);
+  EXPECT_EQ(rejection("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2710\r\n" +
                     std::string(10'000, 'x') + "\r\n1\r\n"),
             413U);
 }
@@ -81,9 +81,9 @@ TEST_F(HttpLimits, AcceptsBodiesUpToTheLimit) {
   start();
   RawClient client(port());
   const std::string body(10'000, 'x');
-  EXPECT_EQ(client.ask("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 10000\r\n\r\n" + body).body, body);
+  EXPECT_EQ(client.round_trip("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 10000\r\n\r\n" + body).body, body);
   EXPECT_EQ(
-      client.ask("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2710\r\n" + body + "\r\n0\r\n\r\n")
+      client.round_trip("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2710\r\n" + body + "\r\n0\r\n\r\n")
           .body,
       body);
 }
@@ -93,7 +93,7 @@ TEST_F(HttpLimits, DeliversTheErrorToAClientThatSendsItsWholeLargeBody) {
   RawClient client(port());
   client.send("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000\r\n\r\n");
   client.send(std::string(1'000'000, 'x'));
-  EXPECT_EQ(client.answer().status, 413U);
+  EXPECT_EQ(client.read_response().status, 413U);
 }
 
 TEST_F(HttpLimits, RejectsBodiesWithTwoLengths) {
@@ -119,7 +119,7 @@ TEST_F(HttpLimits, RejectsBodiesWithTwoLengths) {
            "Transfer-Encoding:\r\n chunked\r\n",
            "Content-Length: 5\r\n\tTransfer-Encoding: chunked\r\n",
        }) {
-    EXPECT_EQ(refusal(start_line + fields + "\r\n" + smuggled), 400U) << fields;
+    EXPECT_EQ(rejection(start_line + fields + "\r\n" + smuggled), 400U) << fields;
   }
   for (const char* fields : {
            "Transfer-Encoding: gzip, chunked\r\n",
@@ -129,9 +129,9 @@ TEST_F(HttpLimits, RejectsBodiesWithTwoLengths) {
            "Transfer-Encoding: chunked, chunked\r\n",
            "Transfer-Encoding: \"chunked\"\r\n",
        }) {
-    EXPECT_THAT(refusal(start_line + fields + "\r\n" + smuggled), AnyOf(400U, 501U)) << fields;
+    EXPECT_THAT(rejection(start_line + fields + "\r\n" + smuggled), AnyOf(400U, 501U)) << fields;
   }
-  EXPECT_EQ(refusal("PUT /echo HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n" + smuggled), 400U);
+  EXPECT_EQ(rejection("PUT /echo HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n" + smuggled), 400U);
 }
 
 TEST_F(HttpLimits, RejectsInvalidChunks) {
@@ -150,9 +150,9 @@ TEST_F(HttpLimits, RejectsInvalidChunks) {
            "5;a=\"\r\n\"\r\nhello\r\n0\r\n\r\n",
            "0\r\nTrailer\r\n\r\n",
        }) {
-    EXPECT_THAT(refusal(head + chunks), AnyOf(400U, 413U)) << chunks;
+    EXPECT_THAT(rejection(head + chunks), AnyOf(400U, 413U)) << chunks;
   }
-  EXPECT_EQ(refusal(head + "5;" + std::string(30'000, 'x')), 431U);
+  EXPECT_EQ(rejection(head + "5;" + std::string(30'000, 'x')), 431U);
 }
 
 TEST_F(HttpLimits, RejectsOtherProtocols) {
@@ -180,132 +180,132 @@ TEST_F(HttpLimits, RejectsOtherProtocols) {
            "GET /hello HTTP/1.1\r\n Host: a\r\n\r\n"s,
            "GET /hello HTTP/1.1\r\nHost: a\r\nConnection: ,=\r\n\r\n"s,
        }) {
-    EXPECT_EQ(refusal(bytes), 400U) << ::testing::PrintToString(bytes);
+    EXPECT_EQ(rejection(bytes), 400U) << ::testing::PrintToString(bytes);
   }
-  EXPECT_THAT(refusal("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), AnyOf(400U, 505U));
-  EXPECT_THAT(refusal("GET /hello HTTP/1.2\r\nHost: a\r\n\r\n"), AnyOf(400U, 505U));
-  EXPECT_THAT(refusal("GET /hello HTTP/x\r\nHost: a\r\n\r\n"), AnyOf(400U, 505U));
+  EXPECT_THAT(rejection("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), AnyOf(400U, 505U));
+  EXPECT_THAT(rejection("GET /hello HTTP/1.2\r\nHost: a\r\n\r\n"), AnyOf(400U, 505U));
+  EXPECT_THAT(rejection("GET /hello HTTP/x\r\nHost: a\r\n\r\n"), AnyOf(400U, 505U));
 }
 
 TEST_F(HttpLimits, RequiresExactlyOneHost) {
   start();
-  EXPECT_EQ(refusal("GET /hello HTTP/1.1\r\n\r\n"), 400U);
-  EXPECT_EQ(refusal("GET /hello HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n"), 400U);
-  EXPECT_EQ(refusal("GET /hello HTTP/1.1\r\nHost: a/b\r\n\r\n"), 400U);
-  EXPECT_EQ(refusal("GET /hello HTTP/1.1\r\nHost: a, b\r\n\r\n"), 400U);
+  EXPECT_EQ(rejection("GET /hello HTTP/1.1\r\n\r\n"), 400U);
+  EXPECT_EQ(rejection("GET /hello HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n"), 400U);
+  EXPECT_EQ(rejection("GET /hello HTTP/1.1\r\nHost: a/b\r\n\r\n"), 400U);
+  EXPECT_EQ(rejection("GET /hello HTTP/1.1\r\nHost: a, b\r\n\r\n"), 400U);
   RawClient client(port());
-  EXPECT_EQ(client.ask("GET /hello HTTP/1.1\r\nHost: [::1]:8848\r\n\r\n").status, 200U);
+  EXPECT_EQ(client.round_trip("GET /hello HTTP/1.1\r\nHost: [::1]:8848\r\n\r\n").status, 200U);
 }
 
 TEST_F(HttpLimits, IgnoresEmptyLinesBeforeARequest) {
   start();
   RawClient client(port());
-  EXPECT_EQ(client.ask("\r\n\r\nGET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
+  EXPECT_EQ(client.round_trip("\r\n\r\nGET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
   client.send_byte_by_byte("\r\nGET /hello HTTP/1.1\r\nHost: a\r\n\r\n");
-  EXPECT_EQ(client.answer().status, 200U);
+  EXPECT_EQ(client.read_response().status, 200U);
 }
 
 TEST_F(HttpLimits, ReportsATimeoutWhileReceivingAHeader) {
-  options.limits.header_time = milliseconds(60);
+  options.limits.header_timeout = milliseconds(60);
   start();
-  EXPECT_EQ(refusal("GET /hello HTTP/1.1\r\nHost: a\r\nX-Slow", true), 408U);
+  EXPECT_EQ(rejection("GET /hello HTTP/1.1\r\nHost: a\r\nX-Slow", true), 408U);
 }
 
 TEST_F(HttpLimits, DoesNotExtendTheTimeoutForSlowBytes) {
-  options.limits.header_time = milliseconds(100);
-  options.limits.header = 64u << 20;  // the number of bytes received before the sweep depends on the machine
+  options.limits.header_timeout = milliseconds(100);
+  options.limits.max_header_bytes = 64u << 20;  // the number of bytes received before the sweep depends on the machine
   start();
   RawClient client(port());
   client.send("GET /hello HTTP/1.1\r\nHost: a\r\nX-Slow: ");
   wait_until([&] {
     clock.advance(milliseconds(20));
     client.send("x");
-    return client.has_more();
+    return client.is_readable();
   });
-  EXPECT_EQ(client.until("\r\n"), "HTTP/1.1 408 Request Timeout\r\n");
+  EXPECT_EQ(client.read_until("\r\n"), "HTTP/1.1 408 Request Timeout\r\n");
 }
 
 TEST_F(HttpLimits, StartsATimeoutWithItsPhaseAndNotWithTheLastSweep) {
-  options.limits.idle_time = std::chrono::seconds(2000);
-  options.limits.header_time = std::chrono::seconds(1000);
-  options.limits.body_time = milliseconds(40);
+  options.limits.idle_timeout = std::chrono::seconds(2000);
+  options.limits.header_timeout = std::chrono::seconds(1000);
+  options.limits.body_timeout = milliseconds(40);
   start();
   RawClient client(port());
-  EXPECT_EQ(client.ask("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
+  EXPECT_EQ(client.round_trip("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
   std::promise<void> release;
   asio::post(io, [&] { release.get_future().wait(); });  // blocks the thread
   client.send("GET /hello HTTP/1.1\r\n");
   clock.advance(std::chrono::seconds(1100));
   release.set_value();
-  pass(milliseconds(40));
-  EXPECT_EQ(client.ask("Host: a\r\n\r\n").status, 200U);
+  advance_and_sweep(milliseconds(40));
+  EXPECT_EQ(client.round_trip("Host: a\r\n\r\n").status, 200U);
 }
 
 TEST_F(HttpLimits, ReportsATimeoutWhileReceivingABody) {
-  options.limits.body_time = milliseconds(60);
+  options.limits.body_timeout = milliseconds(60);
   start();
-  EXPECT_EQ(refusal("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nhalf", true), 408U);
+  EXPECT_EQ(rejection("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nhalf", true), 408U);
 }
 
 TEST_F(HttpLimits, ClosesIdleConnectionsWithoutAResponse) {
-  options.limits.idle_time = milliseconds(60);
+  options.limits.idle_timeout = milliseconds(60);
   start();
   RawClient never(port()), once(port());
-  EXPECT_EQ(once.ask("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
+  EXPECT_EQ(once.round_trip("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
   for (RawClient* client : {&never, &once}) {
-    pass_time_until_answered(*client);
-    EXPECT_TRUE(client->closed_without_more());
+    advance_until_readable(*client);
+    EXPECT_TRUE(client->is_at_eof());
   }
 }
 
 TEST_F(HttpLimits, ClosesConnectionsOfClientsThatDoNotReceive) {
-  options.limits.write_time = milliseconds(60);
+  options.limits.write_timeout = milliseconds(60);
   start();
   RawClient client(port());
   client.send("GET /large HTTP/1.1\r\nHost: a\r\n\r\n");
-  client.until("\r\n\r\n");
+  client.read_until("\r\n\r\n");
   wait_until([&] {
     clock.advance(milliseconds(20));
-    return connections() == 0;
+    return connection_count() == 0;
   });
-  EXPECT_LT(client.rest().size(), 64u << 20);
+  EXPECT_LT(client.read_to_end().size(), 64u << 20);
 }
 
 TEST_F(HttpLimits, RenewsTheTimeoutForEachPartOfALargeResponse) {
-  options.limits.write_time = milliseconds(160);
-  options.limits.body_time = milliseconds(40);
+  options.limits.write_timeout = milliseconds(160);
+  options.limits.body_timeout = milliseconds(40);
   start();
   RawClient client(port());
   client.send("GET /large HTTP/1.1\r\nHost: a\r\n\r\n");
-  client.until("\r\n\r\n");
+  client.read_until("\r\n\r\n");
   for (int i = 0; i < 16; ++i) {
-    EXPECT_EQ(client.bytes(4u << 20).size(), 4u << 20);
-    connections();  // the kernel has accepted connections for the free places
-    pass(milliseconds(40));
+    EXPECT_EQ(client.read_bytes(4u << 20).size(), 4u << 20);
+    connection_count();  // the kernel has accepted connections for the free places
+    advance_and_sweep(milliseconds(40));
   }
-  EXPECT_EQ(client.ask("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").body, "hello");
+  EXPECT_EQ(client.round_trip("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").body, "hello");
 }
 
 TEST_F(HttpLimits, LimitsTheMemoryOfAllBodies) {
-  options.limits.body = 1u << 20;
-  usage.bodies.max = 100'000;
+  options.limits.max_body_bytes = 1u << 20;
+  usage.request_memory.max_bytes = 100'000;
   start();
   const auto put = [](std::size_t size, std::size_t sent) {
     return fmt::format("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: {}\r\n\r\n{}", size, std::string(sent, 'x'));
   };
   RawClient first(port());
   first.send(put(70'000, 60'000));
-  wait_until([&] { return usage.bodies.used == 60'000; });
+  wait_until([&] { return usage.request_memory.used_bytes == 60'000; });
   RawClient second(port());
-  const Answer refused = second.ask(put(20'000, 20'000));
+  const RawResponse refused = second.round_trip(put(20'000, 20'000));
   EXPECT_EQ(refused.status, 503U);
   EXPECT_EQ(refused.header("Retry-After"), "1");
   RawClient small(port());
-  EXPECT_EQ(small.ask(put(16'000, 16'000)).status, 200U) << "a part is for small ones";
-  EXPECT_EQ(first.ask(std::string(10'000, 'x')).body, std::string(70'000, 'x')) << "who came first is unharmed";
-  wait_until([&] { return usage.bodies.used == 0; });
-  EXPECT_EQ(small.ask(put(50'000, 50'000)).status, 200U);
-  wait_until([&] { return usage.bodies.used == 0; });
+  EXPECT_EQ(small.round_trip(put(16'000, 16'000)).status, 200U) << "a part is for small ones";
+  EXPECT_EQ(first.round_trip(std::string(10'000, 'x')).body, std::string(70'000, 'x')) << "who came first is unharmed";
+  wait_until([&] { return usage.request_memory.used_bytes == 0; });
+  EXPECT_EQ(small.round_trip(put(50'000, 50'000)).status, 200U);
+  wait_until([&] { return usage.request_memory.used_bytes == 0; });
 }
 
 TEST_F(HttpLimits, FreesTheMemoryOfAnInterruptedBody) {
@@ -313,37 +313,37 @@ TEST_F(HttpLimits, FreesTheMemoryOfAnInterruptedBody) {
   {
     RawClient client(port());
     client.send("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nhalf");
-    wait_until([&] { return usage.bodies.used == 4; });
+    wait_until([&] { return usage.request_memory.used_bytes == 4; });
   }
-  wait_until([&] { return usage.bodies.used == 0; });
+  wait_until([&] { return usage.request_memory.used_bytes == 0; });
 }
 
 TEST_F(HttpLimits, ChecksPermissionBeforeAcceptingALargeBody) {
-  options.limits.body = 1u << 20;
-  std::atomic<int> asked = 0;
-  options.admit = [&](const Request& request) -> Result<> {
-    ++asked;
+  options.limits.max_body_bytes = 1u << 20;
+  std::atomic<int> calls = 0;
+  options.admit_large_body = [&](const Request& request) -> Result<> {
+    ++calls;
     if (request.header("Authorization") == "known") return {};
     return fail(Code::unauthenticated, "who are you?");
   };
   start();
-  constexpr auto kSmall = Server::kSmallBody;
+  constexpr auto kSmall = Server::kSmallBodyBytes;
   const std::string head = "PUT /echo HTTP/1.1\r\nHost: a\r\n";
   const std::string chunks = "Transfer-Encoding: chunked\r\n\r\n";
   const std::string large(100'000, 'x');
   RawClient client(port());
-  EXPECT_EQ(client.ask(fmt::format("{}Content-Length: {}\r\n\r\n{}", head, kSmall, std::string(kSmall, 'x'))).status,
+  EXPECT_EQ(client.round_trip(fmt::format("{}Content-Length: {}\r\n\r\n{}", head, kSmall, std::string(kSmall, 'x'))).status,
             200U);
-  EXPECT_EQ(client.ask(head + chunks + fmt::format("{:x}\r\n{}\r\n0\r\n\r\n", kSmall, std::string(kSmall, 'x'))).status,
+  EXPECT_EQ(client.round_trip(head + chunks + fmt::format("{:x}\r\n{}\r\n0\r\n\r\n", kSmall, std::string(kSmall, 'x'))).status,
             200U);
-  EXPECT_EQ(asked, 0);
-  EXPECT_EQ(client.ask(head + "Authorization: known\r\nContent-Length: 100000\r\n\r\n" + large).body, large);
-  EXPECT_EQ(client.ask(head + "Authorization: known\r\n" + chunks + "186a0\r\n" + large + "\r\n0\r\n\r\n").body, large);
-  EXPECT_EQ(asked, 2) << "once for each request";
+  EXPECT_EQ(calls, 0);
+  EXPECT_EQ(client.round_trip(head + "Authorization: known\r\nContent-Length: 100000\r\n\r\n" + large).body, large);
+  EXPECT_EQ(client.round_trip(head + "Authorization: known\r\n" + chunks + "186a0\r\n" + large + "\r\n0\r\n\r\n").body, large);
+  EXPECT_EQ(calls, 2) << "once for each request";
 
-  EXPECT_EQ(refusal(head + "Content-Length: 16385\r\n\r\n"), 401U) << "before any of it came";
-  EXPECT_EQ(refusal(head + "Expect: 100-continue\r\nContent-Length: 16385\r\n\r\n"), 401U);
-  EXPECT_EQ(refusal(head + chunks + "186a0\r\n" + large), 401U);
+  EXPECT_EQ(rejection(head + "Content-Length: 16385\r\n\r\n"), 401U) << "before any of it came";
+  EXPECT_EQ(rejection(head + "Expect: 100-continue\r\nContent-Length: 16385\r\n\r\n"), 401U);
+  EXPECT_EQ(rejection(head + chunks + "186a0\r\n" + large), 401U);
 }
 
 TEST_F(HttpLimits, HandlesClientsThatDisconnectAtAnyByte) {
@@ -358,7 +358,7 @@ TEST_F(HttpLimits, HandlesClientsThatDisconnectAtAnyByte) {
   }
   {
     RawClient client(port());  // accepted after all the others
-    EXPECT_EQ(client.ask("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
+    EXPECT_EQ(client.round_trip("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
   }
   wait_for_connections(0);
 }

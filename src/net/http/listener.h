@@ -26,7 +26,7 @@ namespace cc::http {
 
 class Listener {
  public:
-  using OnAccepted = std::function<void(Socket socket, std::string remote_address)>;
+  using AcceptCallback = std::function<void(Socket socket, std::string remote_address)>;
 
   // Queued connections count in `usage`.
   Listener(asio::io_context& context, ResourceUsage& usage, const Clock& clock)
@@ -35,19 +35,19 @@ class Listener {
   Listener(const Listener&) = delete;
   Listener& operator=(const Listener&) = delete;
 
-  // unavailable when the port is in use. `port_setting`: the setting that an error message names.
-  Result<> open(const std::string& host, std::uint16_t port, std::string_view port_setting);
+  // unavailable when the port is in use. `port_setting_name`: the setting that an error message names.
+  Result<> open(const std::string& host, std::uint16_t port, std::string_view port_setting_name);
   std::uint16_t port() const { return port_; }
-  Task<> accept(OnAccepted on_accepted);  // runs until close() or cancellation
+  Task<> run_accept_loop(AcceptCallback on_accepted);  // runs until close() or cancellation
   void close();                           // also closes the queued connections
 
  private:
-  struct Queued {
+  struct PendingConnection {
     Socket socket;
     std::string remote_address;
   };
-  void empty_backlog();
-  Task<> hand_over_queue(const OnAccepted& on_accepted);
+  void drain_backlog();
+  Task<> dispatch_pending(const AcceptCallback& on_accepted);
 
   asio::io_context& io_;
   ResourceUsage& usage_;
@@ -55,7 +55,7 @@ class Listener {
   asio::basic_socket_acceptor<asio::ip::tcp, asio::io_context::executor_type> acceptor_;
   std::optional<asio::ip::tcp::endpoint> endpoint_;  // set while it listens
   std::uint16_t port_ = 0;
-  std::deque<Queued> queue_;
+  std::deque<PendingConnection> queue_;
 };
 
 }  // namespace cc::http

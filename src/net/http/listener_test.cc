@@ -16,7 +16,7 @@ class ListenerTest : public testing::Test {
     EXPECT_TRUE(listener.open("127.0.0.1", 0, "server.port"));
     for (std::size_t i = 0; i < kClients; ++i)
       clients.emplace_back(io).connect({asio::ip::address_v4::loopback(), listener.port()});
-    tasks.spawn("accept", listener.accept(
+    tasks.spawn("accept", listener.run_accept_loop(
                               [this](Socket socket, const std::string&) { handed_over.push_back(std::move(socket)); }));
   }
   ~ListenerTest() override {

@@ -9,11 +9,11 @@ namespace cc::http {
 
 // A memory budget in bytes.
 struct MemoryBudget {
-  std::atomic<std::uint64_t> used{0};
-  std::uint64_t max = 256u << 20;
+  std::atomic<std::uint64_t> used_bytes{0};
+  std::uint64_t max_bytes = 256u << 20;
 
   // The rest is reserved for small requests, so that a few large and slow ones do not block them.
-  std::uint64_t max_for_large() const { return max / 4 * 3; }
+  std::uint64_t large_transfer_limit() const { return max_bytes / 4 * 3; }
 };
 
 // The part of a budget that a request uses; its destructor returns it.
@@ -31,24 +31,24 @@ class MemoryReservation {
 
   std::uint64_t bytes() const { return bytes_; }
 
-  // Returns false, without a change, when more than `max` would be in use.
-  bool grow(MemoryBudget& budget, std::uint64_t bytes, std::uint64_t max) {
+  // Returns false, without a change, when more than `max_bytes` would be in use.
+  bool try_grow_to(MemoryBudget& budget, std::uint64_t bytes, std::uint64_t max_bytes) {
     if (bytes <= bytes_) return true;
-    const std::uint64_t more = bytes - bytes_;
-    if (budget.used.fetch_add(more, std::memory_order_relaxed) + more > max) {
-      budget.used.fetch_sub(more, std::memory_order_relaxed);
+    const std::uint64_t extra = bytes - bytes_;
+    if (budget.used_bytes.fetch_add(extra, std::memory_order_relaxed) + extra > max_bytes) {
+      budget.used_bytes.fetch_sub(extra, std::memory_order_relaxed);
       return false;
     }
     budget_ = &budget;
     bytes_ = bytes;
     return true;
   }
-  void shrink(std::uint64_t bytes) {
+  void shrink_to(std::uint64_t bytes) {
     if (bytes >= bytes_) return;
-    budget_->used.fetch_sub(bytes_ - bytes, std::memory_order_relaxed);
+    budget_->used_bytes.fetch_sub(bytes_ - bytes, std::memory_order_relaxed);
     bytes_ = bytes;
   }
-  void release() { shrink(0); }
+  void release() { shrink_to(0); }
 
  private:
   MemoryBudget* budget_ = nullptr;  // set while bytes_ > 0
@@ -58,8 +58,8 @@ class MemoryReservation {
 struct ResourceUsage {
   std::atomic<std::uint64_t> connections{0};
   std::uint64_t max_connections = 100'000;  // at the limit, see ConnectionManager::add()
-  MemoryBudget bodies;                      // request bodies; beyond it, requests get 503
-  MemoryBudget answers;  // response bodies that are not shared, until they are sent; beyond it, requests get 503
+  MemoryBudget request_memory;                      // request bodies; beyond it, requests get 503
+  MemoryBudget response_memory;  // response bodies that are not shared, until they are sent; beyond it, requests get 503
 };
 
 }  // namespace cc::http

@@ -9,14 +9,14 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kMethods = 7;
+constexpr std::size_t kMethodCount = 7;
 constexpr std::size_t kMaxCaptures = 8;
 
 // The handlers of one path by method.
 struct Endpoint {
-  std::array<Handler, kMethods> handlers;
-  std::array<std::string, kMethods> patterns;
-  std::array<Cost, kMethods> costs{};
+  std::array<Handler, kMethodCount> handlers;
+  std::array<std::string, kMethodCount> patterns;
+  std::array<HandlerCost, kMethodCount> costs{};
 
   bool empty() const {
     for (const Handler& handler : handlers) {
@@ -26,11 +26,11 @@ struct Endpoint {
   }
 };
 
-struct Node {
-  std::vector<std::pair<std::string, std::unique_ptr<Node>>> literals;
-  std::unique_ptr<Node> capture;   // {x}
-  std::unique_ptr<Endpoint> rest;  // {x...}
-  std::unique_ptr<Endpoint> here;
+struct RouteNode {
+  std::vector<std::pair<std::string, std::unique_ptr<RouteNode>>> literals;
+  std::unique_ptr<RouteNode> capture;   // {x}
+  std::unique_ptr<Endpoint> wildcard;  // {x...}
+  std::unique_ptr<Endpoint> exact;
 };
 
 // The encoded captures of the path being matched; point into the request's target.
@@ -40,15 +40,15 @@ struct Captures {
 };
 
 // `rest`: the path after the slash. On success `captures` are those of the endpoint.
-const Endpoint* find(const Node& node, std::string_view rest, Captures& captures) {
+const Endpoint* find_endpoint(const RouteNode& node, std::string_view rest, Captures& captures) {
   const auto slash = rest.find('/');
   const std::string_view segment = rest.substr(0, slash);
   const bool last = slash == std::string_view::npos;
   const std::size_t before = captures.count;
 
-  const auto descend = [&](const Node& child) -> const Endpoint* {
-    if (last) return child.here.get();
-    return find(child, rest.substr(slash + 1), captures);
+  const auto descend = [&](const RouteNode& child) -> const Endpoint* {
+    if (last) return child.exact.get();
+    return find_endpoint(child, rest.substr(slash + 1), captures);
   };
   for (const auto& [literal, child] : node.literals) {
     if (segment != literal) continue;
@@ -60,14 +60,14 @@ const Endpoint* find(const Node& node, std::string_view rest, Captures& captures
     if (const Endpoint* found = descend(*node.capture)) return found;
     captures.count = before;
   }
-  if (node.rest && !rest.empty()) {
+  if (node.wildcard && !rest.empty()) {
     captures.values[captures.count++] = rest;
-    return node.rest.get();
+    return node.wildcard.get();
   }
   return nullptr;
 }
 
-std::string allowed(const Endpoint& endpoint) {
+std::string format_allow_header(const Endpoint& endpoint) {
   std::string out;
   const auto add = [&out](std::string_view name) {
     if (!out.empty()) out += ", ";
@@ -84,7 +84,7 @@ std::string allowed(const Endpoint& endpoint) {
 }  // namespace
 
 struct Router::Impl {
-  Node root;
+  RouteNode root;
   std::vector<Route> routes;
 };
 
@@ -93,9 +93,9 @@ Router::~Router() = default;
 Router::Router(Router&&) noexcept = default;
 Router& Router::operator=(Router&&) noexcept = default;
 
-void Router::add(Method method, std::string pattern, Handler handler, Cost cost) {
+void Router::add(Method method, std::string pattern, Handler handler, HandlerCost cost) {
   CHECK(pattern.starts_with('/') && handler, pattern);
-  Node* node = &impl_->root;
+  RouteNode* node = &impl_->root;
   std::unique_ptr<Endpoint>* endpoint = nullptr;
   std::size_t captures = 0;
   for (const std::string_view segment : split(std::string_view(pattern).substr(1), '/')) {
@@ -103,23 +103,23 @@ void Router::add(Method method, std::string pattern, Handler handler, Cost cost)
     const bool is_capture = segment.starts_with('{') && segment.ends_with('}');
     captures += is_capture ? 1 : 0;
     if (is_capture && segment.ends_with("...}")) {
-      endpoint = &node->rest;
+      endpoint = &node->wildcard;
     } else if (is_capture) {
-      if (!node->capture) node->capture = std::make_unique<Node>();
+      if (!node->capture) node->capture = std::make_unique<RouteNode>();
       node = node->capture.get();
     } else {
-      Node* next = nullptr;
+      RouteNode* next = nullptr;
       for (const auto& [literal, child] : node->literals) {
         if (literal == segment) next = child.get();
       }
       if (next == nullptr) {
-        next = node->literals.emplace_back(std::string(segment), std::make_unique<Node>()).second.get();
+        next = node->literals.emplace_back(std::string(segment), std::make_unique<RouteNode>()).second.get();
       }
       node = next;
     }
   }
   CHECK(captures <= kMaxCaptures, pattern);
-  if (endpoint == nullptr) endpoint = &node->here;
+  if (endpoint == nullptr) endpoint = &node->exact;
   if (!*endpoint) *endpoint = std::make_unique<Endpoint>();
   const auto index = static_cast<std::size_t>(method);
   CHECK(!(*endpoint)->handlers[index], pattern);  // a route is added once
@@ -131,15 +131,15 @@ void Router::add(Method method, std::string pattern, Handler handler, Cost cost)
 
 Router::Match Router::match(Request& request) const {
   Match match;
-  const auto refuse = [&match](Error error) {
+  const auto reject = [&match](Error error) {
     match.status = 400;
     match.error = std::move(error);
     return match;
   };
-  if (find_invalid_utf8(request.target) != std::string_view::npos) return refuse(errors::RequestTargetNotUtf8{});
+  if (find_invalid_utf8(request.target) != std::string_view::npos) return reject(errors::RequestTargetNotUtf8{});
   const std::string_view path = request.path();
   Captures captures;
-  const Endpoint* endpoint = path.starts_with('/') ? find(impl_->root, path.substr(1), captures) : nullptr;
+  const Endpoint* endpoint = path.starts_with('/') ? find_endpoint(impl_->root, path.substr(1), captures) : nullptr;
   if (endpoint == nullptr || endpoint->empty()) {
     match.status = 404;
     return match;
@@ -152,25 +152,25 @@ Router::Match Router::match(Request& request) const {
       if (!pattern.empty()) match.pattern = pattern;
     }
     match.status = 405;
-    match.allow = allowed(*endpoint);
+    match.allowed_methods = format_allow_header(*endpoint);
     return match;
   }
 
   match.pattern = endpoint->patterns[index];
-  request.captures.clear();
-  request.captures.reserve(captures.count);
+  request.path_params.clear();
+  request.path_params.reserve(captures.count);
   for (std::size_t i = 0; i < captures.count; ++i) {
     const std::string_view encoded = captures.values[i];
     if (!encoded.contains('%')) {
-      request.captures.emplace_back(encoded);
+      request.path_params.emplace_back(encoded);
       continue;
     }
     auto decoded = percent_decode(encoded);
-    if (!decoded) return refuse(errors::RequestPathBadlyEncoded{});
-    if (find_invalid_utf8(*decoded) != std::string_view::npos) return refuse(errors::RequestPathNotUtf8{});
-    request.captures.push_back(*std::move(decoded));
+    if (!decoded) return reject(errors::RequestPathBadlyEncoded{});
+    if (find_invalid_utf8(*decoded) != std::string_view::npos) return reject(errors::RequestPathNotUtf8{});
+    request.path_params.push_back(*std::move(decoded));
   }
-  if (!request.query_is_utf8()) return refuse(errors::RequestQueryNotUtf8{});
+  if (!request.is_query_valid_utf8()) return reject(errors::RequestQueryNotUtf8{});
   request.route = match.pattern;
   match.handler = &endpoint->handlers[index];
   match.cost = endpoint->costs[index];

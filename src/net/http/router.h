@@ -18,8 +18,8 @@
 namespace cc::http {
 
 // Whether the time that a handler needs on its thread has a small limit, about 0.1 ms for a request of up to
-// Server::kSmallRequest. Such a handler gives larger work to workers, or calls Request::defer().
-enum class Cost : unsigned char { unbounded, bounded };
+// Server::kSmallRequestBytes. Such a handler gives larger work to workers, or calls Request::try_defer().
+enum class HandlerCost : unsigned char { unbounded, bounded };
 
 class Router {
  public:
@@ -28,14 +28,14 @@ class Router {
   Router(Router&&) noexcept;
   Router& operator=(Router&&) noexcept;
 
-  void add(Method method, std::string pattern, Handler handler, Cost cost = Cost::unbounded);
+  void add(Method method, std::string pattern, Handler handler, HandlerCost cost = HandlerCost::unbounded);
 
   struct Match {
     const Handler* handler = nullptr;  // null: see status
     std::string_view pattern;          // "" when no route matches
-    Cost cost = Cost::bounded;         // of the handler
+    HandlerCost cost = HandlerCost::bounded;         // of the handler
     unsigned status = 200;             // 404, 405 or 400
-    std::string allow;                 // of 405: "GET, HEAD, PUT"
+    std::string allowed_methods;                 // of 405: "GET, HEAD, PUT"
     Error error;                       // of 400
   };
   // Fills request.captures and request.route.

@@ -24,12 +24,12 @@ Server::~Server() = default;
 Result<std::unique_ptr<Server>> Server::listen(asio::io_context& context, Options options, const Router& router,
                                                ResourceUsage& usage, const Clock& clock) {
   auto impl = std::make_unique<Impl>(context, std::move(options), router, usage, clock);
-  const Options& wanted = impl->connections.options();
-  TRYV(impl->listener.open(wanted.host, wanted.port, wanted.port_setting));
+  const Options& listen_options = impl->connections.options();
+  TRYV(impl->listener.open(listen_options.host, listen_options.port, listen_options.port_setting_name));
   return std::unique_ptr<Server>(new Server(std::move(impl)));
 }
 
-std::unique_ptr<Server> Server::for_background(asio::io_context& context, Options options, const Router& router,
+std::unique_ptr<Server> Server::create_background(asio::io_context& context, Options options, const Router& router,
                                                ResourceUsage& usage, const Clock& clock) {
   return std::unique_ptr<Server>(new Server(std::make_unique<Impl>(context, std::move(options), router, usage, clock)));
 }
@@ -38,37 +38,37 @@ std::uint16_t Server::port() const {
   return impl_->listener.port();
 }
 
-void Server::use(const Router& router) {
-  impl_->connections.use(router);
+void Server::set_router(const Router& router) {
+  impl_->connections.set_router(router);
 }
 
-void Server::use_background(Server& background, Server& for_reads) {
-  impl_->connections.use_background(background.impl_->connections, for_reads.impl_->connections);
+void Server::set_background_servers(Server& background, Server& read_background) {
+  impl_->connections.set_background_managers(background.impl_->connections, read_background.impl_->connections);
 }
 
 void Server::start() {
   ConnectionManager& connections = impl_->connections;
   if (port() != 0) {
-    impl_->tasks.spawn("accept", impl_->listener.accept([&connections](Socket socket, std::string address) {
+    impl_->tasks.spawn("accept", impl_->listener.run_accept_loop([&connections](Socket socket, std::string address) {
       connections.add(std::move(socket), std::move(address));
     }));
   }
   impl_->tasks.spawn("sweep", impl_->connections.run_sweeps());
-  impl_->tasks.spawn("disconnects", impl_->connections.run_disconnects());
+  impl_->tasks.spawn("disconnects", impl_->connections.run_disconnect_watcher());
 }
 
-void Server::close_after_answers() {
-  impl_->connections.close_after_answers();
+void Server::disable_keep_alive() {
+  impl_->connections.disable_keep_alive();
 }
 
-Task<> Server::stop(Mono deadline) {
+Task<> Server::stop(SteadyTime deadline) {
   impl_->listener.close();
   co_await impl_->connections.stop(deadline);
   impl_->tasks.cancel();
   co_await impl_->tasks.join();
 }
 
-std::size_t Server::connections() const {
+std::size_t Server::connection_count() const {
   return impl_->connections.size();
 }
 

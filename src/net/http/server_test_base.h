@@ -30,29 +30,29 @@
 
 namespace cc::http {
 
-struct Answer {
+struct RawResponse {
   unsigned status = 0;
   std::string head, body;
 
   std::string header(const std::string& name) const {
-    const auto at = head.find("\r\n" + name + ": ");
-    if (at == std::string::npos) return "";
-    const auto start = at + name.size() + 4;
+    const auto pos = head.find("\r\n" + name + ": ");
+    if (pos == std::string::npos) return "";
+    const auto start = pos + name.size() + 4;
     return head.substr(start, head.find("\r\n", start) - start);
   }
-  bool has(const std::string& name) const { return head.contains("\r\n" + name + ": "); }
+  bool has_header(const std::string& name) const { return head.contains("\r\n" + name + ": "); }
 };
 
 // Fails the test after a time limit.
 class RawClient {
  public:
-  // `from`: an address in 127.0.0.0/8.
-  explicit RawClient(std::uint16_t port, in_addr_t from = INADDR_LOOPBACK)
+  // `source_ip`: an address in 127.0.0.0/8.
+  explicit RawClient(std::uint16_t port, in_addr_t source_ip = INADDR_LOOPBACK)
       : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
     sockaddr_in address{};
     address.sin_family = AF_INET;
-    if (from != INADDR_LOOPBACK) {
-      address.sin_addr.s_addr = htonl(from);
+    if (source_ip != INADDR_LOOPBACK) {
+      address.sin_addr.s_addr = htonl(source_ip);
       ::bind(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address);
     }
     address.sin_port = htons(port);
@@ -73,9 +73,9 @@ class RawClient {
 
   bool send(std::string_view bytes) {
     while (!bytes.empty()) {
-      const ssize_t put = ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-      if (put <= 0) return false;
-      bytes.remove_prefix(static_cast<std::size_t>(put));
+      const ssize_t written = ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+      if (written <= 0) return false;
+      bytes.remove_prefix(static_cast<std::size_t>(written));
     }
     return true;
   }
@@ -97,60 +97,60 @@ class RawClient {
   // Receives more bytes into the buffer; false if the server has closed the connection.
   bool receive() {
     char buffer[65536];
-    const ssize_t got = ::recv(socket_, buffer, sizeof buffer, 0);
-    if (got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
+    const ssize_t bytes_read = ::recv(socket_, buffer, sizeof buffer, 0);
+    if (bytes_read < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
       ADD_FAILURE() << "the server neither answered nor closed; received so far: " << received_;
     }
-    if (got <= 0) return false;
-    received_.append(buffer, static_cast<std::size_t>(got));
+    if (bytes_read <= 0) return false;
+    received_.append(buffer, static_cast<std::size_t>(bytes_read));
     return true;
   }
-  std::string until(std::string_view end) {
+  std::string read_until(std::string_view delimiter) {
     for (;;) {
-      if (const auto at = received_.find(end); at != std::string::npos) return take(at + end.size());
+      if (const auto pos = received_.find(delimiter); pos != std::string::npos) return take(pos + delimiter.size());
       if (!receive()) return take(received_.size());
     }
   }
-  std::string bytes(std::size_t count) {
+  std::string read_bytes(std::size_t count) {
     while (received_.size() < count && receive()) {
     }
     return take(std::min(count, received_.size()));
   }
   // Receives everything until the server closes the connection.
-  std::string rest() {
+  std::string read_to_end() {
     while (receive()) {
     }
     return take(received_.size());
   }
-  bool closed_without_more() { return rest().empty(); }
+  bool is_at_eof() { return read_to_end().empty(); }
   // Whether bytes, or the end of the connection, can be received now.
-  bool has_more() const {
+  bool is_readable() const {
     pollfd readable{.fd = socket_, .events = POLLIN, .revents = 0};
     return ::poll(&readable, 1, 0) != 0;
   }
 
   // Receives one response. `head_only` after HEAD.
-  Answer answer(bool head_only = false) {
-    Answer answer;
-    answer.head = until("\r\n\r\n");
-    if (!answer.head.starts_with("HTTP/1.1 ") || answer.head.size() < 12) return answer;
-    answer.status = static_cast<unsigned>(std::stoul(answer.head.substr(9, 3)));
-    if (head_only) return answer;
-    if (answer.header("Transfer-Encoding") == "chunked") {
+  RawResponse read_response(bool head_only = false) {
+    RawResponse response;
+    response.head = read_until("\r\n\r\n");
+    if (!response.head.starts_with("HTTP/1.1 ") || response.head.size() < 12) return response;
+    response.status = static_cast<unsigned>(std::stoul(response.head.substr(9, 3)));
+    if (head_only) return response;
+    if (response.header("Transfer-Encoding") == "chunked") {
       for (;;) {
-        const std::string line = until("\r\n");
-        if (line.size() < 3) return answer;
+        const std::string line = read_until("\r\n");
+        if (line.size() < 3) return response;
         const auto size = std::stoul(line, nullptr, 16);
-        answer.body += bytes(size);
-        if (until("\r\n") != "\r\n" || size == 0) return answer;
+        response.body += read_bytes(size);
+        if (read_until("\r\n") != "\r\n" || size == 0) return response;
       }
     }
-    if (answer.has("Content-Length")) answer.body = bytes(std::stoul(answer.header("Content-Length")));
-    return answer;
+    if (response.has_header("Content-Length")) response.body = read_bytes(std::stoul(response.header("Content-Length")));
+    return response;
   }
-  Answer ask(std::string_view request, bool head_only = false) {
+  RawResponse round_trip(std::string_view request, bool head_only = false) {
     send(request);
-    return answer(head_only);
+    return read_response(head_only);
   }
 
  private:
@@ -181,38 +181,38 @@ struct ServerTest : ::testing::Test {
     server->start();
     thread = std::thread([this] { io.run(); });
   }
-  std::future<void> begin_to_stop(std::chrono::milliseconds timeout) {
+  std::future<void> stop_async(std::chrono::milliseconds timeout) {
     return asio::co_spawn(io, server->stop(clock.now() + timeout), asio::use_future);
   }
   void stop(std::chrono::milliseconds timeout) {
     if (!server || stopped) return;
     stopped = true;
-    begin_to_stop(timeout).get();
+    stop_async(timeout).get();
   }
   std::uint16_t port() const { return server->port(); }
   // On the I/O thread.
-  std::size_t connections() {
+  std::size_t connection_count() {
     return asio::co_spawn(
-               io, [this]() -> Task<std::size_t> { co_return server->connections(); }, asio::use_future)
+               io, [this]() -> Task<std::size_t> { co_return server->connection_count(); }, asio::use_future)
         .get();
   }
-  void wait_for_connections(std::size_t wanted) {
-    wait_until([&] { return connections() == wanted; });
+  void wait_for_connections(std::size_t expected) {
+    wait_until([&] { return connection_count() == expected; });
   }
-  // Advances the clock, and returns when a sweep has then checked all connections. requires: body_time <= `time`
-  void pass(std::chrono::milliseconds time) {
+  // Advances the clock, and returns when a sweep has then checked all connections. requires: body_time <= `duration`
+  void advance_and_sweep(std::chrono::milliseconds duration) {
     RawClient probe(port());
-    const auto before = usage.bodies.used.load();
+    const auto before = usage.request_memory.used_bytes.load();
     probe.send("PUT /probe HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nx");
-    wait_until([&] { return usage.bodies.used > before; });
-    clock.advance(time);
-    EXPECT_EQ(probe.answer().status, 408U);
+    wait_until([&] { return usage.request_memory.used_bytes > before; });
+    clock.advance(duration);
+    EXPECT_EQ(probe.read_response().status, 408U);
   }
   // Advances the clock until the server sends something to `client`, or closes the connection.
-  void pass_time_until_answered(RawClient& client) {
+  void advance_until_readable(RawClient& client) {
     wait_until([&] {
       clock.advance(std::chrono::milliseconds(20));
-      return client.has_more();
+      return client.is_readable();
     });
   }
   // Fails the test after a time limit.
@@ -220,9 +220,9 @@ struct ServerTest : ::testing::Test {
   void wait_until(Condition condition) {
     if (!eventually(condition)) throw std::runtime_error("what the test waits for does not come");
   }
-  void add(Method method, std::string pattern, std::function<Response(Request&)> answer) {
+  void add_route(Method method, std::string pattern, std::function<Response(Request&)> handler) {
     router.add(method, std::move(pattern),
-               [answer = std::move(answer)](Request& request) -> Task<Response> { co_return answer(request); });
+               [handler = std::move(handler)](Request& request) -> Task<Response> { co_return handler(request); });
   }
 
   asio::io_context io{1};

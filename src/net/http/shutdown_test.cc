@@ -21,28 +21,28 @@ constexpr std::string_view kGetWait = "GET /wait HTTP/1.1\r\nHost: a\r\n\r\n";
 constexpr std::string_view kGetStream = "GET /stream HTTP/1.1\r\nHost: a\r\n\r\n";
 
 // Counts waiting requests, and lets tests wait for a count.
-struct Waiting {
+struct Waiters {
   std::atomic<int> now{0};
 
   struct Guard {
-    explicit Guard(Waiting& waiting_) : waiting(waiting_) { ++waiting.now; }
+    explicit Guard(Waiters& waiting_) : waiting(waiting_) { ++waiting.now; }
     ~Guard() { --waiting.now; }
-    Waiting& waiting;
+    Waiters& waiting;
   };
-  void until(int wanted) {
-    EXPECT_TRUE(eventually([&] { return now == wanted; })) << now << " instead of " << wanted;
+  void until(int expected) {
+    EXPECT_TRUE(eventually([&] { return now == expected; })) << now << " instead of " << expected;
   }
 };
 
 struct HttpShutdown : ServerTest {
   HttpShutdown() {
-    options.limits.idle_time = milliseconds(60'000);
-    options.limits.write_time = milliseconds(2'000);
-    add(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
+    options.limits.idle_timeout = milliseconds(60'000);
+    options.limits.write_timeout = milliseconds(2'000);
+    add_route(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
     // Waits like a long poll, until wake() or cancellation.
     router.add(Method::get, "/wait", [this](Request& request) -> Task<Response> {
-      std::ignore = request.begin_to_wait(Mono::max());
-      const Waiting::Guard guard(waiting);
+      std::ignore = request.start_long_poll(SteadyTime::max());
+      const Waiters::Guard guard(waiting);
       boost::system::error_code error;
       co_await gate.async_wait(asio::redirect_error(asio::use_awaitable, error));
       co_return Response::text(200, "waited");
@@ -51,7 +51,7 @@ struct HttpShutdown : ServerTest {
       co_return Response(200)
           .header("Content-Type", "text/event-stream")
           .stream([this](StreamWriter& writer) -> Task<> {
-            const Waiting::Guard guard(waiting);
+            const Waiters::Guard guard(waiting);
             for (int i = 0; i < 3; ++i) {
               if (!co_await writer.write("event " + std::to_string(i) + "\n")) co_return;
             }
@@ -68,14 +68,14 @@ struct HttpShutdown : ServerTest {
     asio::post(io, [this] { gate.cancel(); });
   }
   // Repeats until `client` has something to read.
-  void wake_until_answered(RawClient& client) {
+  void wake_until_readable(RawClient& client) {
     pollfd readable{.fd = client.socket(), .events = POLLIN, .revents = 0};
     do {
       wake();
     } while (::poll(&readable, 1, 1) == 0);
   }
 
-  Waiting waiting;
+  Waiters waiting;
   asio::steady_timer gate{io, asio::steady_timer::time_point::max()};
   std::string last_write;
 };
@@ -83,11 +83,11 @@ struct HttpShutdown : ServerTest {
 TEST_F(HttpShutdown, ClosesIdleConnectionsImmediately) {
   start();
   RawClient never(port()), once(port());
-  EXPECT_EQ(once.ask(kGetHello).status, 200U);
+  EXPECT_EQ(once.round_trip(kGetHello).status, 200U);
   wait_for_connections(2);
   stop(seconds(1000));
-  EXPECT_TRUE(never.closed_without_more());
-  EXPECT_TRUE(once.closed_without_more());
+  EXPECT_TRUE(never.is_at_eof());
+  EXPECT_TRUE(once.is_at_eof());
 }
 
 TEST_F(HttpShutdown, AcceptsNoNewConnections) {
@@ -102,39 +102,39 @@ TEST_F(HttpShutdown, FinishesRequestsAndSendsConnectionClose) {
   RawClient client(port());
   client.send(kGetWait);
   waiting.until(1);
-  auto stopping = begin_to_stop(seconds(1000));
+  auto stopping = stop_async(seconds(1000));
   stopped = true;
   EXPECT_EQ(stopping.wait_for(milliseconds(20)), std::future_status::timeout);
   wake();
-  const Answer answer = client.answer();
-  EXPECT_EQ(answer.body, "waited");
-  EXPECT_EQ(answer.header("Connection"), "close");
+  const RawResponse response = client.read_response();
+  EXPECT_EQ(response.body, "waited");
+  EXPECT_EQ(response.header("Connection"), "close");
   stopping.get();
 }
 
 TEST_F(HttpShutdown, ServesRequestsBeforeItStopsAndThenClosesTheirConnections) {
   start();
   RawClient old(port()), waits(port());
-  EXPECT_EQ(old.ask(kGetHello).header("Connection"), "");
+  EXPECT_EQ(old.round_trip(kGetHello).header("Connection"), "");
   waits.send(kGetWait);
   waiting.until(1);
   std::promise<void> done;
   asio::post(io, [&] {
-    server->close_after_answers();
+    server->disable_keep_alive();
     done.set_value();
   });
   done.get_future().get();
   RawClient late(port());
   for (RawClient* client : {&old, &late}) {
-    const Answer answer = client->ask(kGetHello);
-    EXPECT_EQ(answer.body, "hello");
-    EXPECT_EQ(answer.header("Connection"), "close");
-    EXPECT_TRUE(client->closed_without_more());
+    const RawResponse response = client->round_trip(kGetHello);
+    EXPECT_EQ(response.body, "hello");
+    EXPECT_EQ(response.header("Connection"), "close");
+    EXPECT_TRUE(client->is_at_eof());
   }
   wake();
-  const Answer answer = waits.answer();
-  EXPECT_EQ(answer.body, "waited");
-  EXPECT_EQ(answer.header("Connection"), "close");
+  const RawResponse response = waits.read_response();
+  EXPECT_EQ(response.body, "waited");
+  EXPECT_EQ(response.header("Connection"), "close");
 }
 
 TEST_F(HttpShutdown, InterruptsUnfinishedRequestsAtTheDeadline) {
@@ -144,18 +144,18 @@ TEST_F(HttpShutdown, InterruptsUnfinishedRequestsAtTheDeadline) {
   half.send("GET /hello HTTP/1.1\r\n");
   waiting.until(1);
   wait_for_connections(2);
-  auto stopping = begin_to_stop(milliseconds(20));
+  auto stopping = stop_async(milliseconds(20));
   stopped = true;
   clock.advance(milliseconds(20));
   stopping.get();
-  EXPECT_TRUE(client.closed_without_more());
-  EXPECT_TRUE(half.closed_without_more());
+  EXPECT_TRUE(client.is_at_eof());
+  EXPECT_TRUE(half.is_at_eof());
   EXPECT_EQ(waiting.now, 0);
   EXPECT_EQ(usage.connections, 0U);
 }
 
 TEST_F(HttpShutdown, CancelsARequestWhenItsClientDisconnects) {
-  options.limits.body_time = milliseconds(40);  // a sweep every 10 ms
+  options.limits.body_timeout = milliseconds(40);  // a sweep every 10 ms
   start();
   RawClient closed(port()), reset(port()), stays(port());
   for (RawClient* client : {&closed, &reset, &stays})
@@ -166,11 +166,11 @@ TEST_F(HttpShutdown, CancelsARequestWhenItsClientDisconnects) {
   waiting.until(1);
   wait_for_connections(1);
   wake();
-  EXPECT_EQ(stays.answer().body, "waited");
+  EXPECT_EQ(stays.read_response().body, "waited");
 }
 
 TEST_F(HttpShutdown, DoesNotMistakeTheNextRequestForADisconnect) {
-  options.limits.body_time = milliseconds(40);
+  options.limits.body_timeout = milliseconds(40);
   start();
   RawClient client(port()), other(port());
   client.send(kGetWait);
@@ -181,21 +181,21 @@ TEST_F(HttpShutdown, DoesNotMistakeTheNextRequestForADisconnect) {
   other.close();
   waiting.until(1);  // the sweep that detected this has checked both
   wake();
-  EXPECT_EQ(client.answer().body, "waited");
-  EXPECT_EQ(client.answer().body, "hello");
+  EXPECT_EQ(client.read_response().body, "waited");
+  EXPECT_EQ(client.read_response().body, "hello");
 }
 
 TEST_F(HttpShutdown, StreamsInChunksAndKeepsTheConnection) {
   start();
   RawClient client(port());
   client.send(kGetStream);
-  const std::string head = client.until("\r\n\r\n");
+  const std::string head = client.read_until("\r\n\r\n");
   EXPECT_THAT(head, ::testing::HasSubstr("Transfer-Encoding: chunked\r\n"));
   EXPECT_THAT(head, ::testing::Not(::testing::HasSubstr("Content-Length")));
-  EXPECT_EQ(client.bytes(3 * 13), "8\r\nevent 0\n\r\n8\r\nevent 1\n\r\n8\r\nevent 2\n\r\n");
-  wake_until_answered(client);
-  EXPECT_EQ(client.bytes(15), "5\r\nlast\n\r\n0\r\n\r\n");
-  EXPECT_EQ(client.ask(kGetHello).body, "hello");
+  EXPECT_EQ(client.read_bytes(3 * 13), "8\r\nevent 0\n\r\n8\r\nevent 1\n\r\n8\r\nevent 2\n\r\n");
+  wake_until_readable(client);
+  EXPECT_EQ(client.read_bytes(15), "5\r\nlast\n\r\n0\r\n\r\n");
+  EXPECT_EQ(client.round_trip(kGetHello).body, "hello");
   EXPECT_EQ(last_write, "written");
 }
 
@@ -203,26 +203,26 @@ TEST_F(HttpShutdown, StreamsToHttp10UntilItCloses) {
   start();
   RawClient client(port());
   client.send("GET /stream HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-  EXPECT_THAT(client.until("\r\n\r\n"), ::testing::HasSubstr("Connection: close"));
-  EXPECT_EQ(client.bytes(24), "event 0\nevent 1\nevent 2\n");
-  wake_until_answered(client);
-  EXPECT_EQ(client.rest(), "last\n");
+  EXPECT_THAT(client.read_until("\r\n\r\n"), ::testing::HasSubstr("Connection: close"));
+  EXPECT_EQ(client.read_bytes(24), "event 0\nevent 1\nevent 2\n");
+  wake_until_readable(client);
+  EXPECT_EQ(client.read_to_end(), "last\n");
 }
 
 TEST_F(HttpShutdown, AnswersHeadOfAStreamWithoutStreaming) {
   start();
   RawClient client(port());
-  EXPECT_EQ(client.ask("HEAD /stream HTTP/1.1\r\nHost: a\r\n\r\n", true).header("Transfer-Encoding"), "chunked");
-  EXPECT_EQ(client.ask(kGetHello).body, "hello");
+  EXPECT_EQ(client.round_trip("HEAD /stream HTTP/1.1\r\nHost: a\r\n\r\n", true).header("Transfer-Encoding"), "chunked");
+  EXPECT_EQ(client.round_trip(kGetHello).body, "hello");
 }
 
 TEST_F(HttpShutdown, EndsAStreamWhenItsClientDisconnects) {
-  options.limits.body_time = milliseconds(40);
+  options.limits.body_timeout = milliseconds(40);
   start();
   {
     RawClient client(port());
     client.send(kGetStream);
-    client.until("event 2\n\r\n");
+    client.read_until("event 2\n\r\n");
   }
   waiting.until(0);
   wait_for_connections(0);
@@ -232,33 +232,33 @@ TEST_F(HttpShutdown, TellsAStreamThatTheServerStops) {
   start();
   RawClient client(port());
   client.send(kGetStream);
-  client.until("event 2\n\r\n");
-  auto stopping = begin_to_stop(seconds(1000));
+  client.read_until("event 2\n\r\n");
+  auto stopping = stop_async(seconds(1000));
   stopped = true;
   pollfd readable{.fd = client.socket(), .events = POLLIN, .revents = 0};
   while (stopping.wait_for(milliseconds(1)) == std::future_status::timeout && ::poll(&readable, 1, 0) == 0)
     wake();
-  EXPECT_EQ(client.rest(), "0\r\n\r\n");
+  EXPECT_EQ(client.read_to_end(), "0\r\n\r\n");
   stopping.get();
-  EXPECT_EQ(last_write, message_for(errors::HttpServerStopping{}));
+  EXPECT_EQ(last_write, english_message(errors::HttpServerStopping{}));
 }
 
 TEST_F(HttpShutdown, DoesNotWaitForTheRestOfARequestDuringAStream) {
   start();
   RawClient client(port());
   client.send(std::string(kGetStream) + "GET /hel");
-  client.until("event 2\n\r\n");
-  auto stopping = begin_to_stop(seconds(1000));
+  client.read_until("event 2\n\r\n");
+  auto stopping = stop_async(seconds(1000));
   stopped = true;
   wait_until([&] {
     wake();
     return stopping.wait_for(milliseconds(1)) == std::future_status::ready;
   });
-  EXPECT_EQ(client.rest(), "0\r\n\r\n");
+  EXPECT_EQ(client.read_to_end(), "0\r\n\r\n");
 }
 
 TEST_F(HttpShutdown, EndsAStreamWhenItsClientDoesNotReceive) {
-  options.limits.write_time = milliseconds(60);
+  options.limits.write_timeout = milliseconds(60);
   std::atomic<bool> timed_out = false;
   router.add(Method::get, "/flood", [&](Request&) -> Task<Response> {
     co_return Response(200).stream([&](StreamWriter& writer) -> Task<> {
@@ -273,10 +273,10 @@ TEST_F(HttpShutdown, EndsAStreamWhenItsClientDoesNotReceive) {
   start();
   RawClient client(port());
   client.send("GET /flood HTTP/1.1\r\nHost: a\r\n\r\n");
-  client.until("\r\n\r\n");
+  client.read_until("\r\n\r\n");
   wait_until([&] {
     clock.advance(milliseconds(20));
-    return connections() == 0;
+    return connection_count() == 0;
   });
   EXPECT_TRUE(timed_out);
 }
@@ -291,8 +291,8 @@ TEST_F(HttpShutdown, OmitsTheLastChunkOfAStreamAfterAnException) {
   start();
   RawClient client(port());
   client.send("GET /broken HTTP/1.1\r\nHost: a\r\n\r\n");
-  client.until("\r\n\r\n");
-  EXPECT_EQ(client.rest(), "4\r\nsome\r\n");
+  client.read_until("\r\n\r\n");
+  EXPECT_EQ(client.read_to_end(), "4\r\nsome\r\n");
 }
 
 }  // namespace

@@ -13,18 +13,18 @@ namespace cc::monitor {
 namespace {
 
 // Replaces {{ $labels.host }} and {{ $value }}. Other text in braces is unchanged.
-std::string fill_in(std::string_view text, const LabelMap& labels, double value) {
+std::string expand_template(std::string_view text, const LabelMap& labels, double value) {
   std::string out;
   while (true) {
     const std::size_t begin = text.find("{{"), end = text.find("}}", begin);
     if (begin == std::string_view::npos || end == std::string_view::npos) return out.append(text);
     out += text.substr(0, begin);
-    const std::string_view what = trim(text.substr(begin + 2, end - begin - 2));
+    const std::string_view variable = trim(text.substr(begin + 2, end - begin - 2));
     constexpr std::string_view kLabel = "$labels.";
-    if (what == "$value") {
+    if (variable == "$value") {
       out += fmt::format("{}", value);
-    } else if (what.starts_with(kLabel)) {
-      const auto found = labels.find(std::string(what.substr(kLabel.size())));
+    } else if (variable.starts_with(kLabel)) {
+      const auto found = labels.find(std::string(variable.substr(kLabel.size())));
       if (found != labels.end()) out += found->second;
     } else {
       out += text.substr(begin, end + 2 - begin);
@@ -41,96 +41,96 @@ boost::json::object to_object(const LabelMap& map) {
 }
 
 // The labels or annotations that all alerts share.
-LabelMap in_common(const std::vector<Alert>& alerts, LabelMap Alert::* member) {
+LabelMap common_labels(const std::vector<Alert>& alerts, LabelMap Alert::* member) {
   LabelMap common = alerts.front().*member;
-  for (const Alert& each : alerts) {
-    std::erase_if(common, [&](const auto& one) {
-      const auto found = (each.*member).find(one.first);
-      return found == (each.*member).end() || found->second != one.second;
+  for (const Alert& alert : alerts) {
+    std::erase_if(common, [&](const auto& label) {
+      const auto found = (alert.*member).find(label.first);
+      return found == (alert.*member).end() || found->second != label.second;
     });
   }
   return common;
 }
 
-constexpr std::string_view status_of(bool firing) {
+constexpr std::string_view alert_status(bool firing) {
   return firing ? "firing" : "resolved";
 }
 
 }  // namespace
 
-bool Notification::firing() const {
+bool Notification::is_firing() const {
   return std::ranges::any_of(alerts, &Alert::firing);
 }
 
-std::string to_json(const Notification& notification, const std::string& source) {
+std::string to_json(const Notification& notification, const std::string& generator_url) {
   boost::json::array alerts;
-  for (const Alert& each : notification.alerts) {
-    alerts.push_back({{"status", status_of(each.firing)},
-                      {"labels", to_object(each.labels)},
-                      {"annotations", to_object(each.annotations)},
-                      {"startsAt", format_time(each.began)},
-                      {"endsAt", each.firing ? "0001-01-01T00:00:00Z" : format_time(each.ended)},  // as Go has "none"
-                      {"generatorURL", source},
-                      {"fingerprint", sha256_hex(boost::json::serialize(to_object(each.labels))).substr(0, 16)}});
+  for (const Alert& alert : notification.alerts) {
+    alerts.push_back({{"status", alert_status(alert.firing)},
+                      {"labels", to_object(alert.labels)},
+                      {"annotations", to_object(alert.annotations)},
+                      {"startsAt", format_time(alert.starts_at)},
+                      {"endsAt", alert.firing ? "0001-01-01T00:00:00Z" : format_time(alert.ends_at)},  // as Go has "none"
+                      {"generatorURL", generator_url},
+                      {"fingerprint", sha256_hex(boost::json::serialize(to_object(alert.labels))).substr(0, 16)}});
   }
   return boost::json::serialize(
       boost::json::object{{"version", "4"},
                           {"groupKey", fmt::format("{{}}:{{alertname=\"{}\"}}", notification.rule)},
                           {"truncatedAlerts", 0},
-                          {"status", status_of(notification.firing())},
+                          {"status", alert_status(notification.is_firing())},
                           {"receiver", "config-center"},
                           {"groupLabels", {{"alertname", notification.rule}}},
-                          {"commonLabels", to_object(in_common(notification.alerts, &Alert::labels))},
-                          {"commonAnnotations", to_object(in_common(notification.alerts, &Alert::annotations))},
-                          {"externalURL", source},
+                          {"commonLabels", to_object(common_labels(notification.alerts, &Alert::labels))},
+                          {"commonAnnotations", to_object(common_labels(notification.alerts, &Alert::annotations))},
+                          {"externalURL", generator_url},
                           {"alerts", std::move(alerts)}});
 }
 
-std::vector<Notification> Alerts::evaluate(const std::vector<Series>& page, Mono now, Wall time) {
-  std::vector<Notification> all;
+std::vector<Notification> AlertEvaluator::evaluate(const std::vector<Series>& samples, SteadyTime now, Timestamp wall_time) {
+  std::vector<Notification> notifications;
   for (const AlertRule& rule : rules_.rules) {
-    Notification one = evaluate(rule, known_[rule.name], page, now, time);
-    if (!one.alerts.empty()) all.push_back(std::move(one));
+    Notification notification = evaluate(rule, rule_states_[rule.name], samples, now, wall_time);
+    if (!notification.alerts.empty()) notifications.push_back(std::move(notification));
   }
-  return all;
+  return notifications;
 }
 
-Notification Alerts::evaluate(const AlertRule& rule, Known& known, const std::vector<Series>& page, Mono now,
-                              Wall time) {
+Notification AlertEvaluator::evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<Series>& samples, SteadyTime now,
+                              Timestamp wall_time) {
   Notification notification{.rule = rule.name};
   bool changed = false;
-  std::set<LabelMap> holds;
-  for (const Series& series : rule.condition.evaluate(page)) {
-    holds.insert(series.labels);
-    State& state = known.alerts.try_emplace(series.labels, State{.alert = {.began = time}, .since = now}).first->second;
+  std::set<LabelMap> active;
+  for (const Series& series : rule.condition.evaluate(samples)) {
+    active.insert(series.labels);
+    AlertState& state = rule_state.alerts.try_emplace(series.labels, AlertState{.alert = {.starts_at = wall_time}, .active_since = now}).first->second;
     Alert& alert = state.alert;
     alert.labels = {{"alertname", rule.name}};
-    for (const LabelMap& some : {rule.labels, series.labels, own_})
-      alert.labels.insert(some.begin(), some.end());
+    for (const LabelMap& label_set : {rule.labels, series.labels, node_labels_})
+      alert.labels.insert(label_set.begin(), label_set.end());
     for (const auto& [name, text] : rule.annotations)
-      alert.annotations[name] = fill_in(text, alert.labels, series.value);
-    if (!state.fires && now - state.since >= rule.duration) {
-      state.fires = changed = true;
-      alert.began = time;
+      alert.annotations[name] = expand_template(text, alert.labels, series.value);
+    if (!state.firing && now - state.active_since >= rule.duration) {
+      state.firing = changed = true;
+      alert.starts_at = wall_time;
     }
-    if (state.fires) notification.alerts.push_back(alert);
+    if (state.firing) notification.alerts.push_back(alert);
   }
-  for (auto at = known.alerts.begin(); at != known.alerts.end();) {
-    auto& [labels, state] = *at;
-    if (holds.contains(labels)) {
-      ++at;
+  for (auto it = rule_state.alerts.begin(); it != rule_state.alerts.end();) {
+    auto& [labels, state] = *it;
+    if (active.contains(labels)) {
+      ++it;
       continue;
     }
-    if (state.fires) {
+    if (state.firing) {
       changed = true;
       state.alert.firing = false;
-      state.alert.ended = time;
+      state.alert.ends_at = wall_time;
       notification.alerts.push_back(std::move(state.alert));
     }
-    at = known.alerts.erase(at);
+    it = rule_state.alerts.erase(it);
   }
-  if (!changed && now - known.last_sent < rules_.repeat_interval) notification.alerts.clear();
-  if (!notification.alerts.empty()) known.last_sent = now;
+  if (!changed && now - rule_state.last_sent_at < rules_.repeat_interval) notification.alerts.clear();
+  if (!notification.alerts.empty()) rule_state.last_sent_at = now;
   return notification;
 }
 

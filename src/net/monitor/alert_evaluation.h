@@ -15,8 +15,8 @@ namespace cc::monitor {
 
 struct Alert {
   LabelMap labels, annotations;
-  Wall began;
-  Wall ended{};  // zero while it fires
+  Timestamp starts_at;
+  Timestamp ends_at{};  // zero while it fires
   bool firing = true;
 };
 
@@ -24,37 +24,37 @@ struct Alert {
 struct Notification {
   std::string rule;
   std::vector<Alert> alerts;
-  bool firing() const;  // whether at least one alert fires
+  bool is_firing() const;  // whether at least one alert fires
 };
-// The JSON format of Alertmanager's webhooks (version 4), so that the same receivers can be used. `source`: the node's
+// The JSON format of Alertmanager's webhooks (version 4), so that the same receivers can be used. `generator_url`: the node's
 // address.
-std::string to_json(const Notification& notification, const std::string& source);
+std::string to_json(const Notification& notification, const std::string& generator_url);
 
-class Alerts {
+class AlertEvaluator {
  public:
-  // `own`: labels that identify the node and are added to every alert.
-  Alerts(AlertRules rules, LabelMap own) : rules_(std::move(rules)), own_(std::move(own)) {}
+  // `node_labels`: labels that identify the node and are added to every alert.
+  AlertEvaluator(AlertRules rules, LabelMap node_labels) : rules_(std::move(rules)), node_labels_(std::move(node_labels)) {}
 
   // Returns the notifications to send now: for rules with new or resolved alerts, and for rules whose last notification
   // is older than the repeat interval.
-  std::vector<Notification> evaluate(const std::vector<Series>& page, Mono now, Wall time);
+  std::vector<Notification> evaluate(const std::vector<Series>& samples, SteadyTime now, Timestamp wall_time);
   const AlertRules& rules() const { return rules_; }
 
  private:
-  struct State {
+  struct AlertState {
     Alert alert;
-    Mono since;  // start of the condition
-    bool fires = false;
+    SteadyTime active_since;  // start of the condition
+    bool firing = false;
   };
-  struct Known {
-    std::map<LabelMap, State> alerts;  // by the labels of the series
-    Mono last_sent{};
+  struct RuleState {
+    std::map<LabelMap, AlertState> alerts;  // by the labels of the series
+    SteadyTime last_sent_at{};
   };
-  Notification evaluate(const AlertRule& rule, Known& known, const std::vector<Series>& page, Mono now, Wall time);
+  Notification evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<Series>& samples, SteadyTime now, Timestamp wall_time);
 
   AlertRules rules_;
-  LabelMap own_;
-  std::map<std::string, Known> known_;  // by rule name
+  LabelMap node_labels_;
+  std::map<std::string, RuleState> rule_states_;  // by rule name
 };
 
 }  // namespace cc::monitor

@@ -16,18 +16,18 @@ class AlertsTest : public testing::Test {
   std::vector<Notification> look(double without_leader, std::chrono::seconds later = 1s) {
     clock_.advance(later);
     return alerts_.evaluate({{.name = "config_center_raft_has_leader", .value = without_leader}}, clock_.now(),
-                            clock_.wall());
+                            clock_.wall_time());
   }
   std::vector<Notification> look_at_peers(std::vector<std::pair<std::string, double>> reachable) {
     clock_.advance(1s);
     std::vector<Series> page;
     for (const auto& [peer, value] : reachable)
       page.push_back({.name = "config_center_raft_peer_reachable", .labels = {{"peer", peer}}, .value = value});
-    return alerts_.evaluate(page, clock_.now(), clock_.wall());
+    return alerts_.evaluate(page, clock_.now(), clock_.wall_time());
   }
 
   ManualClock clock_;
-  Alerts alerts_{parse_alert_rules(R"yaml(
+  AlertEvaluator alerts_{parse_alert_rules(R"yaml(
 repeat_interval: 1h
 webhooks: [http://127.0.0.1:1]
 rules:
@@ -48,7 +48,7 @@ TEST_F(AlertsTest, FireOnceAfterTheirDuration) {
   EXPECT_THAT(look(0, 9s), IsEmpty());
   const auto notifications = look(0);
   ASSERT_THAT(notifications, SizeIs(1));
-  EXPECT_TRUE(notifications.front().firing());
+  EXPECT_TRUE(notifications.front().is_firing());
   const Alert& alert = notifications.front().alerts.front();
   EXPECT_EQ(alert.labels, (LabelMap{{"alertname", "NoLeader"}, {"severity", "critical"}, {"instance", "node1"}}));
   EXPECT_EQ(alert.annotations.at("summary"), "node1 knows no leader (0, {{.Other}})");
@@ -66,8 +66,8 @@ TEST_F(AlertsTest, ReportTheirEnd) {
   look(0, 10s);
   const auto notifications = look(1);
   ASSERT_THAT(notifications, SizeIs(1));
-  EXPECT_FALSE(notifications.front().firing());
-  EXPECT_GT(notifications.front().alerts.front().ended, notifications.front().alerts.front().began);
+  EXPECT_FALSE(notifications.front().is_firing());
+  EXPECT_GT(notifications.front().alerts.front().ends_at, notifications.front().alerts.front().starts_at);
   EXPECT_THAT(look(1), IsEmpty());
 }
 
@@ -87,12 +87,12 @@ TEST_F(AlertsTest, AreGroupedByRule) {
   const auto then = look_at_peers({{"2", 1}, {"3", 0}});
   ASSERT_THAT(then, SizeIs(1));
   EXPECT_THAT(then.front().alerts, SizeIs(2));
-  EXPECT_TRUE(then.front().firing());
+  EXPECT_TRUE(then.front().is_firing());
 }
 
 TEST_F(AlertsTest, EndWhenTheirSeriesDisappears) {
   look_at_peers({{"2", 0}});
-  EXPECT_FALSE(look_at_peers({}).at(0).firing());
+  EXPECT_FALSE(look_at_peers({}).at(0).is_firing());
 }
 
 TEST_F(AlertsTest, UseTheFormatOfAlertmanager) {

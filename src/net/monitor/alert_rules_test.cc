@@ -44,7 +44,7 @@ TEST(Condition, SelectsSeriesByLabels) {
 }
 
 TEST(Condition, CombinesComparisonsAndCalculates) {
-  const auto page = parse_page(R"(config_center_watchers 90
+  const auto page = parse_exposition(R"(config_center_watchers 90
 config_center_configs 100
 config_center_raft_peer_lag{peer="2"} 2000
 config_center_raft_peer_lag{peer="3"} 3000
@@ -54,8 +54,8 @@ config_center_raft_peer_reachable{peer="3"} 0
   using Values = std::vector<double>;
   const auto values = [&](std::string_view condition) {
     Values all;
-    for (const Series& each : parse_condition(condition).value().evaluate(page))
-      all.push_back(each.value);
+    for (const Series& series : parse_condition(condition).value().evaluate(page))
+      all.push_back(series.value);
     return all;
   };
   EXPECT_EQ(values("config_center_watchers / config_center_configs > 0.8"), Values{0.9});
@@ -142,7 +142,7 @@ TEST(AlertRules, InASettingReportOnlyThePlaceOfAnError) {
 }
 
 TEST(MetricsPage, IsParsedIntoSeries) {
-  const auto all = parse_page(
+  const auto all = parse_exposition(
       "# HELP a_total what\n# TYPE a_total counter\na_total{x=\"1\",y=\"say \\\"a\\\\\"} 5\nb 1.5e3\n\nc{} "
       "+Inf\nnonsense\n");
   ASSERT_THAT(all, SizeIs(3));

@@ -7,12 +7,12 @@ namespace cc::monitor {
 namespace {
 
 using enum MetricType;
-using enum Exported;
+using enum ExportCondition;
 
 constexpr auto kCatalog = std::to_array<MetricInfo>({
     {"config_center_info", gauge, "bool", "version,node_id", always, "1; the labels say which version runs here"},
-    {"config_center_http_requests_total", counter, "requests", "route,method,status", counted, "Requests answered"},
-    {"config_center_http_request_duration_seconds", histogram, "seconds", "route", counted,
+    {"config_center_http_requests_total", counter, "requests", "route,method,status", after_first_event, "Requests answered"},
+    {"config_center_http_request_duration_seconds", histogram, "seconds", "route", after_first_event,
      "Time from the end of a request to the end of its response, excluding watches and long polls"},
     {"config_center_http_connections", gauge, "connections", "", always, "Open client connections"},
     {"config_center_http_connections_max", gauge, "connections", "", always,
@@ -82,9 +82,9 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
      "Nodes in the cluster: voters, observers and joining nodes"},
     {"config_center_raft_voters_reachable", gauge, "nodes", "", leader,
      "On the leader: voters with recent contact, itself included"},
-    {"config_center_raft_peer_reachable", gauge, "bool", "peer", leader_of_several,
+    {"config_center_raft_peer_reachable", gauge, "bool", "peer", multi_node_leader,
      "On the leader: 1 when it had contact with that node recently"},
-    {"config_center_raft_peer_lag", gauge, "entries", "peer", leader_of_several,
+    {"config_center_raft_peer_lag", gauge, "entries", "peer", multi_node_leader,
      "On the leader: entries of its log that the node does not have yet"},
     {"config_center_raft_elections_total", counter, "elections", "", always, "Elections this node took part in"},
     {"config_center_raft_snapshots_total", counter, "snapshots", "", always, "Snapshots taken since the start"},
@@ -161,7 +161,7 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
      "Successful maintenance runs on the data folder"},
     {"config_center_maintenance_failures_total", counter, "times", "", maintenance,
      "Failed maintenance runs on the data folder"},
-    {"config_center_maintenance_of_hosts_last_success_timestamp_seconds", gauge, "seconds", "", hosts,
+    {"config_center_maintenance_of_hosts_last_success_timestamp_seconds", gauge, "seconds", "", host_exporter,
      "When `deploy maintenance run` last succeeded on the host, Unix time"},
     {"config_center_notifications_delivered_total", counter, "messages", "", always,
      "Notifications that their receivers have accepted; sent by the leader"},
@@ -171,7 +171,7 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
      "Notifications dropped after notifications.give_up_after"},
     {"config_center_notifications_failing_receivers", gauge, "receivers", "", always,
      "Receivers that are currently failing to accept a notification"},
-    {"config_center_virtual_address_held", gauge, "bool", "address", address,
+    {"config_center_virtual_address_held", gauge, "bool", "address", load_balancer,
      "1 on the load balancer that has the virtual address"},
     {"process_resident_memory_bytes", gauge, "bytes", "", always, "Resident memory"},
     {"process_virtual_memory_bytes", gauge, "bytes", "", always, "Virtual memory"},
@@ -203,7 +203,7 @@ constexpr auto kLabels = std::to_array<LabelInfo>({
 
 }  // namespace
 
-std::span<const LabelInfo> labels() {
+std::span<const LabelInfo> label_catalog() {
   return kLabels;
 }
 
@@ -219,17 +219,17 @@ std::string_view to_string(MetricType type) noexcept {
   return "gauge";
 }
 
-std::string_view to_string(Exported when) noexcept {
-  switch (when) {
+std::string_view to_string(ExportCondition export_condition) noexcept {
+  switch (export_condition) {
     case always:
       return "always";
-    case counted:
+    case after_first_event:
       return "after the first request";
     case environments:
       return "once there is an environment";
     case leader:
       return "on the leader";
-    case leader_of_several:
+    case multi_node_leader:
       return "on the leader of several nodes";
     case archive:
       return "with an archive";
@@ -241,15 +241,15 @@ std::string_view to_string(Exported when) noexcept {
       return "with backups";
     case maintenance:
       return "unless maintenance.schedule.enabled is false";
-    case hosts:
+    case host_exporter:
       return "after maintenance of an installation, by the exporter of the host";
-    case address:
+    case load_balancer:
       return "on load balancers, by the exporter of the host";
   }
   return "always";
 }
 
-std::span<const MetricInfo> catalog() {
+std::span<const MetricInfo> metric_catalog() {
   return kCatalog;
 }
 

@@ -15,11 +15,11 @@ namespace cc::monitor {
 namespace {
 
 // How strongly an operator binds.
-enum Strength { kUnion, kFilter, kComparison, kSum, kProduct, kOperand };
+enum Precedence { kUnion, kFilter, kComparison, kSum, kProduct, kOperand };
 
 struct Operator {
-  std::string_view sign;
-  Strength strength;
+  std::string_view op;
+  Precedence precedence;
   double (*apply)(double, double) = nullptr;  // a comparison returns 0 or 1
 };
 // Longer signs first, because "<=" begins with "<".
@@ -38,10 +38,10 @@ constexpr auto kOperators = std::to_array<Operator>({
     {"*", kProduct, [](double a, double b) { return a * b; }},
     {"/", kProduct, [](double a, double b) { return a / b; }},
 });
-constexpr std::size_t kLongestCondition = 1000;  // limits the depth of the recursion
+constexpr std::size_t kMaxConditionBytes = 1000;  // limits the depth of the recursion
 
-const Operator& operator_of(const Condition& condition) {
-  return *std::ranges::find(kOperators, std::string_view(condition.sign), &Operator::sign);
+const Operator& find_operator(const Condition& condition) {
+  return *std::ranges::find(kOperators, std::string_view(condition.op), &Operator::op);
 }
 
 bool uses_metric(const Condition& condition) {
@@ -49,96 +49,96 @@ bool uses_metric(const Condition& condition) {
 }
 
 // Whether it selects series by their values. A metric alone would always be an alert.
-bool compares(const Condition& condition) {
-  if (condition.sign.empty()) return false;
-  const Strength strength = operator_of(condition).strength;
-  if (strength < kComparison) return std::ranges::all_of(condition.operands, compares);
-  return strength == kComparison && uses_metric(condition);
+bool is_comparison(const Condition& condition) {
+  if (condition.op.empty()) return false;
+  const Precedence precedence = find_operator(condition).precedence;
+  if (precedence < kComparison) return std::ranges::all_of(condition.operands, is_comparison);
+  return precedence == kComparison && uses_metric(condition);
 }
 
 // Parses text from its beginning.
 class Scanner {
  public:
-  explicit Scanner(std::string_view text) : whole_(text), rest_(trim(text)) {}
+  explicit Scanner(std::string_view text) : input_(text), rest_(trim(text)) {}
 
-  std::string_view whole() const { return whole_; }
+  std::string_view input() const { return input_; }
   bool at_end() const { return rest_.empty(); }
-  bool take(std::string_view sign) {
-    if (!rest_.starts_with(sign)) return false;
-    rest_ = trim(rest_.substr(sign.size()));
+  bool consume(std::string_view op) {
+    if (!rest_.starts_with(op)) return false;
+    rest_ = trim(rest_.substr(op.size()));
     return true;
   }
   // Reads letters, digits, '_' and ':'; "" if there are none.
-  std::string name() {
+  std::string read_name() {
     const auto end = std::ranges::find_if_not(rest_, [](char c) {
-      return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == ':';
+      return (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == ':';
     });
-    return taken(static_cast<std::size_t>(end - rest_.begin()));
+    return advance(static_cast<std::size_t>(end - rest_.begin()));
   }
   // Reads a text in double quotes, with the escapes \\, \" and \n.
-  std::optional<std::string> quoted() {
+  std::optional<std::string> read_quoted() {
     if (!rest_.starts_with('"')) return {};
     std::string text;
-    for (std::size_t at = 1; at < rest_.size(); ++at) {
-      char c = rest_[at];
+    for (std::size_t pos = 1; pos < rest_.size(); ++pos) {
+      char c = rest_[pos];
       if (c == '"') {
-        rest_ = trim(rest_.substr(at + 1));
+        rest_ = trim(rest_.substr(pos + 1));
         return text;
       }
-      if (c == '\\' && at + 1 < rest_.size()) {
-        c = rest_[++at];
+      if (c == '\\' && pos + 1 < rest_.size()) {
+        c = rest_[++pos];
         if (c == 'n') c = '\n';
       }
       text += c;
     }
     return {};
   }
-  // Like take(), but the word must not be the beginning of a longer name.
-  bool take_word(std::string_view word) {
+  // Like consume(), but the word must not be the beginning of a longer name.
+  bool consume_keyword(std::string_view word) {
     Scanner after = *this;
-    if (after.name() != word) return false;
+    if (after.read_name() != word) return false;
     *this = after;
     return true;
   }
-  std::optional<double> number() {
+  std::optional<double> read_number() {
     const std::string text(rest_);
     char* end = nullptr;
     const double value = std::strtod(text.c_str(), &end);
     if (end == text.c_str()) return {};
-    taken(static_cast<std::size_t>(end - text.c_str()));
+    advance(static_cast<std::size_t>(end - text.c_str()));
     return value;
   }
 
  private:
-  std::string taken(std::size_t size) {
+  std::string advance(std::size_t size) {
     std::string text(rest_.substr(0, size));
     rest_ = trim(rest_.substr(size));
     return text;
   }
-  std::string_view whole_, rest_;
+  std::string_view input_, rest_;
 };
 
 std::optional<Series> parse_line(std::string_view line) {
   Scanner scanner(line);
-  Series series{.name = scanner.name()};
-  if (scanner.take("{")) {
-    while (!scanner.take("}")) {
-      const std::string label = scanner.name();
-      if (label.empty() || !scanner.take("=")) return {};
-      auto value = scanner.quoted();
+  Series series{.name = scanner.read_name()};
+  if (scanner.consume("{")) {
+    while (!scanner.consume("}")) {
+      const std::string label = scanner.read_name();
+      if (label.empty() || !scanner.consume("=")) return {};
+      auto value = scanner.read_quoted();
       if (!value) return {};
       series.labels[label] = *std::move(value);
-      scanner.take(",");
+      scanner.consume(",");
     }
   }
-  const auto value = scanner.number();
+  const auto value = scanner.read_number();
   if (series.name.empty() || !value) return {};
   series.value = *value;
   return series;
 }
 
 // Finds the metric of a series, including the series of a histogram (NAME_bucket, NAME_sum, NAME_count).
-const MetricInfo* metric_of(std::string_view series) {
+const MetricInfo* find_series_metric(std::string_view series) {
   if (const MetricInfo* metric = find_metric(series)) return metric;
   for (const std::string_view part : {"_bucket", "_sum", "_count"}) {
     if (!series.ends_with(part)) continue;
@@ -148,82 +148,82 @@ const MetricInfo* metric_of(std::string_view series) {
   return nullptr;
 }
 
-Result<> check(const Condition& condition) {
-  const MetricInfo* metric = metric_of(condition.metric);
+Result<> validate_selector(const Condition& condition) {
+  const MetricInfo* metric = find_series_metric(condition.metric);
   if (metric == nullptr) {
     std::vector<std::string_view> names;
-    for (const MetricInfo& each : catalog())
-      names.push_back(each.name);
-    const std::string_view near = closest_match(condition.metric, names);
+    for (const MetricInfo& info : metric_catalog())
+      names.push_back(info.name);
+    const std::string_view suggestion = find_closest_match(condition.metric, names);
     return fail(errors::MetricUnknown{
         .metric = condition.metric,
-        .suggestion = near.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = near})});
+        .suggestion = suggestion.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = suggestion})});
   }
   const auto labels = split(metric->labels, ',');
-  for (const Condition::Matcher& each : condition.matchers) {
-    if (std::ranges::find(labels, each.label) == labels.end() &&
-        !(each.label == "le" && condition.metric.ends_with("_bucket"))) {
+  for (const Condition::Matcher& matcher : condition.matchers) {
+    if (std::ranges::find(labels, matcher.label) == labels.end() &&
+        !(matcher.label == "le" && condition.metric.ends_with("_bucket"))) {
       return fail(errors::MetricLabelUnknown{
           .metric = condition.metric,
-          .label = each.label,
+          .label = matcher.label,
           .labels = metric->labels.empty() ? ErrorValue(errors::MetricNoLabels{}) : ErrorValue(metric->labels)});
     }
   }
   return {};
 }
 
-std::unexpected<Error> wrong_syntax(const Scanner& scanner, const Phrase& what) {
-  return fail(errors::AlertExpressionInvalid{.expression = scanner.whole(), .cause = what});
+std::unexpected<Error> syntax_error(const Scanner& scanner, const LocalizedMessage& cause) {
+  return fail(errors::AlertExpressionInvalid{.expression = scanner.input(), .cause = cause});
 }
 
-Result<Condition> parse_operations(Scanner& scanner, Strength strength);
+Result<Condition> parse_binary_expression(Scanner& scanner, Precedence precedence);
 
 Result<Condition> parse_operand(Scanner& scanner) {
-  if (scanner.take("(")) {
-    TRY(Condition inner, parse_operations(scanner, kUnion));
-    if (!scanner.take(")")) return wrong_syntax(scanner, errors::AlertExpressionOpenParenthesis{});
+  if (scanner.consume("(")) {
+    TRY(Condition inner, parse_binary_expression(scanner, kUnion));
+    if (!scanner.consume(")")) return syntax_error(scanner, errors::AlertExpressionOpenParenthesis{});
     return inner;
   }
-  if (const auto number = scanner.number()) {
-    if (std::isnan(*number)) return wrong_syntax(scanner, errors::AlertExpressionNan{});
+  if (const auto number = scanner.read_number()) {
+    if (std::isnan(*number)) return syntax_error(scanner, errors::AlertExpressionNan{});
     return Condition{.number = *number};
   }
-  Condition series{.metric = scanner.name()};
-  if (series.metric.empty()) return wrong_syntax(scanner, errors::AlertExpressionNoOperand{});
-  if (scanner.take("(")) return wrong_syntax(scanner, errors::AlertExpressionFunction{});
-  if (scanner.take("{")) {
-    while (!scanner.take("}")) {
-      Condition::Matcher matcher{.label = scanner.name()};
-      matcher.equal = !scanner.take("!=");
-      if (matcher.label.empty() || (matcher.equal && !scanner.take("=")))
-        return wrong_syntax(scanner, errors::AlertExpressionLabelOperator{});
-      auto value = scanner.quoted();
-      if (!value) return wrong_syntax(scanner, errors::AlertExpressionLabelValue{});
+  Condition series{.metric = scanner.read_name()};
+  if (series.metric.empty()) return syntax_error(scanner, errors::AlertExpressionNoOperand{});
+  if (scanner.consume("(")) return syntax_error(scanner, errors::AlertExpressionFunction{});
+  if (scanner.consume("{")) {
+    while (!scanner.consume("}")) {
+      Condition::Matcher matcher{.label = scanner.read_name()};
+      matcher.equal = !scanner.consume("!=");
+      if (matcher.label.empty() || (matcher.equal && !scanner.consume("=")))
+        return syntax_error(scanner, errors::AlertExpressionLabelOperator{});
+      auto value = scanner.read_quoted();
+      if (!value) return syntax_error(scanner, errors::AlertExpressionLabelValue{});
       matcher.value = *std::move(value);
       series.matchers.push_back(std::move(matcher));
-      scanner.take(",");
+      scanner.consume(",");
     }
   }
-  TRYV(check(series));
+  TRYV(validate_selector(series));
   return series;
 }
 
 // Parses operands that are joined by operators of at least this strength.
-Result<Condition> parse_operations(Scanner& scanner, Strength strength) {
-  if (strength == kOperand) return parse_operand(scanner);
-  const auto stronger = static_cast<Strength>(strength + 1);
-  TRY(Condition left, parse_operations(scanner, stronger));
+Result<Condition> parse_binary_expression(Scanner& scanner, Precedence precedence) {
+  if (precedence == kOperand) return parse_operand(scanner);
+  const auto next_precedence = static_cast<Precedence>(precedence + 1);
+  TRY(Condition left, parse_binary_expression(scanner, next_precedence));
   while (true) {
-    const auto found = std::ranges::find_if(kOperators, [&](const Operator& each) {
-      return each.strength == strength &&
-             (strength < kComparison ? scanner.take_word(each.sign) : scanner.take(each.sign));
+    const auto found = std::ranges::find_if(kOperators, [&](const Operator& candidate) {
+      return candidate.precedence == precedence &&
+             (precedence < kComparison ? scanner.consume_keyword(candidate.op) : scanner.consume(candidate.op));
     });
     if (found == kOperators.end()) return left;
-    TRY(Condition right, parse_operations(scanner, stronger));
-    Condition both{.sign = std::string(found->sign)};
-    both.operands.push_back(std::move(left));
-    both.operands.push_back(std::move(right));
-    left = std::move(both);
+    TRY(Condition right, parse_binary_expression(scanner, next_precedence));
+    Condition combined{.op = std::string(found->op)};
+    combined.operands.push_back(std::move(left));
+    combined.operands.push_back(std::move(right));
+    left = std::move(combined);
   }
 }
 
@@ -236,54 +236,54 @@ bool has_label(const Series& series, const Condition::Matcher& matcher) {
   return found->second == matcher.value;
 }
 
-std::vector<Series> selected_by(const Condition& condition, const std::vector<Series>& page) {
+std::vector<Series> select_series(const Condition& condition, const std::vector<Series>& samples) {
   std::vector<Series> selected;
-  for (const Series& series : page) {
-    const auto fits = [&](const Condition::Matcher& each) { return has_label(series, each) == each.equal; };
-    if (series.name == condition.metric && std::ranges::all_of(condition.matchers, fits)) selected.push_back(series);
+  for (const Series& series : samples) {
+    const auto matches = [&](const Condition::Matcher& matcher) { return has_label(series, matcher) == matcher.equal; };
+    if (series.name == condition.metric && std::ranges::all_of(condition.matchers, matches)) selected.push_back(series);
   }
   return selected;
 }
 
-bool are_combined(const Series& left, const Series& right) {
+bool labels_match(const Series& left, const Series& right) {
   return left.labels == right.labels || left.labels.empty() || right.labels.empty();
 }
 
 }  // namespace
 
-std::vector<Series> parse_page(std::string_view page) {
-  std::vector<Series> all;
-  for (const std::string_view line : split(page, '\n')) {
+std::vector<Series> parse_exposition(std::string_view text) {
+  std::vector<Series> samples;
+  for (const std::string_view line : split(text, '\n')) {
     if (line.starts_with('#')) continue;
-    if (auto series = parse_line(line)) all.push_back(*std::move(series));
+    if (auto series = parse_line(line)) samples.push_back(*std::move(series));
   }
-  return all;
+  return samples;
 }
 
-std::vector<Series> Condition::evaluate(const std::vector<Series>& page) const {
-  if (!metric.empty()) return selected_by(*this, page);
-  if (sign.empty()) return {Series{.value = number}};
-  const Operator& operation = operator_of(*this);
-  std::vector<Series> left = operands.front().evaluate(page);
-  const std::vector<Series> right = operands.back().evaluate(page);
-  if (operation.strength == kUnion) {
-    for (const Series& each : right)
-      if (std::ranges::find(left, each.labels, &Series::labels) == left.end()) left.push_back(each);
+std::vector<Series> Condition::evaluate(const std::vector<Series>& samples) const {
+  if (!metric.empty()) return select_series(*this, samples);
+  if (op.empty()) return {Series{.value = number}};
+  const Operator& operation = find_operator(*this);
+  std::vector<Series> left = operands.front().evaluate(samples);
+  const std::vector<Series> right = operands.back().evaluate(samples);
+  if (operation.precedence == kUnion) {
+    for (const Series& series : right)
+      if (std::ranges::find(left, series.labels, &Series::labels) == left.end()) left.push_back(series);
     return left;
   }
-  if (operation.strength == kFilter) {
-    std::erase_if(left, [&](const Series& each) {
-      const bool found = std::ranges::any_of(right, [&](const Series& other) { return are_combined(each, other); });
-      return found != (sign == "and");
+  if (operation.precedence == kFilter) {
+    std::erase_if(left, [&](const Series& series) {
+      const bool found = std::ranges::any_of(right, [&](const Series& other) { return labels_match(series, other); });
+      return found != (op == "and");
     });
     return left;
   }
   std::vector<Series> results;
   for (const Series& first : left) {
     for (const Series& second : right) {
-      if (!are_combined(first, second)) continue;
+      if (!labels_match(first, second)) continue;
       double value = operation.apply(first.value, second.value);
-      if (operation.strength == kComparison) {
+      if (operation.precedence == kComparison) {
         if (value == 0) continue;
         value = uses_metric(operands.front()) ? first.value : second.value;
       }
@@ -294,11 +294,11 @@ std::vector<Series> Condition::evaluate(const std::vector<Series>& page) const {
 }
 
 Result<Condition> parse_condition(std::string_view text) {
-  if (text.size() > kLongestCondition) return fail(errors::AlertExpressionTooLong{.limit = kLongestCondition});
+  if (text.size() > kMaxConditionBytes) return fail(errors::AlertExpressionTooLong{.limit = kMaxConditionBytes});
   Scanner scanner(text);
-  TRY(Condition condition, parse_operations(scanner, kUnion));
-  if (!scanner.at_end()) return wrong_syntax(scanner, errors::AlertExpressionOperator{});
-  if (!compares(condition)) return wrong_syntax(scanner, errors::AlertExpressionNoComparison{});
+  TRY(Condition condition, parse_binary_expression(scanner, kUnion));
+  if (!scanner.at_end()) return syntax_error(scanner, errors::AlertExpressionOperator{});
+  if (!is_comparison(condition)) return syntax_error(scanner, errors::AlertExpressionNoComparison{});
   return condition;
 }
 

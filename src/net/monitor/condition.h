@@ -26,7 +26,7 @@ struct Series {
   LabelMap labels;
   double value = 0;
 };
-std::vector<Series> parse_page(std::string_view page);
+std::vector<Series> parse_exposition(std::string_view text);
 
 struct Condition {
   struct Matcher {
@@ -34,14 +34,14 @@ struct Condition {
     bool equal = true;
   };
   // One of: an operator with two operands, a metric with its matchers, a number.
-  std::string sign;
+  std::string op;
   std::vector<Condition> operands;
   std::string metric;
   std::vector<Matcher> matchers;
   double number = 0;
 
   // The series for which the condition is true, each with the value of its first comparison.
-  std::vector<Series> evaluate(const std::vector<Series>& page) const;
+  std::vector<Series> evaluate(const std::vector<Series>& samples) const;
 };
 // Returns invalid_argument if the syntax is wrong, or if no node exports a metric with these labels.
 Result<Condition> parse_condition(std::string_view text);

@@ -18,7 +18,7 @@ const json::object& data_source() {
   return source;
 }
 
-std::string_view type_of(PanelType type) {
+std::string_view grafana_panel_type(PanelType type) {
   switch (type) {
     case PanelType::graph:
       return "timeseries";
@@ -32,24 +32,24 @@ std::string_view type_of(PanelType type) {
   return "timeseries";
 }
 
-int width_of(const Panel& panel) {
+int panel_width(const Panel& panel) {
   if (panel.width != 0) return panel.width;
   return panel.type == PanelType::gauge ? kColumns / 4 : kColumns / 2;
 }
 
-std::string with_matchers(std::string query) {
-  constexpr std::string_view kPlace = "$on", kMatchers = R"(job=~"$job", instance=~"$instance")";
-  for (std::size_t at = query.find(kPlace); at != std::string::npos; at = query.find(kPlace, at + kMatchers.size()))
-    query.replace(at, kPlace.size(), kMatchers);
+std::string expand_matchers(std::string query) {
+  constexpr std::string_view kPlaceholder = "$on", kMatchers = R"(job=~"$job", instance=~"$instance")";
+  for (std::size_t pos = query.find(kPlaceholder); pos != std::string::npos; pos = query.find(kPlaceholder, pos + kMatchers.size()))
+    query.replace(pos, kPlaceholder.size(), kMatchers);
   return query;
 }
 
-json::array targets_of(const Panel& panel) {
+json::array build_targets(const Panel& panel) {
   json::array targets;
   for (const Query& query : panel.queries) {
     json::object target{{"refId", std::string(1, static_cast<char>('A' + targets.size()))},
                         {"datasource", data_source()},
-                        {"expr", with_matchers(query.text)},
+                        {"expr", expand_matchers(query.text)},
                         {"editorMode", "code"}};
     target["legendFormat"] = query.legend.empty() ? "__auto" : query.legend;
     switch (panel.type) {
@@ -74,34 +74,34 @@ json::array targets_of(const Panel& panel) {
   return targets;
 }
 
-json::object thresholds_of(const Panel& panel) {
+json::object build_thresholds(const Panel& panel) {
   json::array steps;
-  const auto from = [&](std::optional<double> value, std::string_view color) {
+  const auto add_step = [&](std::optional<double> value, std::string_view color) {
     steps.push_back(json::object{{"color", color}, {"value", value ? json::value(*value) : json::value(nullptr)}});
   };
   // If the critical value is lower than the warning value, low values are bad, and the order of the colors is reversed.
-  const bool falls = panel.warning && panel.critical && *panel.critical < *panel.warning;
-  from(std::nullopt, falls ? "red" : "green");
-  if (falls) {
-    from(panel.critical, "yellow");
-    from(panel.warning, "green");
+  const bool lower_is_worse = panel.warning_threshold && panel.critical_threshold && *panel.critical_threshold < *panel.warning_threshold;
+  add_step(std::nullopt, lower_is_worse ? "red" : "green");
+  if (lower_is_worse) {
+    add_step(panel.critical_threshold, "yellow");
+    add_step(panel.warning_threshold, "green");
   } else {
-    if (panel.warning) from(panel.warning, "yellow");
-    if (panel.critical) from(panel.critical, "red");
+    if (panel.warning_threshold) add_step(panel.warning_threshold, "yellow");
+    if (panel.critical_threshold) add_step(panel.critical_threshold, "red");
   }
   return {{"mode", "absolute"}, {"steps", std::move(steps)}};
 }
 
 // Otherwise a gauge without data has the color of its lowest values, which can be green.
-json::array unknown_is_gray() {
+json::array no_data_mappings() {
   const json::object options{{"match", "null+nan"}, {"result", json::object{{"text", "Unknown"}, {"color", "gray"}}}};
   json::array mappings;
   mappings.push_back(json::object{{"type", "special"}, {"options", options}});
   return mappings;
 }
 
-json::object fields_of(const Panel& panel) {
-  json::object defaults{{"unit", panel.unit}, {"thresholds", thresholds_of(panel)}};
+json::object build_field_config(const Panel& panel) {
+  json::object defaults{{"unit", panel.unit}, {"thresholds", build_thresholds(panel)}};
   switch (panel.type) {
     case PanelType::graph:
       defaults["min"] = 0;
@@ -113,7 +113,7 @@ json::object fields_of(const Panel& panel) {
       defaults["min"] = 0;
       if (panel.max) defaults["max"] = *panel.max;
       defaults["color"] = {{"mode", "thresholds"}};
-      defaults["mappings"] = unknown_is_gray();
+      defaults["mappings"] = no_data_mappings();
       break;
     case PanelType::table:
     case PanelType::heatmap:
@@ -122,7 +122,7 @@ json::object fields_of(const Panel& panel) {
   return {{"defaults", std::move(defaults)}, {"overrides", json::array()}};
 }
 
-json::object options_of(const Panel& panel) {
+json::object build_panel_options(const Panel& panel) {
   switch (panel.type) {
     case PanelType::graph:
       return {{"legend",
@@ -145,20 +145,20 @@ json::object options_of(const Panel& panel) {
   return {};
 }
 
-json::object panel_json(const Panel& panel, int id, int x, int y) {
+json::object build_panel(const Panel& panel, int id, int x, int y) {
   json::object out{{"id", id},
-                   {"type", type_of(panel.type)},
+                   {"type", grafana_panel_type(panel.type)},
                    {"title", panel.title},
                    {"description", panel.description},
                    {"datasource", data_source()},
-                   {"gridPos", {{"h", kHeight}, {"w", width_of(panel)}, {"x", x}, {"y", y}}},
-                   {"targets", targets_of(panel)},
-                   {"fieldConfig", fields_of(panel)},
-                   {"options", options_of(panel)}};
+                   {"gridPos", {{"h", kHeight}, {"w", panel_width(panel)}, {"x", x}, {"y", y}}},
+                   {"targets", build_targets(panel)},
+                   {"fieldConfig", build_field_config(panel)},
+                   {"options", build_panel_options(panel)}};
   if (panel.type == PanelType::table) {
     // One row for each series, without labels that are the same for all.
-    const json::object without{{"Time", true}, {"__name__", true}, {"job", true}};
-    const json::object columns{{"excludeByName", without},
+    const json::object excluded{{"Time", true}, {"__name__", true}, {"job", true}};
+    const json::object columns{{"excludeByName", excluded},
                                {"indexByName", json::object()},
                                {"renameByName", json::object{{"Value", panel.title}}}};
     out["transformations"] = json::array{json::object{{"id", "merge"}, {"options", json::object()}},
@@ -168,21 +168,21 @@ json::object panel_json(const Panel& panel, int id, int x, int y) {
 }
 
 // Places panels from left to right. A panel that does not fit begins a new row.
-json::array panels_json(const std::vector<Panel>& panels) {
+json::array build_panels(const std::vector<Panel>& panels) {
   json::array out;
   int x = 0, y = 0, id = 0;
   for (const Panel& panel : panels) {
-    if (x + width_of(panel) > kColumns) {
+    if (x + panel_width(panel) > kColumns) {
       x = 0;
       y += kHeight;
     }
-    out.push_back(panel_json(panel, ++id, x, y));
-    x += width_of(panel);
+    out.push_back(build_panel(panel, ++id, x, y));
+    x += panel_width(panel);
   }
   return out;
 }
 
-json::object choice(std::string_view name, std::string_view label, const std::string& query) {
+json::object build_query_variable(std::string_view name, std::string_view label, const std::string& query) {
   return {
       {"type", "query"},
       {"name", name},
@@ -196,25 +196,25 @@ json::object choice(std::string_view name, std::string_view label, const std::st
       {"current", json::object{{"selected", true}, {"text", json::array{"All"}}, {"value", json::array{"$__all"}}}}};
 }
 
-json::array variables_json(const Dashboard& dashboard) {
+json::array build_variables(const Dashboard& dashboard) {
   const json::object source{
       {"type", "datasource"},   {"name", "datasource"},
       {"label", "Data source"}, {"query", "prometheus"},
       {"refresh", 1},           {"current", {{"selected", true}, {"text", "Prometheus"}, {"value", "prometheus"}}}};
   // "All" jobs are only those with the dashboard's metric: other programs also have process_cpu_seconds_total.
-  const json::object job = choice("job", "Job", "label_values(" + dashboard.jobs + ", job)");
+  const json::object job = build_query_variable("job", "Job", "label_values(" + dashboard.job_metric + ", job)");
   json::object instance =
-      choice("instance", "Instance", "label_values(" + dashboard.jobs + R"({job=~"$job"}, instance))");
+      build_query_variable("instance", "Instance", "label_values(" + dashboard.job_metric + R"({job=~"$job"}, instance))");
   instance["allValue"] = ".+";
   return {source, job, instance};
 }
 
 // Grafana refreshes only whole dashboards. With the shortest interval, no panel is older than its template allows.
-std::string refresh_of(const Dashboard& dashboard) {
-  std::chrono::milliseconds shortest = dashboard.refresh;
+std::string format_refresh_interval(const Dashboard& dashboard) {
+  std::chrono::milliseconds min_interval = dashboard.refresh_interval;
   for (const Panel& panel : dashboard.panels)
-    shortest = std::min(shortest, panel.refresh.value_or(shortest));
-  const auto seconds = std::chrono::ceil<std::chrono::seconds>(shortest).count();
+    min_interval = std::min(min_interval, panel.refresh_interval.value_or(min_interval));
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(min_interval).count();
   return seconds % 60 == 0 ? std::to_string(seconds / 60) + "m" : std::to_string(seconds) + "s";
 }
 
@@ -230,11 +230,11 @@ std::string render_dashboard(const Dashboard& dashboard, std::string_view uid) {
                          {"editable", false},
                          {"graphTooltip", 1},  // the cursor is shown in all panels
                          {"timezone", "browser"},
-                         {"refresh", refresh_of(dashboard)},
+                         {"refresh", format_refresh_interval(dashboard)},
                          {"time", {{"from", "now-1h"}, {"to", "now"}}},
-                         {"templating", {{"list", variables_json(dashboard)}}},
+                         {"templating", {{"list", build_variables(dashboard)}}},
                          {"annotations", {{"list", json::array()}}},
-                         {"panels", panels_json(dashboard.panels)}};
+                         {"panels", build_panels(dashboard.panels)}};
   return json::serialize(out) + "\n";
 }
 

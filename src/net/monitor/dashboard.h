@@ -48,15 +48,15 @@ struct Panel {
   PanelType type = PanelType::graph;
   std::vector<Query> queries;
   std::string unit = "short";
-  std::optional<std::chrono::milliseconds> refresh;
-  std::optional<double> max, warning, critical;
+  std::optional<std::chrono::milliseconds> refresh_interval;
+  std::optional<double> max, warning_threshold, critical_threshold;
   int width = 0;  // 0: default for the type
 };
 
 struct Dashboard {
   std::string name, description;
-  std::string jobs = "up";
-  std::chrono::milliseconds refresh{30'000};
+  std::string job_metric = "up";
+  std::chrono::milliseconds refresh_interval{30'000};
   std::vector<Panel> panels;
 };
 
@@ -64,7 +64,7 @@ struct Dashboard {
 Result<Dashboard> parse_dashboard(std::string_view yaml, std::string_view file);
 // The same for a mapping in another file. What it does not set keeps its value.
 void read_dashboard(YamlFields& fields, Dashboard& dashboard);
-Result<std::chrono::milliseconds> parse_refresh(std::string_view text);  // a duration above 0
+Result<std::chrono::milliseconds> parse_refresh_interval(std::string_view text);  // a duration above 0
 
 // The dashboard as Grafana's JSON. `uid` (at most 40 characters) must never change, because links contain it.
 std::string render_dashboard(const Dashboard& dashboard, std::string_view uid);

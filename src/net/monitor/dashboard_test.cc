@@ -59,8 +59,8 @@ TEST(Dashboard, HasTheStructureOfGrafana) {
 }
 
 TEST(Dashboard, IsRefreshedAsOftenAsItsFastestPanel) {
-  const auto refresh = [](const std::string& of_panel) {
-    return rendered("name: a\nrefresh: 2m\npanels: [{title: x, type: graph, query: y, refresh: " + of_panel + "}]")
+  const auto refresh = [](const std::string& panel_refresh) {
+    return rendered("name: a\nrefresh: 2m\npanels: [{title: x, type: graph, query: y, refresh: " + panel_refresh + "}]")
         .at("refresh");
   };
   EXPECT_EQ(refresh("10s"), "10s");
@@ -90,9 +90,9 @@ TEST(Dashboard, SupportsEachTypeOfPanel) {
 }
 
 TEST(Dashboard, ColorsBadValues) {
-  const auto colors = [](const json::value& of) {
+  const auto colors = [](const json::value& panel_json) {
     std::vector<std::pair<std::string, double>> all;
-    for (const json::value& step : of.at("fieldConfig").at("defaults").at("thresholds").at("steps").as_array()) {
+    for (const json::value& step : panel_json.at("fieldConfig").at("defaults").at("thresholds").at("steps").as_array()) {
       const json::value& from = step.at("value");
       all.emplace_back(step.at("color").as_string(), from.is_null() ? -1 : from.as_double());
     }
@@ -105,15 +105,15 @@ TEST(Dashboard, ColorsBadValues) {
 }
 
 TEST(Dashboard, ArrangesPanelsInRows) {
-  const auto place = [](int number) {
+  const auto grid_position = [](int number) {
     const json::value grid = panel(number).at("gridPos");
     return std::vector{grid.at("x").as_int64(), grid.at("y").as_int64(), grid.at("w").as_int64()};
   };
-  EXPECT_EQ(place(0), (std::vector<std::int64_t>{0, 0, 12}));
-  EXPECT_EQ(place(1), (std::vector<std::int64_t>{12, 0, 6}));
-  EXPECT_EQ(place(2), (std::vector<std::int64_t>{18, 0, 6}));
-  EXPECT_EQ(place(3), (std::vector<std::int64_t>{0, 8, 12}));
-  EXPECT_EQ(place(4), (std::vector<std::int64_t>{0, 16, 24}));
+  EXPECT_EQ(grid_position(0), (std::vector<std::int64_t>{0, 0, 12}));
+  EXPECT_EQ(grid_position(1), (std::vector<std::int64_t>{12, 0, 6}));
+  EXPECT_EQ(grid_position(2), (std::vector<std::int64_t>{18, 0, 6}));
+  EXPECT_EQ(grid_position(3), (std::vector<std::int64_t>{0, 8, 12}));
+  EXPECT_EQ(grid_position(4), (std::vector<std::int64_t>{0, 16, 24}));
 }
 
 TEST(DashboardTemplate, ReportsErrorsWithTheirPosition) {

@@ -14,7 +14,7 @@
 namespace cc::monitor {
 namespace {
 
-prometheus::MetricType type_of(MetricType type) {
+prometheus::MetricType to_prometheus_type(MetricType type) {
   switch (type) {
     case MetricType::counter:
       return prometheus::MetricType::Counter;
@@ -31,7 +31,7 @@ prometheus::MetricType type_of(MetricType type) {
 struct Exposition::Impl {
   std::map<std::string, prometheus::MetricFamily, std::less<>> families;
 
-  prometheus::ClientMetric& make(std::string_view name, const Labels& labels) {
+  prometheus::ClientMetric& add_metric(std::string_view name, const Labels& labels) {
     const MetricInfo* info = find_metric(name);
     std::string names;
     for (const auto& label : labels)
@@ -40,7 +40,7 @@ struct Exposition::Impl {
     auto& family = families[std::string(name)];
     family.name = name;
     family.help = info->help;
-    family.type = type_of(info->type);
+    family.type = to_prometheus_type(info->type);
     auto& metric = family.metric.emplace_back();
     for (const auto& [label, value] : labels)
       metric.label.push_back({label, value});
@@ -52,29 +52,29 @@ Exposition::Exposition() : impl_(std::make_unique<Impl>()) {}
 Exposition::~Exposition() = default;
 
 void Exposition::add(std::string_view name, double value, const Labels& labels) {
-  auto& metric = impl_->make(name, labels);
+  auto& metric = impl_->add_metric(name, labels);
   metric.counter.value = value;
   metric.gauge.value = value;
 }
 
-void Exposition::add(std::string_view name, const Histogram::Sample& sample, const Labels& labels) {
-  auto& histogram = impl_->make(name, labels).histogram;
-  std::uint64_t so_far = 0;
+void Exposition::add(std::string_view name, const Histogram::Snapshot& sample, const Labels& labels) {
+  auto& histogram = impl_->add_metric(name, labels).histogram;
+  std::uint64_t cumulative = 0;
   for (std::size_t i = 0; i < sample.buckets.size(); ++i) {
-    so_far += sample.buckets[i];
+    cumulative += sample.buckets[i];
     const double bound =
         i < Histogram::kBounds.size() ? Histogram::kBounds[i] : std::numeric_limits<double>::infinity();
-    histogram.bucket.push_back({so_far, bound});
+    histogram.bucket.push_back({cumulative, bound});
   }
-  histogram.sample_count = so_far;
+  histogram.sample_count = cumulative;
   histogram.sample_sum = sample.sum;
 }
 
-std::string Exposition::text() const {
-  std::vector<prometheus::MetricFamily> all;
+std::string Exposition::render() const {
+  std::vector<prometheus::MetricFamily> families;
   for (const auto& [name, family] : impl_->families)
-    all.push_back(family);
-  return prometheus::TextSerializer().Serialize(all);
+    families.push_back(family);
+  return prometheus::TextSerializer().Serialize(families);
 }
 
 }  // namespace cc::monitor

@@ -22,8 +22,8 @@ class Exposition {
 
   // `name` must be in the catalog with exactly these labels. Otherwise the program aborts.
   void add(std::string_view name, double value, const Labels& labels = {});
-  void add(std::string_view name, const Histogram::Sample& sample, const Labels& labels = {});
-  std::string text() const;
+  void add(std::string_view name, const Histogram::Snapshot& sample, const Labels& labels = {});
+  std::string render() const;
 
  private:
   struct Impl;

@@ -1,4 +1,4 @@
-// A latency histogram, written by one thread and read by any thread. add() needs no lock, only a few relaxed stores.
+// A latency histogram, written by one thread and read by any thread. observe() needs no lock, only a few relaxed stores.
 #pragma once
 
 #include <array>
@@ -14,40 +14,40 @@ class Histogram {
   static constexpr std::array<double, 15> kBounds = {0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01,
                                                      0.025,   0.05,   0.1,     0.25,   0.5,   1,      5};
 
-  void add(std::chrono::nanoseconds took) noexcept {
-    const double seconds = std::chrono::duration<double>(took).count();
+  void observe(std::chrono::nanoseconds duration) noexcept {
+    const double seconds = std::chrono::duration<double>(duration).count();
     std::size_t i = 0;
     while (i < kBounds.size() && seconds > kBounds[i])
       ++i;
-    increase(buckets_[i], 1);
-    increase(nanoseconds_, static_cast<std::uint64_t>(took.count()));
+    increment(buckets_[i], 1);
+    increment(sum_nanoseconds_, static_cast<std::uint64_t>(duration.count()));
   }
 
-  struct Sample {
+  struct Snapshot {
     std::array<std::uint64_t, kBounds.size() + 1> buckets{};  // not cumulative
     double sum = 0;                                           // seconds
-    Sample& operator+=(const Sample& other) {
+    Snapshot& operator+=(const Snapshot& other) {
       for (std::size_t i = 0; i < buckets.size(); ++i)
         buckets[i] += other.buckets[i];
       sum += other.sum;
       return *this;
     }
   };
-  Sample sample() const noexcept {
-    Sample out;
+  Snapshot snapshot() const noexcept {
+    Snapshot out;
     for (std::size_t i = 0; i < buckets_.size(); ++i)
       out.buckets[i] = buckets_[i].load(std::memory_order_relaxed);
-    out.sum = static_cast<double>(nanoseconds_.load(std::memory_order_relaxed)) / 1e9;
+    out.sum = static_cast<double>(sum_nanoseconds_.load(std::memory_order_relaxed)) / 1e9;
     return out;
   }
 
  private:
   // With only one writer, no read-modify-write is needed.
-  static void increase(std::atomic<std::uint64_t>& counter, std::uint64_t by) noexcept {
-    counter.store(counter.load(std::memory_order_relaxed) + by, std::memory_order_relaxed);
+  static void increment(std::atomic<std::uint64_t>& counter, std::uint64_t amount) noexcept {
+    counter.store(counter.load(std::memory_order_relaxed) + amount, std::memory_order_relaxed);
   }
   std::array<std::atomic<std::uint64_t>, kBounds.size() + 1> buckets_{};
-  std::atomic<std::uint64_t> nanoseconds_{0};
+  std::atomic<std::uint64_t> sum_nanoseconds_{0};
 };
 
 }  // namespace cc::monitor

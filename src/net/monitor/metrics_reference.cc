@@ -6,7 +6,7 @@
 namespace cc::monitor {
 namespace {
 
-std::string code_list(std::string_view names) {
+std::string format_code_list(std::string_view names) {
   if (names.empty()) return "";
   std::string text;
   for (const std::string_view name : split(names, ','))
@@ -16,22 +16,22 @@ std::string code_list(std::string_view names) {
 
 }  // namespace
 
-std::string metrics_reference() {
+std::string render_metrics_reference() {
   std::string text =
       "## Metrics\n\n"
       "| metric | type | unit | labels | exported | meaning |\n"
       "| --- | --- | --- | --- | --- | --- |\n";
-  for (const MetricInfo& metric : catalog()) {
+  for (const MetricInfo& metric : metric_catalog()) {
     text += fmt::format("| `{}` | {} | {} | {} | {} | {} |\n", metric.name, to_string(metric.type), metric.unit,
-                        code_list(metric.labels), to_string(metric.when), metric.help);
+                        format_code_list(metric.labels), to_string(metric.export_condition), metric.help);
   }
   text +=
       "\n## Labels\n\n"
       "| label | values | at most, on one node |\n"
       "| --- | --- | --- |\n";
-  for (const LabelInfo& label : labels()) {
+  for (const LabelInfo& label : label_catalog()) {
     text += fmt::format("| `{}` | {} | {} |\n", label.name, label.values,
-                        label.max == 0 ? "as many as there are" : std::to_string(label.max));
+                        label.max_cardinality == 0 ? "as many as there are" : std::to_string(label.max_cardinality));
   }
   return text;
 }

@@ -2,8 +2,8 @@
 
 namespace cc::monitor {
 
-void RequestCounts::add(std::string_view route, std::string_view method, unsigned status,
-                        std::optional<std::chrono::nanoseconds> took) {
+void RequestStats::record(std::string_view route, std::string_view method, unsigned status,
+                        std::optional<std::chrono::nanoseconds> duration) {
   if (route.empty()) route = "none";
   auto count = counts_.find(std::tuple(route, method, status));
   auto latency = latencies_.find(route);
@@ -13,16 +13,16 @@ void RequestCounts::add(std::string_view route, std::string_view method, unsigne
     latency = latencies_.try_emplace(std::string(route)).first;
   }
   count->second.store(count->second.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
-  if (took) latency->second.add(*took);
+  if (duration) latency->second.observe(*duration);
 }
 
-void RequestCounts::sample(std::map<Key, std::uint64_t>& counts,
-                           std::map<std::string, Histogram::Sample>& latencies) const {
+void RequestStats::merge_into(std::map<Key, std::uint64_t>& counts,
+                           std::map<std::string, Histogram::Snapshot>& latencies) const {
   const std::lock_guard lock(mutex_);
   for (const auto& [key, count] : counts_)
     counts[key] += count.load(std::memory_order_relaxed);
   for (const auto& [route, latency] : latencies_)
-    latencies[route] += latency.sample();
+    latencies[route] += latency.snapshot();
 }
 
 }  // namespace cc::monitor

@@ -15,14 +15,14 @@
 
 namespace cc::monitor {
 
-class RequestCounts {
+class RequestStats {
  public:
-  // `took` is empty if the duration does not measure the server, as for long polls.
-  void add(std::string_view route, std::string_view method, unsigned status,
-           std::optional<std::chrono::nanoseconds> took);
+  // `duration` is empty if the duration does not measure the server, as for long polls.
+  void record(std::string_view route, std::string_view method, unsigned status,
+           std::optional<std::chrono::nanoseconds> duration);
 
   using Key = std::tuple<std::string, std::string, unsigned>;  // route ("none" when no route matched), method, status
-  void sample(std::map<Key, std::uint64_t>& counts, std::map<std::string, Histogram::Sample>& latencies) const;
+  void merge_into(std::map<Key, std::uint64_t>& counts, std::map<std::string, Histogram::Snapshot>& latencies) const;
 
  private:
   struct Less {

@@ -14,6 +14,6 @@ inline constexpr std::string_view kRunbooksPath = "/docs/runbooks.html";
 std::string runbook_path(std::string_view alert);
 
 // All runbooks as one HTML page that needs no other file. It has the same anchors as the page of the nodes.
-std::string runbooks_page();
+std::string render_runbooks_page();
 
 }  // namespace cc::monitor

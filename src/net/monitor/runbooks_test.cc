@@ -16,7 +16,7 @@ TEST(Runbooks, AreFoundByTheNameOfTheAlert) {
 }
 
 TEST(Runbooks, AreOnePageWithoutMarkdown) {
-  const std::string page = runbooks_page();
+  const std::string page = render_runbooks_page();
   EXPECT_THAT(page, HasSubstr("<h2 id=\"hostdown\">HostDown</h2>"));
   EXPECT_THAT(page, HasSubstr("<a href=\"#hostdown\">HostDown</a>"));
   EXPECT_THAT(page, HasSubstr("<pre>config-center "));

@@ -11,7 +11,7 @@
 #include "operations/deploy/steps/step.h"
 
 namespace cc::deploy {
-Topology whole_topology() {
+Topology make_full_topology() {
   Topology topology{.name = "config-center"};
   for (const auto& [name, address] :
        {std::pair("lb1", "10.0.0.11"), std::pair("lb2", "10.0.0.12"), std::pair("app1", "10.0.0.21"),
@@ -20,38 +20,38 @@ Topology whole_topology() {
         std::pair("cache2", "10.0.0.42"), std::pair("monitor1", "10.0.0.51")})
     topology.hosts.push_back({.name = name, .address = address});
   topology.load_balancer =
-      LoadBalancer{.hosts = {"lb1", "lb2"}, .virtual_address = "10.0.0.10/24", .interface = "eth0"};
+      LoadBalancerSpec{.hosts = {"lb1", "lb2"}, .virtual_address = "10.0.0.10/24", .interface = "eth0"};
   topology.app = {.hosts = {"app1", "app2", "app3"}};
-  topology.database = Database{.primary = "db1", .replicas = {"db2", "db3"}};
-  topology.cache = Cache{.primary = "cache1", .replicas = {"cache2"}, .sentinels = {"cache1", "cache2", "monitor1"}};
-  topology.prometheus = Prometheus{.host = "monitor1"};
-  topology.alertmanager = Alertmanager{.host = "monitor1"};
-  topology.exporters = Exporters{};
+  topology.database = DatabaseSpec{.primary = "db1", .replicas = {"db2", "db3"}};
+  topology.cache = CacheSpec{.primary = "cache1", .replicas = {"cache2"}, .sentinels = {"cache1", "cache2", "monitor1"}};
+  topology.prometheus = PrometheusSpec{.host = "monitor1"};
+  topology.alertmanager = AlertmanagerSpec{.host = "monitor1"};
+  topology.exporters = ExportersSpec{};
   return topology;
 }
 
-Secrets test_secrets() {
-  Secrets secrets{.raft = "raftSecretOfTestsRaftSecretOfTests42",
-                  .jwt = "jwtSecretOfTestsJwtSecretOfTests4242",
-                  .encryption = "encryptionKeyOfTestsEncryptionKey42",
-                  .database = "databasePasswordOfTests",
-                  .replication = "replicationPasswordOfTests",
-                  .rewind = "rewindPasswordOfTests",
-                  .cache = "cachePasswordOfTests",
-                  .vrrp = "vrrpPass",
-                  .statistics = "statisticsPasswordOfTests",
-                  .grafana_admin = "grafanaPasswordOfTests",
-                  .admin = "administratorPasswordOfTests",
-                  .monitoring = "monitoringPasswordOfTests"};
-  secrets.certificates.authority = "(the certificate of the authority)\n";
-  for (const Host& host : whole_topology().hosts) {
+Secrets make_test_secrets() {
+  Secrets secrets{.raft_secret = "raftSecretOfTestsRaftSecretOfTests42",
+                  .jwt_secret = "jwtSecretOfTestsJwtSecretOfTests4242",
+                  .encryption_key = "encryptionKeyOfTestsEncryptionKey42",
+                  .database_password = "databasePasswordOfTests",
+                  .replication_password = "replicationPasswordOfTests",
+                  .rewind_password = "rewindPasswordOfTests",
+                  .cache_password = "cachePasswordOfTests",
+                  .vrrp_password = "vrrpPass",
+                  .haproxy_stats_password = "statisticsPasswordOfTests",
+                  .grafana_admin_password = "grafanaPasswordOfTests",
+                  .admin_password = "administratorPasswordOfTests",
+                  .monitoring_password = "monitoringPasswordOfTests"};
+  secrets.certificates.ca_certificate = "(the certificate of the authority)\n";
+  for (const Host& host : make_full_topology().hosts) {
     secrets.certificates.hosts[host.name] = {.certificate = fmt::format("(the certificate of {})\n", host.name),
                                              .key = fmt::format("(keyOfTests of {})\n", host.name)};
   }
   return secrets;
 }
 
-RenderedFile file_at(const RenderedFiles& files, std::string_view path) {
+RenderedFile get_file(const RenderedFiles& files, std::string_view path) {
   const auto found = std::ranges::find(files, path, &RenderedFile::path);
   if (found != files.end()) return *found;
   ADD_FAILURE() << "there is no " << path;
@@ -62,10 +62,10 @@ bool has_file(const RenderedFiles& files, std::string_view path) {
   return std::ranges::find(files, path, &RenderedFile::path) != files.end();
 }
 
-std::string with_kept_folder(std::string script, const Path& folder) {
-  const std::string there = folder.string();
-  for (auto at = script.find(kKept); at != std::string::npos; at = script.find(kKept, at + there.size()))
-    script.replace(at, kKept.size(), there);
+std::string replace_state_dir(std::string script, const Path& directory) {
+  const std::string replacement = directory.string();
+  for (auto pos = script.find(kDeployStateDir); pos != std::string::npos; pos = script.find(kDeployStateDir, pos + replacement.size()))
+    script.replace(pos, kDeployStateDir.size(), replacement);
   return script;
 }
 
@@ -85,9 +85,9 @@ void expect_golden(std::string_view component, const Host& host, const RenderedF
   for (const RenderedFile& file : files) {
     expect_golden(host.name + file.path, file.content);
     list += fmt::format("{:04o} {}{}{} {}{}{}\n", file.mode, file.owner, file.secret ? " secret" : "",
-                        file.once ? " once" : "", file.path, file.validator.empty() ? "" : "  # ", file.validator);
+                        file.create_only ? " once" : "", file.path, file.validate_command.empty() ? "" : "  # ", file.validate_command);
   }
   expect_golden(fmt::format("{}/{}.files", host.name, component), list);
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

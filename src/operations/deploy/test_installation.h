@@ -9,15 +9,15 @@
 
 namespace cc::deploy {
 
-Topology whole_topology();
-Secrets test_secrets();
+Topology make_full_topology();
+Secrets make_test_secrets();
 
 // The file with this path. The test fails if there is none.
-RenderedFile file_at(const RenderedFiles& files, std::string_view path);
+RenderedFile get_file(const RenderedFiles& files, std::string_view path);
 bool has_file(const RenderedFiles& files, std::string_view path);
 
 // The script of a step with this folder instead of kKept, so that a test can run it.
-std::string with_kept_folder(std::string script, const Path& folder);
+std::string replace_state_dir(std::string script, const Path& directory);
 
 // Compares text with a file in tests/deploy/golden. With WRITE_GOLDEN_FILES=1 in the environment, writes the file
 // instead.
@@ -26,4 +26,4 @@ void expect_golden(std::string_view name, const std::string& content);
 // <host>/<component>.files.
 void expect_golden(std::string_view component, const Host& host, const RenderedFiles& files);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

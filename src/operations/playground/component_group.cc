@@ -7,35 +7,35 @@
 
 namespace cc::playground {
 
-std::string Site::address(const std::string& name) const {
+std::string PlaygroundSpec::address(const std::string& name) const {
   return fmt::format("127.0.0.1:{}", port(name));
 }
 
-std::string Site::addresses(std::string_view name, unsigned count, char separator) const {
-  std::string all;
+std::string PlaygroundSpec::join_addresses(std::string_view name, unsigned count, char separator) const {
+  std::string result;
   for (unsigned number = 1; number <= count; ++number) {
-    if (number > 1) all += separator;
-    all += address(numbered(name, number));
+    if (number > 1) result += separator;
+    result += address(indexed_name(name, number));
   }
-  return all;
+  return result;
 }
 
-void add_certificate(std::vector<File>& files, const Site& site, const Path& folder, const std::optional<User>& owner) {
-  const KeyPair& pair = site.certificate.pair;
-  files.push_back({.path = folder / "host.pem", .content = pair.certificate, .owner = owner});
-  files.push_back({.path = folder / "host.pem.key", .content = pair.key, .owner = owner});
-  files.push_back({.path = folder / "ca.pem", .content = site.certificate.authority, .owner = owner});
+void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSpec& spec, const Path& directory, const std::optional<SystemUser>& owner) {
+  const CertificateAndKey& pair = spec.certificate.key_pair;
+  files.push_back({.path = directory / "host.pem", .content = pair.certificate, .owner = owner});
+  files.push_back({.path = directory / "host.pem.key", .content = pair.key, .owner = owner});
+  files.push_back({.path = directory / "ca.pem", .content = spec.certificate.ca_certificate, .owner = owner});
 }
 
-ComponentGroup all_of(const Site& site) {
-  if (!site.layout.full) return nodes(site);
-  ComponentGroup all;
-  for (const auto part : {load_balancers, nodes, databases, caches, monitoring}) {
-    ComponentGroup one = part(site);
-    std::ranges::move(one.components, std::back_inserter(all.components));
-    std::ranges::move(one.files, std::back_inserter(all.files));
+ComponentGroup make_all_components(const PlaygroundSpec& spec) {
+  if (!spec.layout.full_stack) return make_nodes(spec);
+  ComponentGroup result;
+  for (const auto make : {make_load_balancers, make_nodes, make_databases, make_caches, make_monitoring}) {
+    ComponentGroup group = make(spec);
+    std::ranges::move(group.components, std::back_inserter(result.components));
+    std::ranges::move(group.files, std::back_inserter(result.files));
   }
-  return all;
+  return result;
 }
 
 }  // namespace cc::playground

@@ -13,49 +13,49 @@
 namespace cc::playground {
 
 // The input for all components.
-struct Site {
-  Path folder;  // absolute path
+struct PlaygroundSpec {
+  Path directory;  // absolute path
   Layout layout;
   deploy::Secrets secrets;
-  Programs programs;
-  std::string binary;  // the program config-center
+  ProgramInventory programs;
+  std::string binary_path;  // the program config-center
   // The user for PostgreSQL, which refuses to run as root; nullopt: the user of the playground.
-  std::optional<User> database_user = {};
+  std::optional<SystemUser> database_user = {};
   // For all servers of a full playground: a certificate for 127.0.0.1 and localhost.
-  deploy::OneCertificate certificate = {};
+  deploy::StandaloneCertificate certificate = {};
 
   Port port(const std::string& name) const { return layout.ports.at(name); }
-  Path authority() const { return folder / "secrets/tls/ca.pem"; }
+  Path ca_file() const { return directory / "secrets/tls/ca.pem"; }
   std::string address(const std::string& name) const;                                  // "127.0.0.1:15432"
-  std::string addresses(std::string_view name, unsigned count, char separator) const;  // of name1, name2, …
+  std::string join_addresses(std::string_view name, unsigned count, char separator) const;  // of name1, name2, …
 };
 
-struct File {
+struct ComponentFile {
   Path path;
   std::string content;
-  bool once = false;  // the program rewrites the file itself, so it is only created
-  std::optional<User> owner = {};
+  bool create_only = false;  // the program rewrites the file itself, so it is only created
+  std::optional<SystemUser> owner = {};
 };
 
 // Adds host.pem and host.pem.key to the component's folder, readable only by its user.
-void add_certificate(std::vector<File>& files, const Site& site, const Path& folder,
-                     const std::optional<User>& owner = {});
+void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSpec& spec, const Path& directory,
+                     const std::optional<SystemUser>& owner = {});
 
 struct ComponentGroup {
   Components components;
-  std::vector<File> files;
+  std::vector<ComponentFile> files;
 };
 
-inline constexpr std::string_view kDatabase = "config_center", kDatabaseRole = "config_center";
-inline constexpr std::string_view kPrimaryName = "config-center";  // the name of Redis's primary in the Sentinels
+inline constexpr std::string_view kDatabaseName = "config_center", kDatabaseRole = "config_center";
+inline constexpr std::string_view kRedisPrimaryName = "config-center";  // the name of Redis's primary in the Sentinels
 
-ComponentGroup load_balancers(const Site& site);  // HAProxy
-ComponentGroup nodes(const Site& site);
-ComponentGroup databases(const Site& site);   // PostgreSQL
-ComponentGroup caches(const Site& site);      // Redis, Sentinels
-ComponentGroup monitoring(const Site& site);  // Prometheus, Alertmanager; exporters and Grafana if installed
+ComponentGroup make_load_balancers(const PlaygroundSpec& spec);  // HAProxy
+ComponentGroup make_nodes(const PlaygroundSpec& spec);
+ComponentGroup make_databases(const PlaygroundSpec& spec);   // PostgreSQL
+ComponentGroup make_caches(const PlaygroundSpec& spec);      // Redis, Sentinels
+ComponentGroup make_monitoring(const PlaygroundSpec& spec);  // Prometheus, Alertmanager; exporters and Grafana if installed
 
 // All components of the layout.
-ComponentGroup all_of(const Site& site);
+ComponentGroup make_all_components(const PlaygroundSpec& spec);
 
 }  // namespace cc::playground

@@ -10,7 +10,7 @@ namespace cc::playground {
 namespace {
 
 // The data folder is created under a temporary name, so that an interrupted setup is repeated.
-constexpr std::string_view kPrimary = R"(set -eu
+constexpr std::string_view kPrimaryScript = R"(set -eu
 if [ ! -d data ]; then
   rm -rf new
   "$INITDB" -D new -U postgres -E UTF8 --locale=C.UTF-8 --no-sync --data-checksums --auth-host=scram-sha-256 >/dev/null
@@ -20,7 +20,7 @@ if [ ! -d data ]; then
 fi
 exec "$POSTGRES" -D data -c config_file="$PWD/postgresql.conf" -c hba_file="$PWD/pg_hba.conf"
 )";
-constexpr std::string_view kReplica = R"(set -eu
+constexpr std::string_view kReplicaScript = R"(set -eu
 if [ ! -d data ]; then
   rm -rf new
   "$BASEBACKUP" -d "$PRIMARY" -D new -X stream -S "$SLOT" -c fast --no-sync
@@ -30,35 +30,35 @@ fi
 exec "$POSTGRES" -D data -c config_file="$PWD/postgresql.conf" -c hba_file="$PWD/pg_hba.conf"
 )";
 
-constexpr std::string_view kAccess =
+constexpr std::string_view kHbaRules =
     "# By the network of this machine alone, each with a password.\n"
     "hostssl all         all 127.0.0.1/32 scram-sha-256\n"
     "hostssl replication all 127.0.0.1/32 scram-sha-256\n";
 
 // A quoted value for a connection string.
-std::string in_quotes(std::string_view text) {
-  std::string all = "'";
+std::string quote_conninfo_value(std::string_view text) {
+  std::string out = "'";
   for (const char c : text) {
-    if (c == '\'' || c == '\\') all += '\\';
-    all += c;
+    if (c == '\'' || c == '\\') out += '\\';
+    out += c;
   }
-  return all + "'";
+  return out + "'";
 }
 
-std::string connection_to_primary(const Site& site, const std::string& name) {
-  const Path folder = site.folder / name;
+std::string primary_conninfo(const PlaygroundSpec& spec, const std::string& name) {
+  const Path directory = spec.directory / name;
   return fmt::format(
       "host=127.0.0.1 port={} user={} application_name={} passfile={} sslmode=verify-full sslrootcert={}",
-      site.port("postgres1"), deploy::kReplicationRole, name, in_quotes((folder / "pgpass").string()),
-      in_quotes((folder / "ca.pem").string()));
+      spec.port("postgres1"), deploy::kReplicationRole, name, quote_conninfo_value((directory / "pgpass").string()),
+      quote_conninfo_value((directory / "ca.pem").string()));
 }
 
-std::string settings(const Site& site, unsigned number) {
-  const std::string name = numbered("postgres", number);
-  const std::string certificate = (site.folder / name / "host.pem").string();
-  deploy::PostgresServer server{
+std::string render_postgres_config(const PlaygroundSpec& spec, unsigned number) {
+  const std::string name = indexed_name("postgres", number);
+  const std::string certificate = (spec.directory / name / "host.pem").string();
+  deploy::PostgresOptions server{
       .listen_addresses = "127.0.0.1",
-      .port = site.port(name),
+      .port = spec.port(name),
       .tls = deploy::TlsPaths{.certificate = certificate, .key = certificate + ".key"},
       .overrides = {{"unix_socket_directories", ""},         // the path of a socket cannot be long
                     {"dynamic_shared_memory_type", "mmap"},  // in the data folder: a killed process leaves nothing
@@ -72,68 +72,68 @@ std::string settings(const Site& site, unsigned number) {
                     {"log_line_prefix", "%m [%p] %q%a "},
                     {"timezone", "UTC"}}};
   if (number == 1) {
-    for (unsigned replica = 2; replica <= kDatabases; ++replica)
-      server.replicas.push_back(numbered("postgres", replica));
+    for (unsigned replica = 2; replica <= kDatabaseCount; ++replica)
+      server.replicas.push_back(indexed_name("postgres", replica));
   } else {
-    server.primary_conninfo = connection_to_primary(site, name);
+    server.primary_conninfo = primary_conninfo(spec, name);
     server.primary_slot_name = name;
   }
-  return deploy::postgres_settings(server);
+  return deploy::render_postgres_settings(server);
 }
 
 // One statement on each line, as PostgreSQL's single-user mode requires.
-std::string roles(const Site& site) {
+std::string render_roles_sql(const PlaygroundSpec& spec) {
   std::string text = fmt::format(
       "CREATE ROLE {0} LOGIN PASSWORD '{1}';\n"
       "CREATE ROLE {2} LOGIN REPLICATION PASSWORD '{3}';\n"
       "CREATE ROLE {4} LOGIN PASSWORD '{1}';\n"
       "GRANT pg_monitor TO {4};\n"
       "CREATE DATABASE {5} OWNER {0};\n",
-      kDatabaseRole, site.secrets.database, deploy::kReplicationRole, site.secrets.replication, deploy::kExporterRole,
-      kDatabase);
-  for (unsigned number = 2; number <= kDatabases; ++number)
-    text += fmt::format("SELECT pg_create_physical_replication_slot('{}');\n", numbered("postgres", number));
+      kDatabaseRole, spec.secrets.database_password, deploy::kReplicationRole, spec.secrets.replication_password, deploy::kExporterRole,
+      kDatabaseName);
+  for (unsigned number = 2; number <= kDatabaseCount; ++number)
+    text += fmt::format("SELECT pg_create_physical_replication_slot('{}');\n", indexed_name("postgres", number));
   return text;
 }
 
 }  // namespace
 
-ComponentGroup databases(const Site& site) {
-  ComponentGroup part;
-  for (unsigned number = 1; number <= kDatabases; ++number) {
-    const std::string name = numbered("postgres", number);
-    const Path folder = site.folder / name;
+ComponentGroup make_databases(const PlaygroundSpec& spec) {
+  ComponentGroup group;
+  for (unsigned number = 1; number <= kDatabaseCount; ++number) {
+    const std::string name = indexed_name("postgres", number);
+    const Path directory = spec.directory / name;
     const auto add = [&](const char* file, std::string content) {
-      part.files.push_back({.path = folder / file, .content = std::move(content), .owner = site.database_user});
+      group.files.push_back({.path = directory / file, .content = std::move(content), .owner = spec.database_user});
     };
-    add("postgresql.conf", settings(site, number));
-    add_certificate(part.files, site, folder, site.database_user);
-    add("pg_hba.conf", std::string(kAccess));
+    add("postgresql.conf", render_postgres_config(spec, number));
+    add_certificate_files(group.files, spec, directory, spec.database_user);
+    add("pg_hba.conf", std::string(kHbaRules));
     if (number == 1) {
-      add("roles.sql", roles(site));
+      add("roles.sql", render_roles_sql(spec));
     } else {
-      add("pgpass", fmt::format("*:*:*:*:{}\n", site.secrets.replication));
+      add("pgpass", fmt::format("*:*:*:*:{}\n", spec.secrets.replication_password));
     }
     Component server{.name = name,
-                     .arguments = {"/bin/sh", "-c", std::string(number == 1 ? kPrimary : kReplica)},
-                     .environment = {{"INITDB", site.programs.path("initdb")},
-                                     {"POSTGRES", site.programs.path("postgres")},
-                                     {"BASEBACKUP", site.programs.path("pg_basebackup")},
-                                     {"HOME", folder.string()},
+                     .arguments = {"/bin/sh", "-c", std::string(number == 1 ? kPrimaryScript : kReplicaScript)},
+                     .environment = {{"INITDB", spec.programs.path("initdb")},
+                                     {"POSTGRES", spec.programs.path("postgres")},
+                                     {"BASEBACKUP", spec.programs.path("pg_basebackup")},
+                                     {"HOME", directory.string()},
                                      {"LC_ALL", "C.UTF-8"}},
-                     .folder = folder,
-                     .port = site.port(name),
-                     .readiness = PidFileReady{folder / "data/postmaster.pid"},
-                     .user = site.database_user,
+                     .working_dir = directory,
+                     .port = spec.port(name),
+                     .readiness = PidFileProbe{directory / "data/postmaster.pid"},
+                     .user = spec.database_user,
                      .stop_signal = SIGINT};  // fast shutdown: does not wait for clients
     if (number > 1) {
-      server.needs = {"postgres1"};
-      server.environment["PRIMARY"] = connection_to_primary(site, name);
+      server.depends_on = {"postgres1"};
+      server.environment["PRIMARY"] = primary_conninfo(spec, name);
       server.environment["SLOT"] = name;
     }
-    part.components.push_back(std::move(server));
+    group.components.push_back(std::move(server));
   }
-  return part;
+  return group;
 }
 
 }  // namespace cc::playground

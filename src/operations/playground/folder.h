@@ -6,31 +6,31 @@
 namespace cc::playground {
 
 // Removes a temporary folder when it is destroyed. Movable.
-class Folder {
+class Workspace {
  public:
-  static Result<Folder> make_temporary();
+  static Result<Workspace> make_temporary();
   // Opens a permanent folder, and creates it if it is missing.
-  static Result<Folder> keep(const Path& path);
-  ~Folder();
-  Folder(Folder&& other) noexcept;
-  Folder& operator=(Folder&&) = delete;
+  static Result<Workspace> open(const Path& path);
+  ~Workspace();
+  Workspace(Workspace&& other) noexcept;
+  Workspace& operator=(Workspace&&) = delete;
   const Path& path() const { return path_; }
-  Path logs() const { return path_ / "logs"; }
+  Path log_dir() const { return path_ / "logs"; }
 
  private:
-  Folder(Path path, bool temporary) : path_(std::move(path)), temporary_(temporary) {}
+  Workspace(Path path, bool temporary) : path_(std::move(path)), temporary_(temporary) {}
   Path path_;
   bool temporary_;
 };
 
 // The user for PostgreSQL if the playground runs as root: postgres, otherwise `nobody`. nullopt for other users.
-// Returns an error if that user cannot enter `folder`.
-Result<std::optional<User>> database_user(const Path& folder);
+// Returns an error if that user cannot enter `directory`.
+Result<std::optional<SystemUser>> find_database_user(const Path& directory);
 
 // Creates the folders and files of the components.
-Result<> write(const ComponentGroup& part, const Path& logs);
+Result<> write_component_files(const ComponentGroup& group, const Path& log_dir);
 
 // Removes shared memory of killed PostgreSQL servers in this folder.
-void forget_shared_memory(const Path& folder);
+void remove_stale_shared_memory(const Path& directory);
 
 }  // namespace cc::playground

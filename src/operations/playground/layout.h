@@ -11,30 +11,30 @@
 
 namespace cc::playground {
 
-using Ports = std::map<std::string, Port>;  // by what listens there: "node1", "node1.raft"
+using PortMap = std::map<std::string, Port>;  // by what listens there: "node1", "node1.raft"
 
 struct Layout {
-  unsigned nodes = 3;
-  bool full = false;
-  Ports ports;
+  unsigned node_count = 3;
+  bool full_stack = false;
+  PortMap ports;
 };
 
-inline constexpr unsigned kBalancers = 2, kDatabases = 3, kCaches = 2, kSentinels = 3;
+inline constexpr unsigned kBalancerCount = 2, kDatabaseCount = 3, kCacheCount = 2, kSentinelCount = 3;
 
 // "node", 2: "node2".
-std::string numbered(std::string_view name, unsigned number);
+std::string indexed_name(std::string_view name, unsigned number);
 
 // Names of all ports of such a playground, in the order in which --port-base assigns them.
-std::vector<std::string> port_names(unsigned nodes, bool full);
+std::vector<std::string> port_names(unsigned node_count, bool full_stack);
 
 // Assigns consecutive ports from `base`, or free ports outside the range for outgoing connections. already_exists if a
 // port from `base` on is in use.
-Result<Ports> choose_ports(const std::vector<std::string>& names, std::optional<Port> base);
+Result<PortMap> allocate_ports(const std::vector<std::string>& names, std::optional<Port> base);
 // Returns already_exists if one of the ports is in use.
-Result<> must_be_free(const Ports& ports);
+Result<> check_ports_free(const PortMap& ports);
 
 // Reads the layout; nullopt if the folder contains no playground.
-Result<std::optional<Layout>> read_layout(const Path& folder);
-Result<> keep_layout(const Path& folder, const Layout& layout);
+Result<std::optional<Layout>> read_layout(const Path& directory);
+Result<> write_layout(const Path& directory, const Layout& layout);
 
 }  // namespace cc::playground

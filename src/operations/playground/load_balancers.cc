@@ -8,28 +8,28 @@
 namespace cc::playground {
 namespace {
 
-deploy::Balancing balancing_of(const Site& site, const std::string& name, const Path& folder) {
+deploy::HaproxyConfig make_haproxy_config(const PlaygroundSpec& spec, const std::string& name, const Path& directory) {
   const auto bind = [&](Port port, bool is_grpc) {
     return fmt::format("bind 127.0.0.1:{} {}", port,
-                       deploy::tls_bind_arguments("crt " + (folder / "host.pem").string(), is_grpc));
+                       deploy::tls_bind_arguments("crt " + (directory / "host.pem").string(), is_grpc));
   };
-  deploy::Balancing balancing{
-      .https_bind = bind(site.port(name), false),
-      .server_defaults = fmt::format("ssl verify required ca-file {}", (folder / "ca.pem").string()),
-      .is_first = true};
-  deploy::ProtocolBalancing nacos{
-      .name = "nacos", .is_grpc = true, .binds = {bind(deploy::nacos_port_for(site.port(name)), true)}};
-  for (unsigned number = 1; number <= site.layout.nodes; ++number) {
-    const std::string node = numbered("node", number);
-    balancing.nodes.push_back(
-        {.name = node, .address = "127.0.0.1", .port = site.port(node), .certificate_name = "localhost"});
-    nacos.node_ports.push_back(deploy::nacos_port_for(site.port(node)));
+  deploy::HaproxyConfig config{
+      .https_bind = bind(spec.port(name), false),
+      .server_defaults = fmt::format("ssl verify required ca-file {}", (directory / "ca.pem").string()),
+      .is_edge_proxy = true};
+  deploy::HaproxyProtocol nacos{
+      .name = "nacos", .is_grpc = true, .binds = {bind(deploy::nacos_grpc_port(spec.port(name)), true)}};
+  for (unsigned number = 1; number <= spec.layout.node_count; ++number) {
+    const std::string node = indexed_name("node", number);
+    config.nodes.push_back(
+        {.name = node, .address = "127.0.0.1", .port = spec.port(node), .certificate_name = "localhost"});
+    nacos.node_ports.push_back(deploy::nacos_grpc_port(spec.port(node)));
   }
-  balancing.protocols.push_back(std::move(nacos));
-  return balancing;
+  config.protocols.push_back(std::move(nacos));
+  return config;
 }
 
-std::string settings(const Site& site, const std::string& name, const Path& folder) {
+std::string render_haproxy_config(const PlaygroundSpec& spec, const std::string& name, const Path& directory) {
   return fmt::format(
       R"(global
     log stdout format raw local0 notice
@@ -48,31 +48,31 @@ frontend statistics
     stats uri {page}
     stats refresh 10s
 )",
-      fmt::arg("tls_options", deploy::balancing_tls_options()),
-      fmt::arg("balancing", deploy::balancing_text(balancing_of(site, name, folder))),
-      fmt::arg("statistics", site.address(name + ".statistics")), fmt::arg("metrics", deploy::kBalancerMetricsPath),
+      fmt::arg("tls_options", deploy::haproxy_tls_options()),
+      fmt::arg("balancing", deploy::render_haproxy_sections(make_haproxy_config(spec, name, directory))),
+      fmt::arg("statistics", spec.address(name + ".statistics")), fmt::arg("metrics", deploy::kBalancerMetricsPath),
       fmt::arg("page", deploy::kStatisticsPath), fmt::arg("backend", deploy::kBalancerBackend));
 }
 
 }  // namespace
 
-ComponentGroup load_balancers(const Site& site) {
-  ComponentGroup part;
-  for (unsigned number = 1; number <= kBalancers; ++number) {
-    const std::string name = numbered("haproxy", number);
-    const Path folder = site.folder / name, file = folder / "haproxy.cfg";
-    part.files.push_back({.path = file, .content = settings(site, name, folder)});
-    add_certificate(part.files, site, folder);
+ComponentGroup make_load_balancers(const PlaygroundSpec& spec) {
+  ComponentGroup group;
+  for (unsigned number = 1; number <= kBalancerCount; ++number) {
+    const std::string name = indexed_name("haproxy", number);
+    const Path directory = spec.directory / name, file = directory / "haproxy.cfg";
+    group.files.push_back({.path = file, .content = render_haproxy_config(spec, name, directory)});
+    add_certificate_files(group.files, spec, directory);
     Component balancer{.name = name,
-                       .arguments = {site.programs.path("haproxy"), "-db", "-f", file.string()},
-                       .folder = folder,
-                       .port = site.port(name),
-                       .readiness = HttpReady{site.port(name + ".statistics"), "/readyz"}};
-    for (unsigned node = 1; node <= site.layout.nodes; ++node)
-      balancer.needs.push_back(numbered("node", node));
-    part.components.push_back(std::move(balancer));
+                       .arguments = {spec.programs.path("haproxy"), "-db", "-f", file.string()},
+                       .working_dir = directory,
+                       .port = spec.port(name),
+                       .readiness = HttpProbe{spec.port(name + ".statistics"), "/readyz"}};
+    for (unsigned node = 1; node <= spec.layout.node_count; ++node)
+      balancer.depends_on.push_back(indexed_name("node", node));
+    group.components.push_back(std::move(balancer));
   }
-  return part;
+  return group;
 }
 
 }  // namespace cc::playground

@@ -5,26 +5,26 @@
 namespace cc::playground {
 namespace {
 
-std::string peers(const Site& site) {
-  std::string all;
-  for (unsigned number = 1; number <= site.layout.nodes; ++number)
-    all += fmt::format("    - {}@{}\n", number, site.address(fmt::format("node{}.raft", number)));
-  return all;
+std::string render_peers(const PlaygroundSpec& spec) {
+  std::string out;
+  for (unsigned number = 1; number <= spec.layout.node_count; ++number)
+    out += fmt::format("    - {}@{}\n", number, spec.address(fmt::format("node{}.raft", number)));
+  return out;
 }
 
 // Plain HTTP is allowed as well, because everything runs on this machine.
-std::string tls_settings(const Path& folder) {
+std::string render_tls_settings(const Path& directory) {
   return fmt::format(
       "  tls:\n"
       "    certificate_file: {0}/host.pem\n"
       "    key_file: {0}/host.pem.key\n"
       "    plain_http_from: 127.0.0.1\n",
-      folder.string());
+      directory.string());
 }
 
 // Contains the values of secrets, because other users cannot read the folder.
-std::string settings(const Site& site, unsigned number, const Path& folder) {
-  const std::string name = numbered("node", number);
+std::string render_node_config(const PlaygroundSpec& spec, unsigned number, const Path& directory) {
+  const std::string name = indexed_name("node", number);
   std::string text = fmt::format(
       "data_dir: {folder}\n"
       "server:\n"
@@ -43,12 +43,12 @@ std::string settings(const Site& site, unsigned number, const Path& folder) {
       "  schedule: {{enabled: false}}\n"
       "monitoring:\n"
       "  prometheus_port: {metrics}\n",
-      fmt::arg("folder", (folder / "data").string()),
-      fmt::arg("tls", site.layout.full ? "  trusted_proxies: 127.0.0.1\n" + tls_settings(folder) : ""),
-      fmt::arg("port", site.port(name)), fmt::arg("number", number), fmt::arg("raft", site.address(name + ".raft")),
-      fmt::arg("raft_secret", site.secrets.raft), fmt::arg("peers", peers(site)), fmt::arg("jwt", site.secrets.jwt),
-      fmt::arg("encryption", site.secrets.encryption), fmt::arg("metrics", site.port(name + ".metrics")));
-  if (!site.layout.full) return text;
+      fmt::arg("folder", (directory / "data").string()),
+      fmt::arg("tls", spec.layout.full_stack ? "  trusted_proxies: 127.0.0.1\n" + render_tls_settings(directory) : ""),
+      fmt::arg("port", spec.port(name)), fmt::arg("number", number), fmt::arg("raft", spec.address(name + ".raft")),
+      fmt::arg("raft_secret", spec.secrets.raft_secret), fmt::arg("peers", render_peers(spec)), fmt::arg("jwt", spec.secrets.jwt_secret),
+      fmt::arg("encryption", spec.secrets.encryption_key), fmt::arg("metrics", spec.port(name + ".metrics")));
+  if (!spec.layout.full_stack) return text;
   text += fmt::format(
       "database:\n"
       "  host: {}\n"
@@ -63,33 +63,33 @@ std::string settings(const Site& site, unsigned number, const Path& folder) {
       "  sentinel_primary: {}\n"
       "  password: {}\n"
       "  sentinel_password: {}\n",
-      site.addresses("postgres", kDatabases, ','), kDatabaseRole, kDatabase, site.secrets.database,
-      (folder / "ca.pem").string(), (folder / "ca.pem").string(), site.addresses("sentinel", kSentinels, ','),
-      kPrimaryName, site.secrets.cache, site.secrets.cache);
+      spec.join_addresses("postgres", kDatabaseCount, ','), kDatabaseRole, kDatabaseName, spec.secrets.database_password,
+      (directory / "ca.pem").string(), (directory / "ca.pem").string(), spec.join_addresses("sentinel", kSentinelCount, ','),
+      kRedisPrimaryName, spec.secrets.cache_password, spec.secrets.cache_password);
   return text;
 }
 
 }  // namespace
 
-ComponentGroup nodes(const Site& site) {
-  ComponentGroup part;
-  for (unsigned number = 1; number <= site.layout.nodes; ++number) {
-    const std::string name = numbered("node", number);
-    const Path folder = site.folder / name;
-    const Path file = folder / "config.yaml";
-    part.files.push_back({.path = file, .content = settings(site, number, folder)});
-    if (site.layout.full) add_certificate(part.files, site, folder);
+ComponentGroup make_nodes(const PlaygroundSpec& spec) {
+  ComponentGroup group;
+  for (unsigned number = 1; number <= spec.layout.node_count; ++number) {
+    const std::string name = indexed_name("node", number);
+    const Path directory = spec.directory / name;
+    const Path file = directory / "config.yaml";
+    group.files.push_back({.path = file, .content = render_node_config(spec, number, directory)});
+    if (spec.layout.full_stack) add_certificate_files(group.files, spec, directory);
     Component node{.name = name,
-                   .arguments = {site.binary, "serve", "--config", file.string()},
-                   .environment = {{"CONFIG_CENTER_ADMIN_PASSWORD", site.secrets.admin}},
-                   .folder = folder,
-                   .port = site.port(name),
-                   .readiness = HttpReady{site.port(name), "/readyz"}};
+                   .arguments = {spec.binary_path, "serve", "--config", file.string()},
+                   .environment = {{"CONFIG_CENTER_ADMIN_PASSWORD", spec.secrets.admin_password}},
+                   .working_dir = directory,
+                   .port = spec.port(name),
+                   .readiness = HttpProbe{spec.port(name), "/readyz"}};
     // Nodes also work without them. With this order, nodes stop before the servers to which they write.
-    if (site.layout.full) node.needs = {"postgres1", "redis1"};
-    part.components.push_back(std::move(node));
+    if (spec.layout.full_stack) node.depends_on = {"postgres1", "redis1"};
+    group.components.push_back(std::move(node));
   }
-  return part;
+  return group;
 }
 
 }  // namespace cc::playground

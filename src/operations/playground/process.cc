@@ -25,98 +25,98 @@ namespace cc::playground {
 namespace {
 
 // Variables that are passed to components. Others could change the settings of a server.
-bool is_kept(std::string_view variable) {
-  for (const std::string_view start : {"CONFIG_CENTER_", "CONFIG_PATH=", "DATA_DIR=", "TEMP_DIR=", "APP_ENV=",
+bool is_inherited_variable(std::string_view variable) {
+  for (const std::string_view prefix : {"CONFIG_CENTER_", "CONFIG_PATH=", "DATA_DIR=", "TEMP_DIR=", "APP_ENV=",
                                        "LOG_LEVEL=", "NOTIFY_SOCKET=", "PG", "GF_", "REDIS_"}) {
-    if (variable.starts_with(start)) return false;
+    if (variable.starts_with(prefix)) return false;
   }
   return true;
 }
 
-std::vector<std::string> environment_of(const Component& component) {
-  std::vector<std::string> all;
-  for (char** each = environ; *each != nullptr; ++each)
-    if (is_kept(*each)) all.emplace_back(*each);
+std::vector<std::string> build_environment(const Component& component) {
+  std::vector<std::string> variables;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    if (is_inherited_variable(*entry)) variables.emplace_back(*entry);
   for (const auto& [name, value] : component.environment) {
-    const std::string begin = name + "=";
-    std::erase_if(all, [&](const std::string& each) { return each.starts_with(begin); });
-    all.push_back(begin + value);
+    const std::string prefix = name + "=";
+    std::erase_if(variables, [&](const std::string& entry) { return entry.starts_with(prefix); });
+    variables.push_back(prefix + value);
   }
-  return all;
+  return variables;
 }
 
 // Prepared before fork(), because the child process must not allocate memory.
-struct Prepared {
-  const char* folder;
+struct ExecParams {
+  const char* directory;
   char* const* arguments;
   char* const* environment;
-  const User* user;
-  int log, stop_signal;
+  const SystemUser* user;
+  int log_fd, stop_signal;
   pid_t parent;
 };
 
-[[noreturn]] void give_up(const char* what) {
-  const char* why = ::strerrordesc_np(errno);
-  for (const char* text : {what, ": ", why != nullptr ? why : "unknown error", "\n"})
+[[noreturn]] void die_with_errno(const char* context) {
+  const char* reason = ::strerrordesc_np(errno);
+  for (const char* text : {context, ": ", reason != nullptr ? reason : "unknown error", "\n"})
     if (::write(STDERR_FILENO, text, std::strlen(text)) < 0) break;
   ::_exit(127);
 }
 
-[[noreturn]] void become(const Prepared& prepared) {
+[[noreturn]] void exec_child(const ExecParams& params) {
   ::setpgid(0, 0);
-  const int nothing = ::open("/dev/null", O_RDONLY);
-  ::dup2(nothing, STDIN_FILENO);
-  ::dup2(prepared.log, STDOUT_FILENO);
-  ::dup2(prepared.log, STDERR_FILENO);
+  const int null_fd = ::open("/dev/null", O_RDONLY);
+  ::dup2(null_fd, STDIN_FILENO);
+  ::dup2(params.log_fd, STDOUT_FILENO);
+  ::dup2(params.log_fd, STDERR_FILENO);
   ::close_range(STDERR_FILENO + 1, ~0U, 0);  // connections of other threads
   ::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   ::umask(0077);
-  if (::chdir(prepared.folder) != 0) give_up(prepared.folder);
-  if (const User* user = prepared.user; user != nullptr) {
-    if (::setgroups(0, nullptr) != 0 || ::setgid(user->group) != 0 || ::setuid(user->id) != 0) give_up("change user");
+  if (::chdir(params.directory) != 0) die_with_errno(params.directory);
+  if (const SystemUser* user = params.user; user != nullptr) {
+    if (::setgroups(0, nullptr) != 0 || ::setgid(user->gid) != 0 || ::setuid(user->uid) != 0) die_with_errno("change user");
   }
   // After the change of user, which resets this setting.
-  ::prctl(PR_SET_PDEATHSIG, prepared.stop_signal);
-  if (::getppid() != prepared.parent) ::_exit(127);
-  ::execve(prepared.arguments[0], prepared.arguments, prepared.environment);
-  give_up(prepared.arguments[0]);
+  ::prctl(PR_SET_PDEATHSIG, params.stop_signal);
+  if (::getppid() != params.parent) ::_exit(127);
+  ::execve(params.arguments[0], params.arguments, params.environment);
+  die_with_errno(params.arguments[0]);
 }
 
-void reap(pid_t process) {
-  while (::waitpid(process, nullptr, 0) < 0 && errno == EINTR) {
+void reap(pid_t pid) {
+  while (::waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
   }
 }
 
 // Returns 0 if the process does not exist.
-pid_t parent_of(pid_t process) {
-  const auto stat = read_file(fmt::format("/proc/{}/stat", process));
+pid_t parent_pid(pid_t pid) {
+  const auto stat = read_file(fmt::format("/proc/{}/stat", pid));
   if (!stat) return 0;
   // The format is "PID (NAME) STATE PARENT …". The name may contain any characters.
-  const auto words = split(std::string_view(*stat).substr(stat->rfind(')') + 1), ' ');
-  const auto parent = words.size() > 2 ? parse_uint(words[2], "process") : fail(Code::not_found, "");
+  const auto fields = split(std::string_view(*stat).substr(stat->rfind(')') + 1), ' ');
+  const auto parent = fields.size() > 2 ? parse_uint(fields[2], "process") : fail(Code::not_found, "");
   return parent ? static_cast<pid_t>(*parent) : 0;
 }
 
 }  // namespace
 
-Result<pid_t> start(const Component& component, const Path& log) {
-  const int fd = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (fd < 0) return fail(errors::PlaygroundLogNotOpened{.file = log.string(), .cause = std::strerror(errno)});
-  std::vector<std::string> arguments = component.arguments, environment = environment_of(component);
-  const std::vector<char*> to_arguments = null_terminated_array(arguments),
-                           to_environment = null_terminated_array(environment);
-  const Prepared prepared{.folder = component.folder.c_str(),
-                          .arguments = to_arguments.data(),
-                          .environment = to_environment.data(),
+Result<pid_t> spawn_process(const Component& component, const Path& log_path) {
+  const int fd = ::open(log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  if (fd < 0) return fail(errors::PlaygroundLogNotOpened{.file = log_path.string(), .cause = std::strerror(errno)});
+  std::vector<std::string> arguments = component.arguments, environment = build_environment(component);
+  const std::vector<char*> argv = make_argv(arguments),
+                           envp = make_argv(environment);
+  const ExecParams params{.directory = component.working_dir.c_str(),
+                          .arguments = argv.data(),
+                          .environment = envp.data(),
                           .user = component.user ? &*component.user : nullptr,
-                          .log = fd,
+                          .log_fd = fd,
                           .stop_signal = component.stop_signal,
                           .parent = ::getpid()};
   const pid_t child = ::fork();
-  if (child == 0) become(prepared);
+  if (child == 0) exec_child(params);
   const int error = errno;
   ::close(fd);
   if (child < 0)
@@ -125,36 +125,36 @@ Result<pid_t> start(const Component& component, const Path& log) {
   return child;
 }
 
-std::optional<ProcessExit> ended(pid_t process) {
+std::optional<ProcessExit> try_wait(pid_t pid) {
   siginfo_t info{};
-  if (::waitid(P_PID, static_cast<id_t>(process), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid == 0)
+  if (::waitid(P_PID, static_cast<id_t>(pid), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid == 0)
     return std::nullopt;
-  ::kill(-process, SIGKILL);  // before the process is reaped, because its ID is not reused until then
-  reap(process);
+  ::kill(-pid, SIGKILL);  // before the process is reaped, because its ID is not reused until then
+  reap(pid);
   const int status = info.si_status;
-  if (info.si_code == CLD_EXITED) return ProcessExit{.how = errors::ProcessExitStatus{.status = status}};
+  if (info.si_code == CLD_EXITED) return ProcessExit{.description = errors::ProcessExitStatus{.status = status}};
   const bool sent = status == SIGKILL || status == SIGTERM || status == SIGINT || status == SIGHUP || status == SIGQUIT;
-  return ProcessExit{.how = errors::ProcessSignal{.number = status, .name = ::strsignal(status)}, .by_itself = !sent};
+  return ProcessExit{.description = errors::ProcessSignal{.number = status, .name = ::strsignal(status)}, .self_terminated = !sent};
 }
 
-void kill_now(pid_t process) {
-  ::kill(-process, SIGKILL);
-  reap(process);
+void kill_process_group(pid_t pid) {
+  ::kill(-pid, SIGKILL);
+  reap(pid);
 }
 
-void adopt_orphans() {
+void become_subreaper() {
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
 }
 
-void kill_orphans(const std::vector<pid_t>& ours) {
+void kill_orphans(const std::vector<pid_t>& managed_pids) {
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator("/proc", error)) {
     const auto number = parse_uint(entry.path().filename().string(), "process");
     if (!number) continue;
-    const auto process = static_cast<pid_t>(*number);
-    if (parent_of(process) != ::getpid() || std::ranges::find(ours, process) != ours.end()) continue;
-    ::kill(process, SIGKILL);
-    reap(process);
+    const auto pid = static_cast<pid_t>(*number);
+    if (parent_pid(pid) != ::getpid() || std::ranges::find(managed_pids, pid) != managed_pids.end()) continue;
+    ::kill(pid, SIGKILL);
+    reap(pid);
   }
 }
 

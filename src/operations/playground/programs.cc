@@ -23,7 +23,7 @@ namespace cc::playground {
 namespace {
 
 const std::array<Program, 11>& all_programs() {
-  static const std::array<Program, 11> all{{{"haproxy", "haproxy"},
+  static const std::array<Program, 11> programs{{{"haproxy", "haproxy"},
                                             {"initdb", "postgresql"},
                                             {"postgres", "postgresql"},
                                             {"pg_basebackup", "postgresql"},
@@ -34,97 +34,97 @@ const std::array<Program, 11>& all_programs() {
                                             {"prometheus-postgres-exporter", "prometheus-postgres-exporter", true},
                                             {"prometheus-redis-exporter", "prometheus-redis-exporter", true},
                                             {"grafana-server", "grafana", true}}};
-  return all;
+  return programs;
 }
 
 // The installed PostgreSQL with the newest version.
-Path postgresql_folder() {
-  Path newest;
+Path postgresql_bin_dir() {
+  Path latest;
   int version = 0;
   std::error_code error;
-  for (const auto& each : std::filesystem::directory_iterator("/usr/lib/postgresql", error)) {
+  for (const auto& entry : std::filesystem::directory_iterator("/usr/lib/postgresql", error)) {
     int number = 0;
-    const std::string name = each.path().filename().string();
+    const std::string name = entry.path().filename().string();
     std::from_chars(name.data(), name.data() + name.size(), number);
-    if (number > version && std::filesystem::exists(each.path() / "bin/initdb", error)) {
+    if (number > version && std::filesystem::exists(entry.path() / "bin/initdb", error)) {
       version = number;
-      newest = each.path() / "bin";
+      latest = entry.path() / "bin";
     }
   }
-  return newest;
+  return latest;
 }
 
-std::vector<Path> folders() {
-  std::vector<Path> all;
+std::vector<Path> search_directories() {
+  std::vector<Path> directories;
   // This folder is searched first, so that all PostgreSQL programs have the same version.
-  if (const Path postgresql = postgresql_folder(); !postgresql.empty()) all.push_back(postgresql);
+  if (const Path postgresql = postgresql_bin_dir(); !postgresql.empty()) directories.push_back(postgresql);
   const char* path = std::getenv("PATH");
-  for (const std::string_view folder : split(path != nullptr ? path : "", ':'))
-    if (!folder.empty()) all.emplace_back(folder);
-  for (const char* folder : {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/usr/share/grafana/bin"})
-    all.emplace_back(folder);
-  return all;
+  for (const std::string_view directory : split(path != nullptr ? path : "", ':'))
+    if (!directory.empty()) directories.emplace_back(directory);
+  for (const char* directory : {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/usr/share/grafana/bin"})
+    directories.emplace_back(directory);
+  return directories;
 }
 
-std::vector<std::string> packages_of(const std::vector<Program>& programs) {
+std::vector<std::string> package_names(const std::vector<Program>& programs) {
   std::vector<std::string> packages;
-  for (const Program& each : programs)
-    if (std::ranges::find(packages, each.package) == packages.end()) packages.push_back(each.package);
+  for (const Program& program : programs)
+    if (std::ranges::find(packages, program.package) == packages.end()) packages.push_back(program.package);
   return packages;
 }
 
 Result<> run_apt(std::vector<std::string> arguments) {
   if (::geteuid() != 0) arguments.insert(arguments.begin(), {"sudo", "-n"});
   const SystemClock clock;
-  TRY(const ProcessResult done, run_process(arguments, "", Deadline(clock, clock.now() + std::chrono::minutes(15))));
-  if (done.good()) return {};
+  TRY(const ProcessResult result, run_process(arguments, "", Deadline(clock, clock.now() + std::chrono::minutes(15))));
+  if (result.succeeded()) return {};
   return fail(errors::PlaygroundCommandFailed{
-      .command = fmt::to_string(fmt::join(arguments, " ")), .status = done.status, .output = trim(done.errors)});
+      .command = fmt::to_string(fmt::join(arguments, " ")), .status = result.exit_code, .output = trim(result.stderr_text)});
 }
 
 }  // namespace
 
-std::vector<Program> Programs::missing_programs(bool optional) const {
-  std::vector<Program> those;
-  std::ranges::copy_if(missing, std::back_inserter(those),
-                       [&](const Program& each) { return each.optional == optional; });
-  return those;
+std::vector<Program> ProgramInventory::missing_programs(bool optional) const {
+  std::vector<Program> result;
+  std::ranges::copy_if(missing, std::back_inserter(result),
+                       [&](const Program& program) { return program.optional == optional; });
+  return result;
 }
 
-Programs find_programs() {
-  Programs programs;
-  const std::vector<Path> where = folders();
-  for (const Program& each : all_programs()) {
+ProgramInventory find_programs() {
+  ProgramInventory programs;
+  const std::vector<Path> directories = search_directories();
+  for (const Program& program : all_programs()) {
     const auto found = std::ranges::find_if(
-        where, [&](const Path& folder) { return ::access((folder / each.name).c_str(), X_OK) == 0; });
-    if (found == where.end()) {
-      programs.missing.push_back(each);
+        directories, [&](const Path& directory) { return ::access((directory / program.name).c_str(), X_OK) == 0; });
+    if (found == directories.end()) {
+      programs.missing.push_back(program);
     } else {
-      programs.paths[each.name] = (*found / each.name).string();
+      programs.paths[program.name] = (*found / program.name).string();
     }
   }
   return programs;
 }
 
-Result<> check_installed(const Programs& programs) {
+Result<> check_installed(const ProgramInventory& programs) {
   const auto missing = programs.missing_programs(false);
   if (missing.empty()) return {};
   Error error = errors::PlaygroundProgramsMissing{};
-  for (const Program& each : missing)
+  for (const Program& program : missing)
     error = std::move(error).with_advice(
-        errors::OnIndentedLine{.text = errors::ProgramOfPackage{.program = each.name, .package = each.package}});
-  const std::string packages = fmt::to_string(fmt::join(packages_of(missing), " "));
+        errors::OnIndentedLine{.text = errors::ProgramOfPackage{.program = program.name, .package = program.package}});
+  const std::string packages = fmt::to_string(fmt::join(package_names(missing), " "));
   return fail(std::move(error).with_advice(errors::InstallMissingPrograms{.packages = packages}));
 }
 
-Result<> install(const Programs& programs) {
-  std::vector<Program> wanted = programs.missing;
-  std::erase_if(wanted, [](const Program& each) { return each.package == "grafana"; });  // not a Debian package
-  if (wanted.empty()) return {};
+Result<> install_missing_programs(const ProgramInventory& programs) {
+  std::vector<Program> to_install = programs.missing;
+  std::erase_if(to_install, [](const Program& program) { return program.package == "grafana"; });  // not a Debian package
+  if (to_install.empty()) return {};
   TRYV(run_apt({"apt-get", "update", "-qq"}));
   std::vector<std::string> command{"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "-y",
                                    "-qq", "--no-install-recommends"};
-  std::ranges::copy(packages_of(wanted), std::back_inserter(command));
+  std::ranges::copy(package_names(to_install), std::back_inserter(command));
   return run_apt(std::move(command));
 }
 

@@ -15,7 +15,7 @@ struct Program {
   bool optional = false;
 };
 
-struct Programs {
+struct ProgramInventory {
   std::map<std::string, std::string> paths;  // paths of the installed programs, by name
   std::vector<Program> missing;
 
@@ -26,13 +26,13 @@ struct Programs {
 
 // Finds all programs for a full playground, in $PATH and in Debian's folders for administration programs and PostgreSQL
 // versions.
-Programs find_programs();
+ProgramInventory find_programs();
 
 // Returns an error with the missing programs, their packages and what to do.
-Result<> check_installed(const Programs& programs);
+Result<> check_installed(const ProgramInventory& programs);
 
 // Installs the packages of missing programs, as root or with sudo; optional ones only if APT knows their package.
 // Blocks for minutes.
-Result<> install(const Programs& programs);
+Result<> install_missing_programs(const ProgramInventory& programs);
 
 }  // namespace cc::playground

@@ -19,9 +19,9 @@ namespace {
 constexpr timeval kTimeout{.tv_sec = 0, .tv_usec = 500'000};
 
 // A connection to a port of this machine.
-class Connection {
+class LoopbackConnection {
  public:
-  explicit Connection(Port port) : fd_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+  explicit LoopbackConnection(Port port) : fd_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     ::setsockopt(fd_, SOL_SOCKET, SO_RCVTIMEO, &kTimeout, sizeof kTimeout);
     ::setsockopt(fd_, SOL_SOCKET, SO_SNDTIMEO, &kTimeout, sizeof kTimeout);
     sockaddr_in address{};
@@ -30,11 +30,11 @@ class Connection {
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     open_ = ::connect(fd_, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
   }
-  ~Connection() {
+  ~LoopbackConnection() {
     if (fd_ >= 0) ::close(fd_);
   }
-  Connection(const Connection&) = delete;
-  Connection& operator=(const Connection&) = delete;
+  LoopbackConnection(const LoopbackConnection&) = delete;
+  LoopbackConnection& operator=(const LoopbackConnection&) = delete;
 
   bool is_open() const { return open_; }
   bool send(std::string_view text) const {
@@ -51,30 +51,30 @@ class Connection {
   bool open_ = false;
 };
 
-struct Asks {
-  pid_t process;
+struct ProbeVisitor {
+  pid_t pid;
 
-  bool operator()(const TcpReady& one) const { return Connection(one.port).is_open(); }
-  bool operator()(const HttpReady& one) const {
-    const Connection connection(one.port);
-    if (!connection.is_open() || !connection.send(fmt::format("GET {} HTTP/1.0\r\nHost: localhost\r\n\r\n", one.path)))
+  bool operator()(const TcpProbe& probe) const { return LoopbackConnection(probe.port).is_open(); }
+  bool operator()(const HttpProbe& probe) const {
+    const LoopbackConnection connection(probe.port);
+    if (!connection.is_open() || !connection.send(fmt::format("GET {} HTTP/1.0\r\nHost: localhost\r\n\r\n", probe.path)))
       return false;
-    const std::string answer = connection.receive();
-    return answer.starts_with("HTTP/") && answer.substr(0, 13).ends_with(" 200 ");
+    const std::string response = connection.receive();
+    return response.starts_with("HTTP/") && response.substr(0, 13).ends_with(" 200 ");
   }
-  bool operator()(const PidFileReady& one) const {
-    const auto text = read_file(one.file);
+  bool operator()(const PidFileProbe& probe) const {
+    const auto text = read_file(probe.file);
     if (!text) return false;
     const auto lines = split(*text, '\n');
     // The file may be from an earlier process.
-    return lines.size() > 7 && trim(lines[0]) == std::to_string(process) && trim(lines[7]) == "ready";
+    return lines.size() > 7 && trim(lines[0]) == std::to_string(pid) && trim(lines[7]) == "ready";
   }
 };
 
 }  // namespace
 
-bool is_ready(const Readiness& readiness, pid_t process) {
-  return std::visit(Asks{process}, readiness);
+bool is_ready(const ReadinessProbe& probe, pid_t pid) {
+  return std::visit(ProbeVisitor{pid}, probe);
 }
 
 }  // namespace cc::playground

@@ -7,7 +7,7 @@
 
 namespace cc::playground {
 
-// Checks once. Blocks for at most half a second. `process`: the process that must have reported that it is ready.
-bool is_ready(const Readiness& readiness, pid_t process);
+// Checks once. Blocks for at most half a second. `pid`: the process that must have reported that it is ready.
+bool is_ready(const ReadinessProbe& probe, pid_t pid);
 
 }  // namespace cc::playground

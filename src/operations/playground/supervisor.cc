@@ -18,182 +18,182 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kShortLife = 10s;     // an exit within this time counts as quick
-constexpr auto kFirstPause = 500ms;  // before a restart; doubled after each quick exit
-constexpr auto kLongestPause = 10s;
-constexpr auto kGrace = 20s;  // for a normal exit after the stop signal
-constexpr std::size_t kEndOfLog = 4096;
-constexpr std::size_t kLongestLine = 200;
+constexpr auto kQuickExitThreshold = 10s;     // an exit within this time counts as quick
+constexpr auto kInitialRestartDelay = 500ms;  // before a restart; doubled after each quick exit
+constexpr auto kMaxRestartDelay = 10s;
+constexpr auto kStopGracePeriod = 20s;  // for a normal exit after the stop signal
+constexpr std::size_t kLogTailBytes = 4096;
+constexpr std::size_t kMaxLineBytes = 200;
 
-std::chrono::milliseconds pause_after(unsigned quick_exits) {
-  return std::min<std::chrono::milliseconds>(kLongestPause, kFirstPause * (1U << std::min(quick_exits, 6U)));
+std::chrono::milliseconds restart_delay(unsigned quick_exits) {
+  return std::min<std::chrono::milliseconds>(kMaxRestartDelay, kInitialRestartDelay * (1U << std::min(quick_exits, 6U)));
 }
 
 }  // namespace
 
-std::string_view to_string(State state) noexcept {
+std::string_view to_string(ComponentState state) noexcept {
   switch (state) {
-    case State::waiting:
+    case ComponentState::waiting:
       return "waiting";
-    case State::starting:
+    case ComponentState::starting:
       return "starting";
-    case State::ready:
+    case ComponentState::ready:
       return "ready";
-    case State::died:
+    case ComponentState::exited:
       return "died";
-    case State::stopping:
+    case ComponentState::stopping:
       return "stopping";
-    case State::stopped:
+    case ComponentState::stopped:
       return "stopped";
   }
   return "";
 }
 
-std::string last_line(std::string_view log) {
-  if (log.size() > kEndOfLog) log.remove_prefix(log.size() - kEndOfLog);
+std::string last_nonblank_line(std::string_view log) {
+  if (log.size() > kLogTailBytes) log.remove_prefix(log.size() - kLogTailBytes);
   std::string_view last;
   for (const std::string_view line : split(log, '\n'))
     if (!trim(line).empty()) last = trim(line);
-  return printable(last, kLongestLine);
+  return escape_unprintable(last, kMaxLineBytes);
 }
 
-Supervisor::Supervisor(const Clock& clock, Path logs, Components components)
+Supervisor::Supervisor(const Clock& clock, Path log_dir, Components components)
     : clock_(clock),
-      logs_(std::move(logs)),
+      log_dir_(std::move(log_dir)),
       components_(std::move(components)),
-      statuses_(components_.size(), Status{.since = clock.now()}),
-      attempts_(components_.size()) {
-  adopt_orphans();
+      statuses_(components_.size(), ComponentStatus{.since = clock.now()}),
+      restart_states_(components_.size()) {
+  become_subreaper();
 }
 
 Supervisor::~Supervisor() {
-  for (Status& status : statuses_)
-    if (status.process != 0) kill_now(std::exchange(status.process, 0));
-  kill_remaining();
+  for (ComponentStatus& status : statuses_)
+    if (status.pid != 0) kill_process_group(std::exchange(status.pid, 0));
+  kill_unmanaged_children();
 }
 
-void Supervisor::kill_remaining() const {
-  std::vector<pid_t> ours;
-  for (const Status& status : statuses_)
-    if (status.process != 0) ours.push_back(status.process);
-  kill_orphans(ours);
+void Supervisor::kill_unmanaged_children() const {
+  std::vector<pid_t> managed_pids;
+  for (const ComponentStatus& status : statuses_)
+    if (status.pid != 0) managed_pids.push_back(status.pid);
+  kill_orphans(managed_pids);
 }
 
-Path Supervisor::log_of(const Component& component) const {
-  return logs_ / (component.name + ".log");
+Path Supervisor::log_path(const Component& component) const {
+  return log_dir_ / (component.name + ".log");
 }
 
-void Supervisor::stop() {
+void Supervisor::request_stop() {
   stopping_ = true;
 }
 
 bool Supervisor::all_ready() const {
-  return std::ranges::all_of(statuses_, [](const Status& each) { return each.state == State::ready; });
+  return std::ranges::all_of(statuses_, [](const ComponentStatus& status) { return status.state == ComponentState::ready; });
 }
 
 bool Supervisor::all_stopped() const {
-  return std::ranges::all_of(statuses_, [](const Status& each) { return each.state == State::stopped; });
+  return std::ranges::all_of(statuses_, [](const ComponentStatus& status) { return status.state == ComponentState::stopped; });
 }
 
-void Supervisor::step() {
-  for (std::size_t at = 0; at < components_.size(); ++at)
-    stopping_ ? step_down(at) : step_up(at);
+void Supervisor::tick() {
+  for (std::size_t index = 0; index < components_.size(); ++index)
+    stopping_ ? advance_shutdown(index) : advance_startup(index);
 }
 
-void Supervisor::turn(std::size_t at, State to) {
-  statuses_[at].state = to;
-  statuses_[at].since = clock_.now();
+void Supervisor::set_state(std::size_t index, ComponentState state) {
+  statuses_[index].state = state;
+  statuses_[index].since = clock_.now();
 }
 
-bool Supervisor::dependencies_ready(std::size_t at) const {
-  return std::ranges::all_of(components_[at].needs, [&](const std::string& name) {
+bool Supervisor::dependencies_ready(std::size_t index) const {
+  return std::ranges::all_of(components_[index].depends_on, [&](const std::string& name) {
     const auto found = std::ranges::find(components_, name, &Component::name);
     return found != components_.end() &&
-           statuses_[static_cast<std::size_t>(found - components_.begin())].state == State::ready;
+           statuses_[static_cast<std::size_t>(found - components_.begin())].state == ComponentState::ready;
   });
 }
 
-bool Supervisor::has_running_dependents(std::size_t at) const {
+bool Supervisor::has_running_dependents(std::size_t index) const {
   for (std::size_t other = 0; other < components_.size(); ++other) {
-    const auto& needs = components_[other].needs;
-    if (statuses_[other].process != 0 && std::ranges::find(needs, components_[at].name) != needs.end()) return true;
+    const auto& needs = components_[other].depends_on;
+    if (statuses_[other].pid != 0 && std::ranges::find(needs, components_[index].name) != needs.end()) return true;
   }
   return false;
 }
 
-bool Supervisor::has_ended(std::size_t at) {
-  Status& status = statuses_[at];
-  const auto how = ended(status.process);
-  if (!how) return false;
-  status.process = 0;
-  kill_remaining();
-  if (!stopping_) record_exit(at, *how);
+bool Supervisor::reap_if_exited(std::size_t index) {
+  ComponentStatus& status = statuses_[index];
+  const auto exit_info = try_wait(status.pid);
+  if (!exit_info) return false;
+  status.pid = 0;
+  kill_unmanaged_children();
+  if (!stopping_) record_exit(index, *exit_info);
   return true;
 }
 
-void Supervisor::record_exit(std::size_t at, const ProcessExit& end) {
-  Attempts& attempts = attempts_[at];
-  attempts.quick_exits = clock_.now() - attempts.started < kShortLife ? attempts.quick_exits + 1 : 0;
-  attempts.next = clock_.now() + pause_after(attempts.quick_exits);
+void Supervisor::record_exit(std::size_t index, const ProcessExit& exit_info) {
+  RestartState& restart = restart_states_[index];
+  restart.quick_exits = clock_.now() - restart.started_at < kQuickExitThreshold ? restart.quick_exits + 1 : 0;
+  restart.restart_at = clock_.now() + restart_delay(restart.quick_exits);
   // Only the log since the last start. A killed process has not logged a reason.
-  const std::string log = read_file(log_of(components_[at])).value_or("");
-  const std::string said =
-      end.by_itself ? last_line(std::string_view(log).substr(std::min(log.size(), attempts.log_began))) : "";
-  statuses_[at].why = said.empty() ? end.how : ErrorValue(errors::ProcessExitWithLog{.how = end.how, .line = said});
-  turn(at, State::died);
+  const std::string log = read_file(log_path(components_[index])).value_or("");
+  const std::string last_log_line =
+      exit_info.self_terminated ? last_nonblank_line(std::string_view(log).substr(std::min(log.size(), restart.log_offset))) : "";
+  statuses_[index].exit_reason = last_log_line.empty() ? exit_info.description : ErrorValue(errors::ProcessExitWithLog{.how = exit_info.description, .line = last_log_line});
+  set_state(index, ComponentState::exited);
 }
 
-void Supervisor::start_one(std::size_t at) {
-  Status& status = statuses_[at];
-  const bool again = status.state == State::died;
-  attempts_[at].started = clock_.now();
-  attempts_[at].log_began = read_file(log_of(components_[at])).value_or("").size();
-  const Component& component = components_[at];
-  const auto process = start(component, log_of(component));
-  if (!process) {
-    record_exit(at, {.how = process.error()});
+void Supervisor::start_component(std::size_t index) {
+  ComponentStatus& status = statuses_[index];
+  const bool is_restart = status.state == ComponentState::exited;
+  restart_states_[index].started_at = clock_.now();
+  restart_states_[index].log_offset = read_file(log_path(components_[index])).value_or("").size();
+  const Component& component = components_[index];
+  const auto pid = spawn_process(component, log_path(component));
+  if (!pid) {
+    record_exit(index, {.description = pid.error()});
     return;
   }
-  status.process = *process;
-  if (again) ++status.restarts;
-  turn(at, State::starting);
+  status.pid = *pid;
+  if (is_restart) ++status.restarts;
+  set_state(index, ComponentState::starting);
 }
 
-void Supervisor::step_up(std::size_t at) {
-  Status& status = statuses_[at];
-  if (status.process != 0 && has_ended(at)) return;
+void Supervisor::advance_startup(std::size_t index) {
+  ComponentStatus& status = statuses_[index];
+  if (status.pid != 0 && reap_if_exited(index)) return;
   switch (status.state) {
-    case State::waiting:
-      if (dependencies_ready(at)) start_one(at);
+    case ComponentState::waiting:
+      if (dependencies_ready(index)) start_component(index);
       return;
-    case State::starting:
-      if (!is_ready(components_[at].readiness, status.process)) return;
-      status.why.reset();
-      return turn(at, State::ready);
-    case State::died:
-      if (clock_.now() >= attempts_[at].next) start_one(at);
+    case ComponentState::starting:
+      if (!is_ready(components_[index].readiness, status.pid)) return;
+      status.exit_reason.reset();
+      return set_state(index, ComponentState::ready);
+    case ComponentState::exited:
+      if (clock_.now() >= restart_states_[index].restart_at) start_component(index);
       return;
-    case State::ready:
-    case State::stopping:
-    case State::stopped:
+    case ComponentState::ready:
+    case ComponentState::stopping:
+    case ComponentState::stopped:
       return;
   }
 }
 
-void Supervisor::step_down(std::size_t at) {
-  Status& status = statuses_[at];
-  if (status.state == State::stopped) return;
-  if (status.process == 0 || has_ended(at)) return turn(at, State::stopped);
-  if (status.state != State::stopping) {
-    if (has_running_dependents(at)) return;
+void Supervisor::advance_shutdown(std::size_t index) {
+  ComponentStatus& status = statuses_[index];
+  if (status.state == ComponentState::stopped) return;
+  if (status.pid == 0 || reap_if_exited(index)) return set_state(index, ComponentState::stopped);
+  if (status.state != ComponentState::stopping) {
+    if (has_running_dependents(index)) return;
     // Only to the main process: PostgreSQL stops its own child processes.
-    ::kill(status.process, components_[at].stop_signal);
-    return turn(at, State::stopping);
+    ::kill(status.pid, components_[index].stop_signal);
+    return set_state(index, ComponentState::stopping);
   }
-  if (clock_.now() - status.since > kGrace) {
-    kill_now(std::exchange(status.process, 0));
-    kill_remaining();
-    turn(at, State::stopped);
+  if (clock_.now() - status.since > kStopGracePeriod) {
+    kill_process_group(std::exchange(status.pid, 0));
+    kill_unmanaged_children();
+    set_state(index, ComponentState::stopped);
   }
 }
 

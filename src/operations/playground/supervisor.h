@@ -15,67 +15,67 @@ namespace cc::playground {
 
 struct ProcessExit;  // operations/playground/process.h
 
-enum class State { waiting, starting, ready, died, stopping, stopped };
-std::string_view to_string(State state) noexcept;
+enum class ComponentState { waiting, starting, ready, exited, stopping, stopped };
+std::string_view to_string(ComponentState state) noexcept;
 
-struct Status {
-  State state = State::waiting;
-  pid_t process = 0;              // 0: not running
+struct ComponentStatus {
+  ComponentState state = ComponentState::waiting;
+  pid_t pid = 0;              // 0: not running
   unsigned restarts = 0;          // since the start of the playground
-  Mono since{};                   // when it entered this state
-  std::optional<ErrorValue> why;  // after an exit: the exit status, and the last line of its log
+  SteadyTime since{};                   // when it entered this state
+  std::optional<ErrorValue> exit_reason;  // after an exit: the exit status, and the last line of its log
 };
 
 // Not thread-safe: all calls, including the destructor, must come from the thread that created it. If that thread ends,
 // the processes end as well.
 class Supervisor {
  public:
-  // Writes the log of each process to NAME.log in `logs`. `clock` must outlive this.
-  Supervisor(const Clock& clock, Path logs, Components components);
+  // Writes the log of each process to NAME.log in `log_dir`. `clock` must outlive this.
+  Supervisor(const Clock& clock, Path log_dir, Components components);
   ~Supervisor();  // kills the remaining processes
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
   // Starts components whose dependencies are ready, and checks which have exited or become ready. Call it about ten
   // times a second; blocks while readiness is checked.
-  void step();
-  // After this call, step() stops the components: each when no running component needs it. A component that does not
+  void tick();
+  // After this call, tick() stops the components: each when no running component needs it. A component that does not
   // exit in time is killed.
-  void stop();
+  void request_stop();
 
   bool all_ready() const;
   bool all_stopped() const;
   const Components& components() const { return components_; }
-  const std::vector<Status>& statuses() const { return statuses_; }  // for each component, in the same order
-  Path log_of(const Component& component) const;
+  const std::vector<ComponentStatus>& statuses() const { return statuses_; }  // for each component, in the same order
+  Path log_path(const Component& component) const;
 
  private:
   // The restarts of a component.
-  struct Attempts {
-    Mono started{}, next{};
+  struct RestartState {
+    SteadyTime started_at{}, restart_at{};
     unsigned quick_exits = 0;   // without a longer run between them
-    std::size_t log_began = 0;  // position in its log where the current run begins
+    std::size_t log_offset = 0;  // position in its log where the current run begins
   };
 
-  void turn(std::size_t at, State to);
-  void start_one(std::size_t at);
-  void record_exit(std::size_t at, const ProcessExit& end);
-  void step_up(std::size_t at);
-  void step_down(std::size_t at);
-  bool dependencies_ready(std::size_t at) const;
-  bool has_running_dependents(std::size_t at) const;
-  bool has_ended(std::size_t at);
-  void kill_remaining() const;
+  void set_state(std::size_t index, ComponentState state);
+  void start_component(std::size_t index);
+  void record_exit(std::size_t index, const ProcessExit& exit_info);
+  void advance_startup(std::size_t index);
+  void advance_shutdown(std::size_t index);
+  bool dependencies_ready(std::size_t index) const;
+  bool has_running_dependents(std::size_t index) const;
+  bool reap_if_exited(std::size_t index);
+  void kill_unmanaged_children() const;
 
   const Clock& clock_;
-  const Path logs_;
+  const Path log_dir_;
   const Components components_;
-  std::vector<Status> statuses_;
-  std::vector<Attempts> attempts_;
+  std::vector<ComponentStatus> statuses_;
+  std::vector<RestartState> restart_states_;
   bool stopping_ = false;
 };
 
 // The last line of a log that is not blank; empty: there is none.
-std::string last_line(std::string_view log);
+std::string last_nonblank_line(std::string_view log);
 
 }  // namespace cc::playground

@@ -18,36 +18,36 @@
 namespace cc::api {
 namespace {
 
-constexpr std::size_t kLongestIdempotencyKey = 255;
-constexpr std::string_view kInstance = "X-Config-Instance", kLabels = "X-Config-Labels";
+constexpr std::size_t kMaxIdempotencyKeyLength = 255;
+constexpr std::string_view kInstanceHeader = "X-Config-Instance", kLabelsHeader = "X-Config-Labels";
 
 // RFC 8941 defines it as a quoted string; most clients omit the quotation marks.
-Result<std::string> idempotency_key_of(const http::Request& request) {
-  const std::string_view given = request.header("Idempotency-Key");
-  if (given.empty()) return std::string();
-  std::string_view key = trim(given);
+Result<std::string> parse_idempotency_key(const http::Request& request) {
+  const std::string_view header = request.header("Idempotency-Key");
+  if (header.empty()) return std::string();
+  std::string_view key = trim(header);
   if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"')) key = key.substr(1, key.size() - 2);
   const bool plain = std::ranges::all_of(key, [](char c) { return c > ' ' && c <= '~' && c != '"' && c != '\\'; });
-  if (key.empty() || key.size() > kLongestIdempotencyKey || !plain) {
-    return fail(errors::IdempotencyKeyInvalid{.limit = kLongestIdempotencyKey});
+  if (key.empty() || key.size() > kMaxIdempotencyKeyLength || !plain) {
+    return fail(errors::IdempotencyKeyInvalid{.limit = kMaxIdempotencyKeyLength});
   }
   return std::string(key);
 }
 
 // The header is percent-encoded, because headers can only contain ASCII characters.
-Result<std::string> emergency_of(const http::Request& request) {
-  const std::string_view given = trim(request.header("X-Config-Emergency"));
-  if (given.empty()) return std::string();
-  auto reason = percent_decode(given);
+Result<std::string> parse_emergency_reason(const http::Request& request) {
+  const std::string_view header = trim(request.header("X-Config-Emergency"));
+  if (header.empty()) return std::string();
+  auto reason = percent_decode(header);
   if (reason) return reason;
   return fail(std::move(reason).error().with_context("X-Config-Emergency"));
 }
 
 // If a proxy has changed the Host header, the name used by its client is accepted as well. A web page can send such a
 // header, too, but gains nothing.
-Result<> check_host(const service::Context& context, const http::Request& request) {
-  const identity::Policy& policy = context.directory->policy();
-  if (!context.directory->anonymous().may_somewhere(Permission::read)) return {};
+Result<> check_host(const service::ServiceContext& services, const http::Request& request) {
+  const identity::AuthPolicy& policy = services.user_directory->policy();
+  if (!services.user_directory->anonymous_caller().has_permission_anywhere(Permission::read)) return {};
   for (const char* header : {"Host", "X-Forwarded-Host"}) {
     if (request.header(header).empty()) continue;
     for (const std::string_view value : request.headers(header)) {
@@ -61,54 +61,54 @@ Result<> check_host(const service::Context& context, const http::Request& reques
 }
 
 // Authenticates the caller, without the limit on the number of requests, and without the fingerprint.
-Result<service::Call> known_call(service::Context& context, const http::Request& request,
+Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext& services, const http::Request& request,
                                  std::string_view authorization) {
-  service::Call call = call_without_caller(context, request);
-  if (!is_read(request)) {
-    TRY(call.idempotency_key, idempotency_key_of(request));
-    TRY(call.emergency, emergency_of(request));
-    if (const auto run = request.header(kPipelineHeader); !run.empty()) call.pipeline = parse_pipeline_header(run);
+  service::RequestContext ctx = make_unauthenticated_context(services, request);
+  if (!is_read_request(request)) {
+    TRY(ctx.idempotency_key, parse_idempotency_key(request));
+    TRY(ctx.emergency_reason, parse_emergency_reason(request));
+    if (const auto run = request.header(kPipelineHeader); !run.empty()) ctx.pipeline = parse_pipeline_header(run);
   }
-  const Wall now = context.clock.wall();
-  auto session = open_session(context, request, authorization, now);
+  const Timestamp now = services.clock.wall_time();
+  auto session = open_session(services, request, authorization, now);
   if (!session) {
-    record_refusal(context, request, session.error());
+    audit_auth_failure(services, request, session.error());
     return fail(std::move(session).error());
   }
-  call.caller = *(*session)->caller(context.directory, now);
-  call.session = *std::move(session);
-  call.instance = instance_of(request, *call.caller);
-  return call;
+  ctx.caller = *(*session)->caller(services.user_directory, now);
+  ctx.session = *std::move(session);
+  ctx.instance = identify_instance(request, *ctx.caller);
+  return ctx;
 }
 
-bool names_an_instance(const http::Request& request) {
-  return !request.header(kInstance).empty() || !request.header(kLabels).empty();
+bool has_instance_headers(const http::Request& request) {
+  return !request.header(kInstanceHeader).empty() || !request.header(kLabelsHeader).empty();
 }
 
-void note_read_of_request(service::Context& context, const http::Request& request, const service::Requester& requester,
+void record_request_read(service::ServiceContext& services, const http::Request& request, const service::Requester& requester,
                           const Release& release, ReadKind kind) {
   // The first gets no content, and the second is for a tool that changes it.
-  if (request.method == http::Method::head || (requester.may_be_tool && wants_sealed_values(request))) return;
-  service::note_read(context, requester, release,
-                     kind == ReadKind::by_header && request.header("If-None-Match").empty());
+  if (request.method == http::Method::head || (requester.maybe_tool && requests_encrypted_values(request))) return;
+  service::record_read(services, requester, release,
+                     kind == ReadKind::infer_from_header && request.header("If-None-Match").empty());
 }
 
 }  // namespace
 
-Result<service::SessionPtr> open_session(service::Context& context, const http::Request& request,
-                                         std::string_view authorization, Wall now) {
-  if (authorization.empty()) TRYV(check_host(context, request));
-  return context.sessions.open(context.directory, authorization, request.remote_address, now);
+Result<service::SessionPtr> open_session(service::ServiceContext& services, const http::Request& request,
+                                         std::string_view authorization, Timestamp now) {
+  if (authorization.empty()) TRYV(check_host(services, request));
+  return services.sessions.open(services.user_directory, authorization, request.remote_address, now);
 }
 
-bool is_read(const http::Request& request) {
+bool is_read_request(const http::Request& request) {
   return request.method == http::Method::get || request.method == http::Method::head;
 }
 
-void record_refusal(service::Context& context, const http::Request& request, const Error& error) {
-  context.audit.record({.time = context.clock.wall(),
+void audit_auth_failure(service::ServiceContext& services, const http::Request& request, const Error& error) {
+  services.audit.record({.time = services.clock.wall_time(),
                         .actor = "anonymous",
-                        .address = request.remote_address,
+                        .client_ip = request.remote_address,
                         .request_id = request.request_id,
                         .action = std::string(to_string(AuditAction::authenticate)),
                         .target = fmt::format("{} {}", http::to_string(request.method), request.route),
@@ -117,153 +117,153 @@ void record_refusal(service::Context& context, const http::Request& request, con
                        "", request.forwarded != nullptr ? request.forwarded->server : "");
 }
 
-service::Call call_without_caller(const service::Context& context, const http::Request& request) {
+service::RequestContext make_unauthenticated_context(const service::ServiceContext& services, const http::Request& request) {
   return {.caller = nullptr,
-          .address = request.remote_address,
+          .client_ip = request.remote_address,
           .request_id = request.request_id,
-          .deadline = context.clock.now() + context.timeout,
+          .deadline = services.clock.now() + services.request_timeout,
           .session = nullptr,
-          .through = request.forwarded != nullptr ? request.forwarded->server : std::string(),
-          .note = &request.note};
+          .forwarded_by = request.forwarded != nullptr ? request.forwarded->server : std::string(),
+          .secret_accesses = &request.secret_access_log};
 }
 
-Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization,
-                              Fingerprint fingerprint) {
-  auto call = known_call(context, request, authorization);
-  if (call && request.is_deferred()) return call;  // a read, which was counted before it was deferred
-  const auto admitted = call ? call->session->admit(context.clock)
-                             : context.sessions.admit_unauthenticated(request.remote_address, context.clock.now());
+Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request, std::string_view authorization,
+                              FingerprintSource fingerprint_source) {
+  auto ctx = authenticate_unthrottled(services, request, authorization);
+  if (ctx && request.is_deferred()) return ctx;  // a read, which was counted before it was deferred
+  const auto admitted = ctx ? ctx->session->check_rate_limit(services.clock)
+                             : services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now());
   if (!admitted) return fail(admitted.error());
-  if (call && !is_read(request) && fingerprint == Fingerprint::of_request) set_fingerprints(*call, context, request);
-  return call;
+  if (ctx && !is_read_request(request) && fingerprint_source == FingerprintSource::request) set_fingerprints(*ctx, services, request);
+  return ctx;
 }
 
-Result<> admit_large_body(service::Context& context, const http::Request& request, std::string_view authorization) {
-  TRY(const service::Call call, known_call(context, request, authorization));
-  const identity::Caller& caller = *call.caller;
-  if (caller.kind != identity::Caller::Kind::anonymous || caller.may_somewhere(Permission::read)) return {};
-  auto refused = fail(errors::LoginRequiredForLargeBody{});
-  record_refusal(context, request, refused.error());
-  return refused;
+Result<> admit_large_body(service::ServiceContext& services, const http::Request& request, std::string_view authorization) {
+  TRY(const service::RequestContext ctx, authenticate_unthrottled(services, request, authorization));
+  const identity::Caller& caller = *ctx.caller;
+  if (caller.kind != identity::Caller::Kind::anonymous || caller.has_permission_anywhere(Permission::read)) return {};
+  auto rejection = fail(errors::LoginRequiredForLargeBody{});
+  audit_auth_failure(services, request, rejection.error());
+  return rejection;
 }
 
-Task<Result<service::Call>> await_read_consistency(service::Context& context, service::Call call,
+Task<Result<service::RequestContext>> await_read_consistency(service::ServiceContext& services, service::RequestContext ctx,
                                                    const http::Request& request, std::string_view authorization,
-                                                   service::ReadConsistency wanted) {
+                                                   service::ReadConsistency consistency) {
   // Callers without any read permission are rejected immediately: waiting, they would use the slots of other callers.
-  const bool is_stranger = call.caller->kind == identity::Caller::Kind::anonymous;
-  if (!wanted.asked() || (is_stranger && !call.caller->may_somewhere(Permission::read))) co_return std::move(call);
-  CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, wanted));
-  CO_TRY(service::Call now, known_call(context, request, authorization));
-  now.deadline = call.deadline;
-  now.fingerprint = call.fingerprint;
-  now.previous_fingerprint = call.previous_fingerprint;
-  co_return std::move(now);
+  const bool is_anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
+  if (!consistency.is_requested() || (is_anonymous && !ctx.caller->has_permission_anywhere(Permission::read))) co_return std::move(ctx);
+  CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, consistency));
+  CO_TRY(service::RequestContext refreshed, authenticate_unthrottled(services, request, authorization));
+  refreshed.deadline = ctx.deadline;
+  refreshed.fingerprint = ctx.fingerprint;
+  refreshed.previous_fingerprint = ctx.previous_fingerprint;
+  co_return std::move(refreshed);
 }
 
-InstanceIdentity instance_of_program(const http::Request& request, const identity::Caller& caller,
+InstanceIdentity identify_client_instance(const http::Request& request, const identity::Caller& caller,
                                      std::string_view application) {
-  InstanceIdentity who = identify(request.header(kInstance), request.header(kLabels), request.remote_address);
-  service::set_application(who, caller, application);
-  return who;
+  InstanceIdentity instance = make_instance_identity(request.header(kInstanceHeader), request.header(kLabelsHeader), request.remote_address);
+  service::assign_application(instance, caller, application);
+  return instance;
 }
 
-InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller) {
-  return caller.kind == identity::Caller::Kind::user && !names_an_instance(request)
+InstanceIdentity identify_instance(const http::Request& request, const identity::Caller& caller) {
+  return caller.kind == identity::Caller::Kind::user && !has_instance_headers(request)
              ? InstanceIdentity{}
-             : instance_of_program(request, caller);
+             : identify_client_instance(request, caller);
 }
 
-std::string datacenter_of(const http::Request& request) {
+std::string requested_datacenter(const http::Request& request) {
   if (!request.target.contains('?')) return {};
   const std::string name = request.query("dc").value_or("");
   return name.empty() ? request.query("datacenter").value_or("") : name;
 }
 
-service::Requester requester_of(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
-                                InstanceIdentity who) {
+service::Requester make_requester(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
+                                InstanceIdentity instance) {
   // Terraform and `consul kv get`. Other clients of other protocols are programs, also with the login of a user.
-  const bool may_be_pipeline =
-      protocol == "consul" && caller.kind == identity::Caller::Kind::access_key && !request.waits();
+  const bool might_be_pipeline =
+      protocol == "consul" && caller.kind == identity::Caller::Kind::access_key && !request.is_long_polling();
   return {.caller = caller,
           .protocol = protocol,
-          .address = request.remote_address,
-          .name = request.header(kInstance),
+          .client_ip = request.remote_address,
+          .instance_name = request.header(kInstanceHeader),
           .user_agent = request.header("User-Agent"),
-          .who = std::move(who),
-          .may_be_tool = (protocol == kNativeProtocol || may_be_pipeline) && !names_an_instance(request),
-          .names = {.datacenter = protocol == "consul" ? datacenter_of(request) : std::string()}};
+          .instance = std::move(instance),
+          .maybe_tool = (protocol == kNativeProtocol || might_be_pipeline) && !has_instance_headers(request),
+          .requested_names = {.datacenter = protocol == "consul" ? requested_datacenter(request) : std::string()}};
 }
 
-void record_client(service::Context& context, const http::Request& request, const service::Call& call,
-                   const Release& release, std::string_view protocol, ReadKind kind, const service::SentNames& names) {
-  if (!service::is_read_due(context, service::reader_of(call), service::hash_of_instance(call.instance),
-                            release.key_text, release.revision, context.clock.wall()))
+void record_instance_read(service::ServiceContext& services, const http::Request& request, const service::RequestContext& ctx,
+                   const Release& release, std::string_view protocol, ReadKind kind, const service::RequestedNames& names) {
+  if (!service::should_record_read(services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
+                            release.address_text, release.revision, services.clock.wall_time()))
     return;
-  service::Requester requester = requester_of(request, *call.caller, protocol, call.instance);
-  if (names != service::SentNames{}) requester.names = names;
-  note_read_of_request(context, request, requester, release, kind);
+  service::Requester requester = make_requester(request, *ctx.caller, protocol, ctx.instance);
+  if (names != service::RequestedNames{}) requester.requested_names = names;
+  record_request_read(services, request, requester, release, kind);
 }
 
-void record_client(service::Context& context, const http::Request& request, const service::Call& call,
-                   const service::SelectedSources& selected, std::string_view protocol,
-                   const service::SentNames& names) {
-  for (const ReleasePtr& release : selected.releases)
-    record_client(context, request, call, *release, protocol, ReadKind::by_header, names);
+void record_instance_read(service::ServiceContext& services, const http::Request& request, const service::RequestContext& ctx,
+                   const service::SelectedSources& sources, std::string_view protocol,
+                   const service::RequestedNames& names) {
+  for (const ReleasePtr& release : sources.releases)
+    record_instance_read(services, request, ctx, *release, protocol, ReadKind::infer_from_header, names);
 }
 
-ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,
+ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request, std::string_view address,
                          std::string_view authorization, std::string_view protocol) {
-  ReleasePtr release = context.view.find(key);
+  ReleasePtr release = services.view.find(address);
   if (!release || release->deleted) return nullptr;
-  const Wall now = context.clock.wall();
-  const auto session = open_session(context, request, authorization, now);
+  const Timestamp now = services.clock.wall_time();
+  const auto session = open_session(services, request, authorization, now);
   if (!session) return nullptr;
-  const auto& caller = (*session)->caller(context.directory, now);
-  if (!caller || !(*caller)->may(Permission::read, release->key.environment, release->key.application)) return nullptr;
-  std::optional<InstanceIdentity> who;
-  if (release->gray) {
-    who = instance_of(request, **caller);
-    release = release->gray->release_for(release, *who);
+  const auto& caller = (*session)->caller(services.user_directory, now);
+  if (!caller || !(*caller)->has_permission(Permission::read, release->address.environment, release->address.application)) return nullptr;
+  std::optional<InstanceIdentity> instance;
+  if (release->gray_releases) {
+    instance = identify_instance(request, **caller);
+    release = release->gray_releases->select_release(release, *instance);
   }
-  if (release->secret || release->with_values) {
+  if (release->secret || release->revealed_copy) {
     if ((*caller)->kind != identity::Caller::Kind::access_key) return nullptr;
-    if (!service::check_served(release->with_values ? *release->with_values : *release)) return nullptr;
-    service::Call call;
-    call.caller = *caller;
-    call.note = &request.note;
-    if (!service::try_open(call, release->key_text, release->version)) return nullptr;
+    if (!service::check_decryptable(release->revealed_copy ? *release->revealed_copy : *release)) return nullptr;
+    service::RequestContext ctx;
+    ctx.caller = *caller;
+    ctx.secret_accesses = &request.secret_access_log;
+    if (!service::try_reveal(ctx, release->address_text, release->number)) return nullptr;
   }
   // Must be the last check: the slow path decides whether the request is allowed, and then counts it itself.
-  if (!(*session)->admit(context.clock)) return nullptr;
-  context.reads->add(release->key.environment);
+  if (!(*session)->check_rate_limit(services.clock)) return nullptr;
+  services.read_counts->add(release->address.environment);
   // Instances with the same credential and address share a session.
-  const std::uint64_t instance = who ? who->place : std::hash<std::string_view>()(request.header(kInstance));
-  if (service::is_read_due(context, (*session)->id, instance, release->key_text, release->revision, now)) {
-    note_read_of_request(context, request, requester_of(request, **caller, protocol, instance_of(request, **caller)),
-                         *release, ReadKind::by_header);
+  const std::uint64_t instance_hash = instance ? instance->ring_position : std::hash<std::string_view>()(request.header(kInstanceHeader));
+  if (service::should_record_read(services, (*session)->id, instance_hash, release->address_text, release->revision, now)) {
+    record_request_read(services, request, make_requester(request, **caller, protocol, identify_instance(request, **caller)),
+                         *release, ReadKind::infer_from_header);
   }
-  return release->with_values && !wants_sealed_values(request) ? release->with_values : release;
+  return release->revealed_copy && !requests_encrypted_values(request) ? release->revealed_copy : release;
 }
 
-bool wants_sealed_values(const http::Request& request) {
+bool requests_encrypted_values(const http::Request& request) {
   return request.header(kValuesHeader) == "sealed";
 }
 
-void mark_stale(const service::Context& context, http::Response& response) {
-  if (context.group->stale()) response.header("X-Config-Stale", "true");
+void mark_if_stale(const service::ServiceContext& services, http::Response& response) {
+  if (services.cluster->is_stale()) response.header("X-Config-Stale", "true");
 }
 
-void mark_stale_refusal(const service::Context& context, http::Response& response) {
-  if (response.status <= 404 && response.header("X-Config-Stale").empty()) mark_stale(context, response);
+void mark_rejection_if_stale(const service::ServiceContext& services, http::Response& response) {
+  if (response.status <= 404 && response.header("X-Config-Stale").empty()) mark_if_stale(services, response);
 }
 
-Task<http::Response> ready(http::Response response) {
+Task<http::Response> make_ready_response(http::Response response) {
   co_return std::move(response);
 }
 
-Task<http::Response> once_settled(service::Context& context, http::Response response) {
-  if (!service::is_all_settled(context)) co_await service::await_settled(context, context.view.revision());
+Task<http::Response> respond_after_propagation(service::ServiceContext& services, http::Response response) {
+  if (!service::is_fully_propagated(services)) co_await service::await_propagation(services, services.view.revision());
   co_return std::move(response);
 }
 

@@ -18,26 +18,26 @@
 namespace cc::api {
 namespace {
 
-constexpr std::size_t kLongestForwardedHead = 64u << 10;
+constexpr std::size_t kMaxForwardedHeaderBytes = 64u << 10;
 
 // A type of its own, so that a voter can tell these handlers from all others.
-struct HandlerAtVoter {
-  service::Context& context;
+struct ForwardingHandler {
+  service::ServiceContext& services;
   http::Handler handler;
-  ErrorResponse refuse;
+  ErrorRenderer render_error;
 
   Task<http::Response> operator()(http::Request& request) const {
-    return context.log.observes() && request.forwarded == nullptr ? forward(request) : handler(request);
+    return services.log.is_observer() && request.forwarded == nullptr ? forward(request) : handler(request);
   }
 
   Task<http::Response> forward(http::Request& request) const {
-    Result<http::Response> response = co_await forward_to_voter(context, request);
+    Result<http::Response> response = co_await forward_to_voter(services, request);
     if (response) co_return *std::move(response);
-    co_return refuse ? refuse(response.error(), request) : http::Response::error(response.error(), request.request_id);
+    co_return render_error ? render_error(response.error(), request) : http::Response::error(response.error(), request.request_id);
   }
 };
 
-std::string encode_for_voter(const service::Context& context, const http::Request& request) {
+std::string encode_forwarded_request(const service::ServiceContext& services, const http::Request& request) {
   peer::ForwardedRequest out;
   out.set_method(std::string(http::to_string(request.method)));
   out.set_target(request.target);
@@ -47,20 +47,20 @@ std::string encode_for_voter(const service::Context& context, const http::Reques
     header.set_value(std::string(value));
   }
   out.set_body(request.body);
-  out.set_address(request.remote_address);
+  out.set_client_ip(request.remote_address);
   out.set_request_id(request.request_id);
-  out.set_encrypted(request.encrypted());
-  out.set_channel(request.channel());
-  out.set_url(context.sso_url.empty() ? http::outer_url(request).text() : context.sso_url);
+  out.set_encrypted(request.is_tls());
+  out.set_channel(request.channel_binding());
+  out.set_url(services.sso_url.empty() ? http::resolve_external_url(request).to_string() : services.sso_url);
   return out.SerializeAsString();
 }
 
 // An observer is not trusted, so this checks what the HTTP parser checks for a client.
-bool decode_from_observer(const std::string& bytes, std::uint64_t max_body, http::Request& request,
-                          http::ForwardedFrom& from) {
+bool decode_forwarded_request(const std::string& bytes, std::uint64_t max_body_bytes, http::Request& request,
+                          http::ForwardingInfo& origin) {
   peer::ForwardedRequest in;
-  if (bytes.size() > max_body + kLongestForwardedHead || !in.ParseFromString(bytes)) return false;
-  if (bytes.size() - in.body().size() > kLongestForwardedHead || !parse_ip(in.address())) return false;
+  if (bytes.size() > max_body_bytes + kMaxForwardedHeaderBytes || !in.ParseFromString(bytes)) return false;
+  if (bytes.size() - in.body().size() > kMaxForwardedHeaderBytes || !parse_ip(in.client_ip())) return false;
   const auto has_no_line_break = [](std::string_view text) {
     return text.find_first_of(std::string_view("\0\r\n", 3)) == std::string_view::npos;
   };
@@ -74,54 +74,54 @@ bool decode_from_observer(const std::string& bytes, std::uint64_t max_body, http
   }
   request.target = in.target();
   request.body = std::move(*in.mutable_body());
-  request.remote_address = cc::to_string(*parse_ip(in.address()));
-  request.request_id = http::is_request_id(in.request_id()) ? in.request_id() : random_id();
-  from.encrypted = in.encrypted();
-  from.channel = in.channel();
-  from.url = in.url();
-  return (request.target.starts_with('/') || request.target == kForwardedGrpc) && has_no_line_break(request.target);
+  request.remote_address = cc::to_string(*parse_ip(in.client_ip()));
+  request.request_id = http::is_valid_request_id(in.request_id()) ? in.request_id() : random_id();
+  origin.is_tls = in.encrypted();
+  origin.channel_binding = in.channel();
+  origin.url = in.url();
+  return (request.target.starts_with('/') || request.target == kForwardedGrpcTarget) && has_no_line_break(request.target);
 }
 
 // Null: the request is not accepted through an observer.
-const http::Handler* handler_for_observer(const VoterRoutes& routes, http::Request& request) {
-  if (request.target == kForwardedGrpc) return routes.grpc ? &routes.grpc : nullptr;
+const http::Handler* find_forwarded_handler(const VoterRoutes& routes, http::Request& request) {
+  if (request.target == kForwardedGrpcTarget) return routes.grpc_handler ? &routes.grpc_handler : nullptr;
   const http::Handler* const handler = routes.router.match(request).handler;
-  if (handler == nullptr || handler->target<HandlerAtVoter>() == nullptr) return nullptr;
+  if (handler == nullptr || handler->target<ForwardingHandler>() == nullptr) return nullptr;
   const bool concerns_cluster =
       request.route.starts_with("/v1/cluster/") || request.route.starts_with("/v1/encryption/");
-  return routes.protects_cluster && concerns_cluster ? nullptr : handler;
+  return routes.deny_cluster_admin && concerns_cluster ? nullptr : handler;
 }
 
-Task<http::Response> respond_to_observer(service::Context& context, const VoterRoutes& routes, http::Request& request,
+Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const VoterRoutes& routes, http::Request& request,
                                          bool is_valid) {
-  const http::Handler* const handler = is_valid ? handler_for_observer(routes, request) : nullptr;
+  const http::Handler* const handler = is_valid ? find_forwarded_handler(routes, request) : nullptr;
   if (handler == nullptr) {
-    const Error refusal = errors::NotThroughObserver{};
-    record_refusal(context, request, refusal);
-    co_return http::Response::error(refusal, request.request_id);
+    const Error rejection = errors::NotThroughObserver{};
+    audit_auth_failure(services, request, rejection);
+    co_return http::Response::error(rejection, request.request_id);
   }
-  if (!request.body_share.grow(routes.usage.bodies, request.body.size() + request.header_bytes(),
-                               routes.usage.bodies.max_for_large()))
+  if (!request.body_reservation.try_grow_to(routes.usage.request_memory, request.body.size() + request.header_bytes(),
+                               routes.usage.request_memory.large_transfer_limit()))
     co_return http::Response::error(errors::NoMemoryForRequests{}, request.request_id);
   http::Response response = co_await (*handler)(request);
-  if (http::needs_guard(request, response)) co_await guard_secrets(context, request, response);
+  if (http::needs_secret_guard(request, response)) co_await guard_secrets(services, request, response);
   co_return response;
 }
 
 }  // namespace
 
-http::Handler at_voter(service::Context& context, http::Handler handler, ErrorResponse refuse) {
-  return HandlerAtVoter{.context = context, .handler = std::move(handler), .refuse = std::move(refuse)};
+http::Handler with_voter_forwarding(service::ServiceContext& services, http::Handler handler, ErrorRenderer render_error) {
+  return ForwardingHandler{.services = services, .handler = std::move(handler), .render_error = std::move(render_error)};
 }
 
-Task<Result<http::Response>> forward_to_voter(service::Context& context, const http::Request& request) {
-  const auto ask = [&](consensus::Log::Timeout timeout, consensus::Log::Answer answer) {
-    context.log.forward(encode_for_voter(context, request), timeout, std::move(answer));
+Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services, const http::Request& request) {
+  const auto send = [&](consensus::Log::Timeout timeout, consensus::Log::ResponseCallback callback) {
+    services.log.forward(encode_forwarded_request(services, request), timeout, std::move(callback));
   };
-  const Result<std::string> bytes = co_await service::await_log(context, context.clock.now() + context.timeout, ask);
+  const Result<std::string> bytes = co_await service::await_log(services, services.clock.now() + services.request_timeout, send);
   // The error of the log can have paths and a value of raft.recover, and the sender is not authenticated.
-  if (!bytes && consensus::nothing_was_done(bytes.error()))
-    co_return fail(errors::NoVoterReached{}, std::string(consensus::kNothingChanged));
+  if (!bytes && consensus::is_definitely_not_applied(bytes.error()))
+    co_return fail(errors::NoVoterReached{}, std::string(consensus::kNotAppliedDetails));
   peer::ForwardedResponse in;
   if (!bytes || !in.ParseFromString(*bytes)) co_return fail(errors::VoterDidNotAnswer{});
   http::Response response(in.status());
@@ -130,31 +130,31 @@ Task<Result<http::Response>> forward_to_voter(service::Context& context, const h
   co_return response;
 }
 
-Task<Result<contract::Token>> log_in_at_voter(service::Context& context, const service::Call& call, std::string user,
+Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& services, const service::RequestContext& ctx, std::string user,
                                               std::string password) {
-  if (!context.log.observes()) co_return co_await service::log_in(context, call, std::move(user), std::move(password));
+  if (!services.log.is_observer()) co_return co_await service::log_in(services, ctx, std::move(user), std::move(password));
   http::Request request;
   request.method = contract::kLogIn.method;
   request.target = contract::kLogIn.path;
   request.body = boost::json::serialize(boost::json::object{{"username", user}, {"password", password}});
-  request.remote_address = call.address;
-  request.request_id = call.request_id;
-  CO_TRY(const http::Response response, co_await forward_to_voter(context, request));
-  boost::json::object body = cc::object_in(response.bytes());
+  request.remote_address = ctx.client_ip;
+  request.request_id = ctx.request_id;
+  CO_TRY(const http::Response response, co_await forward_to_voter(services, request));
+  boost::json::object body = cc::parse_object_or_empty(response.bytes());
   if (response.status != 200) co_return fail(error_from_json(body["error"]).value_or(errors::VoterDidNotAnswer{}));
-  contract::Token login;
-  CO_TRYV(contract::read_members(contract::record_of<contract::Token>(), body, &login, contract::Reading::lenient));
+  contract::LoginResponse login;
+  CO_TRYV(contract::decode_members(contract::get_descriptor<contract::LoginResponse>(), body, &login, contract::DecodeMode::lenient));
   co_return login;
 }
 
-Task<std::string> answer_observer(service::Context& context, const VoterRoutes& routes, std::string observer,
-                                  std::string bytes) {
-  http::ForwardedFrom from{.server = std::move(observer), .encrypted = false, .channel = {}, .url = {}};
+Task<std::string> handle_forwarded_request(service::ServiceContext& services, const VoterRoutes& routes, std::string observer,
+                                  std::string encoded_request) {
+  http::ForwardingInfo origin{.server = std::move(observer), .is_tls = false, .channel_binding = {}, .url = {}};
   http::Request request;
-  request.forwarded = &from;
+  request.forwarded = &origin;
   request.usage = &routes.usage;
-  const bool is_valid = decode_from_observer(std::exchange(bytes, {}), routes.max_body, request, from);
-  const http::Response response = co_await respond_to_observer(context, routes, request, is_valid);
+  const bool is_valid = decode_forwarded_request(std::exchange(encoded_request, {}), routes.max_body_bytes, request, origin);
+  const http::Response response = co_await dispatch_forwarded(services, routes, request, is_valid);
   peer::ForwardedResponse out;
   out.set_status(response.status);
   out.set_head(response.head());

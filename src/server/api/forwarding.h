@@ -1,9 +1,9 @@
 // An observer decides nothing for the cluster (decision 0070). It passes each change and each login to a voter: the
 // whole request, with its credential. The voter handles it like a request of its own clients.
 //
-//   router.add(Method::put, path, at_voter(context, handler, error_answer));
+//   router.add(Method::put, path, with_voter_forwarding(context, handler, error_response));
 //
-// A route that lacks at_voter() cannot make a change at an observer, because the leader refuses its command.
+// A route that lacks with_voter_forwarding() cannot make a change at an observer, because the leader refuses its command.
 #pragma once
 
 #include <cstdint>
@@ -21,32 +21,32 @@
 namespace cc::api {
 
 // Writes an error as the protocol of the route does.
-using ErrorResponse = std::function<http::Response(const Error&, const http::Request&)>;
+using ErrorRenderer = std::function<http::Response(const Error&, const http::Request&)>;
 
-// `handler` at a voter; at an observer it forwards the request. Without `refuse`, errors are those of /v1.
-http::Handler at_voter(service::Context& context, http::Handler handler, ErrorResponse refuse = nullptr);
+// `handler` at a voter; at an observer it forwards the request. Without `render_error`, errors are those of /v1.
+http::Handler with_voter_forwarding(service::ServiceContext& services, http::Handler handler, ErrorRenderer render_error = nullptr);
 
 // The response of a voter. This node then has all that the request has changed. Errors: unavailable.
-Task<Result<http::Response>> forward_to_voter(service::Context& context, const http::Request& request);
+Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services, const http::Request& request);
 
 // service::log_in(), also at an observer.
-Task<Result<contract::Token>> log_in_at_voter(service::Context& context, const service::Call& call, std::string user,
+Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& services, const service::RequestContext& ctx, std::string user,
                                               std::string password);
 
 // The target of a forwarded request whose body is a gRPC message of Nacos. No client can send it.
-inline constexpr std::string_view kForwardedGrpc = "nacos-grpc";
+inline constexpr std::string_view kForwardedGrpcTarget = "nacos-grpc";
 
 // What a voter needs to answer observers. The references must stay valid until the answer.
 struct VoterRoutes {
   const http::Router& router;
-  http::Handler grpc;  // for kForwardedGrpc; null without Nacos
+  http::Handler grpc_handler;  // for kForwardedGrpcTarget; null without Nacos
   http::ResourceUsage& usage;
-  std::uint64_t max_body = 0;
+  std::uint64_t max_body_bytes = 0;
   // The nodes have certificates. Then not even a token that an observer has seen changes members or encryption keys.
-  bool protects_cluster = false;
+  bool deny_cluster_admin = false;
 };
-// Answers the bytes that forward_to_voter() has sent. Only handlers of at_voter() are reached.
-Task<std::string> answer_observer(service::Context& context, const VoterRoutes& routes, std::string observer,
-                                  std::string bytes);
+// Answers the bytes that forward_to_voter() has sent. Only handlers of with_voter_forwarding() are reached.
+Task<std::string> handle_forwarded_request(service::ServiceContext& services, const VoterRoutes& routes, std::string observer,
+                                  std::string encoded_request);
 
 }  // namespace cc::api

@@ -9,22 +9,22 @@
 
 namespace cc::api {
 
-void append_if_it_fits(std::string& list, std::string_view item) {
-  constexpr std::size_t kLongestHeader = 1500;
-  if (list.empty() || list.size() + item.size() <= kLongestHeader) list.append(list.empty() ? "" : ", ").append(item);
+void append_bounded_header_item(std::string& list, std::string_view item) {
+  constexpr std::size_t kMaxHeaderBytes = 1500;
+  if (list.empty() || list.size() + item.size() <= kMaxHeaderBytes) list.append(list.empty() ? "" : ", ").append(item);
 }
 
-std::string gray_releases_text(const service::Change& change) {
-  std::string all;
-  for (const service::Published& config : change.dry_run ? change.would_be_hidden : change.published) {
+std::string format_gray_releases_header(const service::PublishResult& change) {
+  std::string value;
+  for (const service::PublishedConfig& config : change.dry_run ? change.shadowed_by_gray : change.published) {
     for (const std::string& name : config.gray_releases)
-      append_if_it_fits(all, fmt::format("{}?gray={}", percent_encode(config.key, true), name));
+      append_bounded_header_item(value, fmt::format("{}?gray={}", percent_encode(config.address, true), name));
   }
-  return all;
+  return value;
 }
 
-void name_gray_releases(http::Response& response, const service::Change& change) {
-  if (const std::string all = gray_releases_text(change); !all.empty()) response.header(kGrayReleasesHeader, all);
+void add_gray_releases_header(http::Response& response, const service::PublishResult& change) {
+  if (const std::string value = format_gray_releases_header(change); !value.empty()) response.header(kGrayReleasesHeader, value);
 }
 
 }  // namespace cc::api

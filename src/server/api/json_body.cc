@@ -9,7 +9,7 @@ namespace {
 
 // An upper limit for the number of values in a JSON text, without parsing it: one, plus the number of opening brackets
 // and commas.
-std::size_t max_values_in(std::string_view json) {
+std::size_t estimate_value_count(std::string_view json) {
   std::size_t values = 1;
   bool in_string = false;
   for (std::size_t i = 0; i < json.size(); ++i) {
@@ -26,13 +26,13 @@ std::size_t max_values_in(std::string_view json) {
   return values;
 }
 
-Result<> check_cost(std::string_view json, JsonLimits limits) {
-  if (json.size() > limits.bytes) {
-    return fail(errors::JsonBodyTooLarge{.bytes = json.size(), .limit = limits.bytes},
-                boost::json::serialize(boost::json::object{{"limit_bytes", limits.bytes}}));
+Result<> check_json_limits(std::string_view json, JsonLimits limits) {
+  if (json.size() > limits.max_bytes) {
+    return fail(errors::JsonBodyTooLarge{.bytes = json.size(), .limit = limits.max_bytes},
+                boost::json::serialize(boost::json::object{{"limit_bytes", limits.max_bytes}}));
   }
-  if (max_values_in(json) > limits.values) {
-    return fail(errors::JsonBodyTooManyValues{.limit = limits.values});
+  if (estimate_value_count(json) > limits.max_values) {
+    return fail(errors::JsonBodyTooManyValues{.limit = limits.max_values});
   }
   return {};
 }
@@ -40,10 +40,10 @@ Result<> check_cost(std::string_view json, JsonLimits limits) {
 }  // namespace
 
 Result<boost::json::value> parse_json(std::string_view body, JsonLimits limits) {
-  TRYV(check_cost(body, limits));
-  boost::system::error_code broken;
-  boost::json::value value = boost::json::parse(body, broken);
-  if (broken) return fail(errors::BodyNotJson{.cause = broken.message()});
+  TRYV(check_json_limits(body, limits));
+  boost::system::error_code parse_error;
+  boost::json::value value = boost::json::parse(body, parse_error);
+  if (parse_error) return fail(errors::BodyNotJson{.cause = parse_error.message()});
   return value;
 }
 

@@ -11,7 +11,7 @@
 namespace cc::api {
 
 struct JsonLimits {
-  std::size_t bytes = 64u << 10, values = 1000;
+  std::size_t max_bytes = 64u << 10, max_values = 1000;
 };
 // Returns invalid_argument for invalid JSON or too many values; exhausted when the text is too large.
 Result<boost::json::value> parse_json(std::string_view body, JsonLimits limits);

@@ -14,20 +14,20 @@
 namespace cc::api {
 
 std::span<const Protocol* const> protocols() {
-  static constexpr std::array kAll{&consul::kProtocol, &apollo::kProtocol, &spring::kProtocol, &nacos::kProtocol};
-  return kAll;
+  static constexpr std::array kProtocols{&consul::kProtocol, &apollo::kProtocol, &spring::kProtocol, &nacos::kProtocol};
+  return kProtocols;
 }
 
-Result<> admit_large_body(service::Context& context, const http::Request& request) {
+Result<> admit_large_body(service::ServiceContext& services, const http::Request& request) {
   // To have been refused by a node is all that doctor needs to know. That is no event for the audit log.
   if (request.path().starts_with(probe::kProxyProbePath)) return fail(errors::LoginRequiredForLargeBody{});
   for (const Protocol* protocol : protocols()) {
-    if (protocol->has_own_credential == nullptr || !protocol->has_own_credential(request.path())) continue;
-    const std::optional<std::string> credential = protocol->credential(context, request);
-    return credential ? admit_large_body(context, request, *credential) : Result<>();
+    if (protocol->uses_custom_auth == nullptr || !protocol->uses_custom_auth(request.path())) continue;
+    const std::optional<std::string> credential = protocol->extract_credential(services, request);
+    return credential ? admit_large_body(services, request, *credential) : Result<>();
   }
-  TRY(const Authorization authorization, authorization_of(context, request));
-  return admit_large_body(context, request, authorization.view());
+  TRY(const Authorization authorization, extract_authorization(services, request));
+  return admit_large_body(services, request, authorization.view());
 }
 
 }  // namespace cc::api

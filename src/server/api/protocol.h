@@ -19,18 +19,18 @@ struct ProtocolOptions {
 struct Protocol {
   // The name of its folder, of its setting `protocols.NAME`, and in the list of instances.
   std::string_view name;
-  // `context` must outlive the router; both belong to one I/O thread.
-  void (*add_routes)(http::Router& router, service::Context& context, const ProtocolOptions& options);
+  // `services` must outlive the router; both belong to one I/O thread.
+  void (*add_routes)(http::Router& router, service::ServiceContext& services, const ProtocolOptions& options);
   // Whether requests with this path have their credential in another place than those of /v1. Null: none has.
-  bool (*has_own_credential)(std::string_view path) = nullptr;
+  bool (*uses_custom_auth)(std::string_view path) = nullptr;
   // The credential of such a request as for call_of(), before its body is received. nullopt: the body has it, and may
   // be received.
-  std::optional<std::string> (*credential)(service::Context& context, const http::Request& request) = nullptr;
+  std::optional<std::string> (*extract_credential)(service::ServiceContext& services, const http::Request& request) = nullptr;
 };
 
 std::span<const Protocol* const> protocols();
 
 // admit_large_body() with the credential in the place that the path of the request has for it.
-Result<> admit_large_body(service::Context& context, const http::Request& request);
+Result<> admit_large_body(service::ServiceContext& services, const http::Request& request);
 
 }  // namespace cc::api

@@ -8,7 +8,7 @@
 
 namespace cc::api {
 
-std::uint64_t fingerprint_of(const http::Request& request, std::string_view secret) {
+std::uint64_t compute_fingerprint(const http::Request& request, std::string_view secret) {
   // No part has a line break.
   const std::string_view path = request.path();
   std::string text;
@@ -16,7 +16,7 @@ std::uint64_t fingerprint_of(const http::Request& request, std::string_view secr
   text.append(http::to_string(request.method)).append(" ").append(path).append("\n");
   const std::string_view query = std::string_view(request.target).substr(path.size());
   auto parameters = split(query.substr(query.empty() ? 0 : 1), '&');
-  std::erase_if(parameters, [](std::string_view each) { return each.empty() || each.starts_with("dry_run="); });
+  std::erase_if(parameters, [](std::string_view parameter) { return parameter.empty() || parameter.starts_with("dry_run="); });
   std::ranges::sort(parameters);
   for (const std::string_view parameter : parameters)
     text.append("&").append(parameter);
@@ -26,10 +26,10 @@ std::uint64_t fingerprint_of(const http::Request& request, std::string_view secr
   return keyed_hash64(secret, text);
 }
 
-void set_fingerprints(service::Call& call, const service::ServiceSettings& settings, const http::Request& request) {
-  call.fingerprint = fingerprint_of(request, settings.jwt_secret);
+void set_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings, const http::Request& request) {
+  ctx.fingerprint = compute_fingerprint(request, settings.jwt_secret);
   if (!settings.previous_jwt_secret.empty())
-    call.previous_fingerprint = fingerprint_of(request, settings.previous_jwt_secret);
+    ctx.previous_fingerprint = compute_fingerprint(request, settings.previous_jwt_secret);
 }
 
 }  // namespace cc::api

@@ -13,21 +13,21 @@ namespace cc::api {
 class RoutePrefix {
  public:
   // "/apollo/{env}"
-  static RoutePrefix path(std::string pattern) { return {std::move(pattern), {}}; }
-  static RoutePrefix root(std::string environment) { return {{}, std::move(environment)}; }
+  static RoutePrefix from_pattern(std::string pattern) { return {std::move(pattern), {}}; }
+  static RoutePrefix for_environment(std::string environment) { return {{}, std::move(environment)}; }
 
   // The first capture of a request is its environment. The cost of the handler must be bounded.
-  void add(http::Router& router, std::string_view path, http::Handler handler) const {
+  void add_route(http::Router& router, std::string_view path, http::Handler handler) const {
     if (!environment_.empty()) {
       handler = [environment = environment_, handler = std::move(handler)](http::Request& request) {
-        request.captures.insert(request.captures.begin(), environment);
+        request.path_params.insert(request.path_params.begin(), environment);
         return handler(request);
       };
     }
     // If the configured address ends with '/', the path begins with two slashes; the original servers of these
     // protocols accept this.
-    router.add(http::Method::get, pattern_ + "/" + std::string(path), handler, http::Cost::bounded);
-    router.add(http::Method::get, pattern_ + std::string(path), std::move(handler), http::Cost::bounded);
+    router.add(http::Method::get, pattern_ + "/" + std::string(path), handler, http::HandlerCost::bounded);
+    router.add(http::Method::get, pattern_ + std::string(path), std::move(handler), http::HandlerCost::bounded);
   }
 
  private:

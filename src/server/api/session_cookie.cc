@@ -14,28 +14,28 @@ namespace {
 
 constexpr std::string_view kConsoleHeader = "X-Requested-With", kConsole = "config-center-console";
 
-std::string name_of_cookie(const service::Context& context) {
+std::string session_cookie_name(const service::ServiceContext& services) {
   constexpr std::size_t kRandomPart = 8;  // at the end of the ID; the beginning is the time
-  const std::string_view id = context.cluster_id;
+  const std::string_view id = services.cluster_id;
   return fmt::format("config-center-{}", id.substr(id.size() - std::min(id.size(), kRandomPart)));
 }
 
-std::string name_of_device_cookie(const service::Context& context) {
-  return name_of_cookie(context) + "-device";
+std::string device_cookie_name(const service::ServiceContext& services) {
+  return session_cookie_name(services) + "-device";
 }
 
 // Below a path, other applications share the host, and must not get the cookie. Without the attribute a browser takes
 // the folder of the request, which is right also if it has come to the node directly.
 std::string path_attribute(const http::Request& request) {
-  const std::string outer_path = http::outer_url(request).path;
-  if (outer_path.empty()) return "Path=/; ";
-  return request.path() == "/v1/session" ? "" : fmt::format("Path={}/v1; ", outer_path);
+  const std::string external_path = http::resolve_external_url(request).path;
+  if (external_path.empty()) return "Path=/; ";
+  return request.path() == "/v1/session" ? "" : fmt::format("Path={}/v1; ", external_path);
 }
 
-std::string cookie_text(const std::string& name, const http::Request& request, std::string_view value,
+std::string format_cookie(const std::string& name, const http::Request& request, std::string_view value,
                         std::chrono::seconds lifetime) {
   return fmt::format("{}={}; {}Max-Age={}; HttpOnly; SameSite=Strict{}", name, value, path_attribute(request),
-                     lifetime.count(), http::came_over_tls(request) ? "; Secure" : "");
+                     lifetime.count(), http::is_https_request(request) ? "; Secure" : "");
 }
 
 }  // namespace
@@ -43,47 +43,47 @@ std::string cookie_text(const std::string& name, const http::Request& request, s
 std::string_view find_cookie(std::string_view cookies, std::string_view name) {
   while (!cookies.empty()) {
     const auto end = std::min(cookies.find(';'), cookies.size());
-    const std::string_view one = trim(cookies.substr(0, end));
+    const std::string_view cookie = trim(cookies.substr(0, end));
     cookies.remove_prefix(std::min(end + 1, cookies.size()));
-    if (one.size() > name.size() && one[name.size()] == '=' && one.starts_with(name))
-      return one.substr(name.size() + 1);
+    if (cookie.size() > name.size() && cookie[name.size()] == '=' && cookie.starts_with(name))
+      return cookie.substr(name.size() + 1);
   }
   return {};
 }
 
-Result<Authorization> authorization_of(service::Context& context, const http::Request& request) {
+Result<Authorization> extract_authorization(service::ServiceContext& services, const http::Request& request) {
   const std::string_view header = request.header("Authorization");
-  if (!header.empty()) return Authorization::of_header(header);
+  if (!header.empty()) return Authorization::from_header(header);
   const std::string_view cookies = request.header("Cookie");
-  if (cookies.empty() || !request.target.starts_with("/v1/")) return Authorization::of_header({});
-  const std::string_view token = find_cookie(cookies, name_of_cookie(context));
-  if (token.empty()) return Authorization::of_header({});
+  if (cookies.empty() || !request.target.starts_with("/v1/")) return Authorization::from_header({});
+  const std::string_view token = find_cookie(cookies, session_cookie_name(services));
+  if (token.empty()) return Authorization::from_header({});
 
   const bool reads = request.method == http::Method::get || request.method == http::Method::head;
   if (!reads && request.header(kConsoleHeader) != kConsole) {
-    auto refused = fail(errors::ConsoleHeaderRequired{.header = kConsoleHeader, .value = kConsole});
-    record_refusal(context, request, refused.error());
-    return refused;
+    auto rejection = fail(errors::ConsoleHeaderRequired{.header = kConsoleHeader, .value = kConsole});
+    audit_auth_failure(services, request, rejection.error());
+    return rejection;
   }
-  return Authorization::of_token(token);
+  return Authorization::from_token(token);
 }
 
-std::string set_session_cookie(const service::Context& context, const http::Request& request, std::string_view token,
+std::string make_session_cookie(const service::ServiceContext& services, const http::Request& request, std::string_view token,
                                std::chrono::seconds lifetime) {
-  return cookie_text(name_of_cookie(context), request, token, lifetime);
+  return format_cookie(session_cookie_name(services), request, token, lifetime);
 }
 
-std::string remove_session_cookie(const service::Context& context, const http::Request& request) {
-  return cookie_text(name_of_cookie(context), request, "", std::chrono::seconds(0));
+std::string make_expired_session_cookie(const service::ServiceContext& services, const http::Request& request) {
+  return format_cookie(session_cookie_name(services), request, "", std::chrono::seconds(0));
 }
 
-std::string_view device_token_of(const service::Context& context, const http::Request& request) {
-  return find_cookie(request.header("Cookie"), name_of_device_cookie(context));
+std::string_view extract_device_token(const service::ServiceContext& services, const http::Request& request) {
+  return find_cookie(request.header("Cookie"), device_cookie_name(services));
 }
 
-std::string set_device_cookie(const service::Context& context, const http::Request& request, std::string_view mark) {
-  constexpr std::chrono::days kAYear{365};
-  return cookie_text(name_of_device_cookie(context), request, mark, kAYear);
+std::string make_device_cookie(const service::ServiceContext& services, const http::Request& request, std::string_view device_token) {
+  constexpr std::chrono::days kDeviceCookieLifetime{365};
+  return format_cookie(device_cookie_name(services), request, device_token, kDeviceCookieLifetime);
 }
 
 }  // namespace cc::api

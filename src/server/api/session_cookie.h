@@ -17,8 +17,8 @@ namespace cc::api {
 // The credential of a request, in the form of the Authorization header. The request must outlive it.
 class Authorization {
  public:
-  static Authorization of_header(std::string_view value) { return {value, {}}; }
-  static Authorization of_token(std::string_view token) { return {{}, "Bearer " + std::string(token)}; }
+  static Authorization from_header(std::string_view value) { return {value, {}}; }
+  static Authorization from_token(std::string_view token) { return {{}, "Bearer " + std::string(token)}; }
 
   std::string_view view() const { return from_cookie_.empty() ? header_ : std::string_view(from_cookie_); }
 
@@ -34,19 +34,19 @@ class Authorization {
 // an audit record, when the cookie is sent with a method other than GET and HEAD and without the header
 // "X-Requested-With: config-center-console": another site can make a browser send the cookie, but not this header. The
 // cookie is not accepted for Consul's paths below /v1.
-Result<Authorization> authorization_of(service::Context& context, const http::Request& request);
+Result<Authorization> extract_authorization(service::ServiceContext& services, const http::Request& request);
 
 // The value of a cookie in the header "Cookie"; "" when it is absent.
 std::string_view find_cookie(std::string_view cookies, std::string_view name);
 
 // Values of Set-Cookie. The cookie is Secure when the request used TLS, to this node or to a proxy before it.
-std::string set_session_cookie(const service::Context& context, const http::Request& request, std::string_view token,
+std::string make_session_cookie(const service::ServiceContext& services, const http::Request& request, std::string_view token,
                                std::chrono::seconds lifetime);
-std::string remove_session_cookie(const service::Context& context, const http::Request& request);
+std::string make_expired_session_cookie(const service::ServiceContext& services, const http::Request& request);
 
 // The device token that a login stores in the browser (server/identity/device_token.h), in a cookie that stays after
 // the logout.
-std::string_view device_token_of(const service::Context& context, const http::Request& request);
-std::string set_device_cookie(const service::Context& context, const http::Request& request, std::string_view mark);
+std::string_view extract_device_token(const service::ServiceContext& services, const http::Request& request);
+std::string make_device_cookie(const service::ServiceContext& services, const http::Request& request, std::string_view device_token);
 
 }  // namespace cc::api

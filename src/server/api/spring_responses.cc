@@ -8,7 +8,7 @@
 namespace cc::api {
 namespace {
 
-std::string_view reason_of(unsigned status) {
+std::string_view reason_phrase(unsigned status) {
   switch (status) {
     case 400:
       return "Bad Request";
@@ -35,24 +35,24 @@ std::string_view reason_of(unsigned status) {
 
 }  // namespace
 
-http::Response answer_of_format(Format format) {
+http::Response make_format_response(Format format) {
   http::Response response(200);
-  mark_user_content(response, media_type(format == Format::properties ? Format::text : format));
+  mark_untrusted_content(response, media_type(format == Format::properties ? Format::text : format));
   return response;
 }
 
-http::Response spring_error(const service::Context& context, const Error& error, const http::Request& request) {
+http::Response spring_error_response(const service::ServiceContext& services, const Error& error, const http::Request& request) {
   http::Response response = http::Response::error(error, request.request_id);  // sets status and headers
-  response.body(boost::json::serialize(boost::json::object{{"timestamp", format_time(context.clock.wall())},
+  response.body(boost::json::serialize(boost::json::object{{"timestamp", format_time(services.clock.wall_time())},
                                                            {"status", response.status},
-                                                           {"error", reason_of(response.status)},
+                                                           {"error", reason_phrase(response.status)},
                                                            {"message", error.message},
                                                            {"path", request.path()}}));
   return response;
 }
 
-http::Response raw_answer(const ReleasePtr& release) {
-  http::Response response = answer_of_format(release->format);
+http::Response raw_content_response(const ReleasePtr& release) {
+  http::Response response = make_format_response(release->format);
   response.content(release);
   return response;
 }

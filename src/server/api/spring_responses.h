@@ -9,11 +9,11 @@
 namespace cc::api {
 
 // {"timestamp","status","error","message","path"}
-http::Response spring_error(const service::Context& context, const Error& error, const http::Request& request);
+http::Response spring_error_response(const service::ServiceContext& services, const Error& error, const http::Request& request);
 
 // 200 with the headers for a text in this format, and without a body. Browsers run no scripts in it.
-http::Response answer_of_format(Format format);
+http::Response make_format_response(Format format);
 // The same with the published content, unchanged.
-http::Response raw_answer(const ReleasePtr& release);
+http::Response raw_content_response(const ReleasePtr& release);
 
 }  // namespace cc::api

@@ -15,13 +15,13 @@ SELECT current_setting('transaction_read_only')::boolean, n.oid IS NOT NULL,
 FROM (SELECT) AS one LEFT JOIN pg_namespace n ON n.nspname = 'config_center')sql";
 
 Result<> check_privileges(Connection& connection, const std::string& server) {
-  const pqxx::result found = connection.run(std::string(kPrivileges));
+  const pqxx::result found = connection.execute(std::string(kPrivileges));
   const auto row = found[0];
-  const bool read_only = row[0].as<bool>(), has_schema = row[1].as<bool>(), may_create = row[2].as<bool>();
+  const bool read_only = row[0].as<bool>(), has_schema = row[1].as<bool>(), can_create = row[2].as<bool>();
   if (read_only) {
     return fail(errors::DatabaseReadOnly{.server = server});
   }
-  if (!may_create) {
+  if (!can_create) {
     const std::string privilege =
         has_schema ? "USAGE, CREATE ON SCHEMA config_center" : "CREATE ON DATABASE " + row[3].as<std::string>();
     return fail(
@@ -34,10 +34,10 @@ Result<> check_privileges(Connection& connection, const std::string& server) {
 }  // namespace
 
 Result<std::string> check_access(const Options& options, const Clock& clock) {
-  const Limit limit{.until = clock.now() + std::chrono::seconds(45), .cancelled = {}};
-  TRY(const Primary primary, Primary::find(options, clock, limit));
+  const CancellableDeadline limit{.expires_at = clock.now() + std::chrono::seconds(45), .stop_token = {}};
+  TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, limit));
   std::string server = primary.server().to_string();
-  TRYV(primary.with(limit, [&](Connection& connection) { return check_privileges(connection, server); }));
+  TRYV(primary.with_connection(limit, [&](Connection& connection) { return check_privileges(connection, server); }));
   return server;
 }
 

@@ -29,19 +29,19 @@ constexpr std::chrono::seconds kArchiveTimeout{5};
 
 }  // namespace
 
-Result<> check_hosts(std::string_view hosts) {
+Result<> validate_hosts(std::string_view hosts) {
   if (hosts.empty()) return {};
-  TRYV(parse_servers(hosts, 1));
+  TRYV(parse_endpoints(hosts, 1));
   return {};
 }
 
-std::string_view to_string(Source source) {
+std::string_view to_string(ResultSource source) {
   switch (source) {
-    case Source::node:
+    case ResultSource::node:
       return "node";
-    case Source::replica:
+    case ResultSource::replica:
       return "replica";
-    case Source::primary:
+    case ResultSource::primary:
       return "primary";
   }
   std::unreachable();
@@ -49,18 +49,18 @@ std::string_view to_string(Source source) {
 
 struct Archive::Impl {
   // What the last check of the servers has found in the state of this node.
-  struct Measured {
+  struct LagMeasurement {
     std::string cluster_id;
-    state::FeedPosition needed;  // a server must have it to be queried: this node may have deleted everything up to it
+    state::FeedPosition min_position;  // a server must have it to be queried: this node may have deleted everything up to it
     std::chrono::milliseconds lag{0};
     bool stalled = false;
 
-    bool is_ours(const std::optional<Position>& position) const {
+    bool is_same_cluster(const std::optional<ArchivePosition>& position) const {
       return position && position->cluster_id == cluster_id;
     }
   };
 
-  Impl(PoolOptions options, const Path& state_file, EventNotifier& committed, const Clock& clock_)
+  Impl(PoolOptions options, const Path& state_file, EventNotifier& commit_notifier, const Clock& clock_)
       : clock(clock_),
         pool(std::move(options), clock_),
         feed(state_file),
@@ -69,340 +69,340 @@ struct Archive::Impl {
                   if (const auto done = measure_lag(); !done)
                     kLog.debug("cannot measure the lag of the archive", {{"reason", done.error()}});
                 }),
-        projection(pool, servers, state_file, committed, clock_) {}
+        projection(pool, servers, state_file, commit_notifier, clock_) {}
 
-  Limit limit(const Deadline& until) const {
-    return {.until = clock.now() + std::min<std::chrono::milliseconds>(until.left(), kArchiveTimeout), .cancelled = {}};
+  CancellableDeadline make_deadline(const Deadline& deadline) const {
+    return {.expires_at = clock.now() + std::min<std::chrono::milliseconds>(deadline.remaining(), kArchiveTimeout), .stop_token = {}};
   }
 
-  // Runs `question(connection, position)` on the first server that answers, in one transaction. Nothing if no server
+  // Runs `query_fn(connection, position)` on the first server that answers, in one transaction. Nothing if no server
   // answers.
-  template <class T, class Question>
-  std::optional<Answer<T>> query(const Deadline& until, const Question& question) {
-    const Measured known = measured();
-    for (const std::size_t server : servers.readers(known.needed)) {
-      const ServerState seen = servers.all()[server];
-      if (!known.is_ours(seen.position)) continue;
-      auto answer = pool.with(server, limit(until), [&](Connection& connection) -> Result<T> {
+  template <class T, class QueryFn>
+  std::optional<QueryResult<T>> query(const Deadline& deadline, const QueryFn& query_fn) {
+    const LagMeasurement last_measurement = measurement();
+    for (const std::size_t server : servers.select_read_servers(last_measurement.min_position)) {
+      const ServerState server_state = servers.states()[server];
+      if (!last_measurement.is_same_cluster(server_state.position)) continue;
+      auto result = pool.with_connection(server, make_deadline(deadline), [&](Connection& connection) -> Result<T> {
         connection.begin("REPEATABLE READ READ ONLY");
         const auto position = read_position(connection);
         if (!position) return fail(errors::ArchiveGone{});
-        TRY(T found, question(connection, position->written));
+        TRY(T found, query_fn(connection, position->high_water_mark));
         connection.commit();
         return found;
       });
-      if (answer)
-        return Answer<T>{.value = *std::move(answer), .source = seen.primary ? Source::primary : Source::replica};
+      if (result)
+        return QueryResult<T>{.value = *std::move(result), .source = server_state.is_primary ? ResultSource::primary : ResultSource::replica};
       kLog.warn("an archive server failed to answer a query",
-                {{"server", pool.servers()[server].to_string()}, {"reason", answer.error()}});
-      if (answer.error().code == Code::unavailable) servers.failed(server, answer.error());
+                {{"server", pool.servers()[server].to_string()}, {"reason", result.error()}});
+      if (result.error().code == Code::unavailable) servers.mark_failed(server, result.error());
     }
     return std::nullopt;
   }
 
-  Measured measured() const {
-    const std::lock_guard lock(measured_mutex);
-    return measured_;
+  LagMeasurement measurement() const {
+    const std::lock_guard lock(measurement_mutex);
+    return measurement_;
   }
 
-  std::optional<state::FeedPosition> archived() const {
-    const Measured known = measured();
-    for (const ServerState& server : servers.all()) {
-      if (server.answers && server.primary && known.is_ours(server.position)) return server.position->at;
+  std::optional<state::FeedPosition> archived_position() const {
+    const LagMeasurement last_measurement = measurement();
+    for (const ServerState& server : servers.states()) {
+      if (server.reachable && server.is_primary && last_measurement.is_same_cluster(server.position)) return server.position->complete;
     }
     return std::nullopt;
   }
 
-  // The position of an archive that ends at `at`. requires: `reading` is locked
-  Result<Position> position_at(const state::FeedPosition& at) const {
-    TRY(const state::FeedNewest here, feed.newest({}));
-    TRY(const state::FeedBatch missing, feed.read(at, {.releases = 1}, {}));
-    Position position{.cluster_id = here.cluster_id, .at = at, .written = at, .revision = here.revision};
-    const auto lacks = [&](Revision revision) {
+  // The position of an archive that ends at `feed_position`. requires: `feed_mutex` is locked
+  Result<ArchivePosition> make_position(const state::FeedPosition& feed_position) const {
+    TRY(const state::FeedHead local, feed.read_head({}));
+    TRY(const state::FeedBatch missing, feed.read(feed_position, {.max_releases = 1}, {}));
+    ArchivePosition position{.cluster_id = local.cluster_id, .complete = feed_position, .high_water_mark = feed_position, .revision = local.revision};
+    const auto mark_missing = [&](Revision revision) {
       if (revision != 0) position.revision = std::min(position.revision, revision - 1);
     };
-    if (!missing.releases.empty()) lacks(missing.releases.front().release->revision);
+    if (!missing.releases.empty()) mark_missing(missing.releases.front().release->revision);
     for (const AuditRecord& record : missing.audits)
-      lacks(record.revision);
+      mark_missing(record.revision);
     return position;
   }
 
   // Without the primary there are two other sources of its position: the replicas, and the state, in which the leader
   // records it. The state is the only one after a restart, or if only this node cannot reach the database.
-  // requires: `reading` is locked
-  Result<> estimate_position(const Measured& before, const Measured& now) {
-    const std::vector<ServerState> all = servers.all();
-    if (std::ranges::any_of(all, [](const ServerState& each) { return each.answers && each.primary; })) return {};
-    const auto is_news = [&](const state::FeedPosition& at) {
+  // requires: `feed_mutex` is locked
+  Result<> estimate_position(const LagMeasurement& before, const LagMeasurement& now) {
+    const std::vector<ServerState> states = servers.states();
+    if (std::ranges::any_of(states, [](const ServerState& entry) { return entry.reachable && entry.is_primary; })) return {};
+    const auto is_newer = [&](const state::FeedPosition& feed_position) {
       const auto last = servers.last_position();
-      return !last || precedes(last->at, at);
+      return !last || is_behind(last->complete, feed_position);
     };
     // An unchanged record may be older than a loss of data that this node has seen.
-    if ((before.cluster_id.empty() || now.needed != before.needed) && is_news(now.needed)) {
-      TRY(const Position recorded, position_at(now.needed));
-      servers.note(recorded);
+    if ((before.cluster_id.empty() || now.min_position != before.min_position) && is_newer(now.min_position)) {
+      TRY(const ArchivePosition recorded, make_position(now.min_position));
+      servers.record_position(recorded);
     }
-    for (const ServerState& replica : all) {
-      if (replica.answers && now.is_ours(replica.position) && is_news(replica.position->at))
-        servers.note(*replica.position);
+    for (const ServerState& replica : states) {
+      if (replica.reachable && now.is_same_cluster(replica.position) && is_newer(replica.position->complete))
+        servers.record_position(*replica.position);
     }
     return {};
   }
 
   // Measures the age of the oldest data that the archive does not have, from its last known position.
   Result<> measure_lag() {
-    const std::lock_guard lock(reading);
-    TRY(const state::FeedNewest here, feed.newest({}));
-    if (here.cluster_id.empty()) return {};
-    Measured now{.cluster_id = here.cluster_id, .needed = here.archived};
-    TRYV(estimate_position(measured(), now));
+    const std::lock_guard lock(feed_mutex);
+    TRY(const state::FeedHead local, feed.read_head({}));
+    if (local.cluster_id.empty()) return {};
+    LagMeasurement now{.cluster_id = local.cluster_id, .min_position = local.archived};
+    TRYV(estimate_position(measurement(), now));
     const auto last = servers.last_position();
-    const state::FeedPosition at = now.is_ours(last) ? last->at : state::FeedPosition();
-    TRY(const state::FeedBatch missing, feed.read(at, {.releases = 1, .audits = 1}, {}));
-    Wall oldest = Wall::max();
-    if (!missing.releases.empty()) oldest = missing.releases.front().committed;
+    const state::FeedPosition feed_position = now.is_same_cluster(last) ? last->complete : state::FeedPosition();
+    TRY(const state::FeedBatch missing, feed.read(feed_position, {.max_releases = 1, .max_audits = 1}, {}));
+    Timestamp oldest = Timestamp::max();
+    if (!missing.releases.empty()) oldest = missing.releases.front().committed_at;
     if (!missing.audits.empty()) oldest = std::min(oldest, missing.audits.front().time);
-    const bool behind = oldest != Wall::max();
-    if (behind) now.lag = std::max(clock.wall() - oldest, std::chrono::milliseconds(0));
-    now.stalled = stall.is_stalled(at, behind, clock.now());
-    const std::lock_guard measured_lock(measured_mutex);
-    measured_ = std::move(now);
+    const bool behind = oldest != Timestamp::max();
+    if (behind) now.lag = std::max(clock.wall_time() - oldest, std::chrono::milliseconds(0));
+    now.stalled = stall.is_stalled(feed_position, behind, clock.now());
+    const std::lock_guard measured_lock(measurement_mutex);
+    measurement_ = std::move(now);
     return {};
   }
 
   const Clock& clock;
-  Pool pool;
-  std::mutex reading;            // locked while the feed is read
+  ConnectionPool pool;
+  std::mutex feed_mutex;            // locked while the feed is read
   state::ChangeFeed feed;        // guarded by reading
-  state::ProjectionStall stall;  // guarded by reading
-  mutable std::mutex measured_mutex;
-  Measured measured_;  // guarded by measured_mutex
-  Servers servers;
+  state::StallDetector stall;  // guarded by reading
+  mutable std::mutex measurement_mutex;
+  LagMeasurement measurement_;  // guarded by measurement_mutex
+  ServerMonitor servers;
   Projection projection;
 };
 
 Archive::Archive(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Archive::~Archive() = default;
 
-Result<std::unique_ptr<Archive>> Archive::open(const Options& options, const Path& state_file, EventNotifier& committed,
+Result<std::unique_ptr<Archive>> Archive::open(const Options& options, const Path& state_file, EventNotifier& commit_notifier,
                                                const Clock& clock) {
-  TRY(auto servers, parse_servers(options.hosts, options.port));
+  TRY(auto servers, parse_endpoints(options.hosts, options.port));
   PoolOptions pool{.servers = std::move(servers),
-                   .access = access_of(options),
+                   .connect_options = make_connect_options(options),
                    .size = options.pool_size,
                    .max_lifetime = options.max_lifetime};
-  return std::unique_ptr<Archive>(new Archive(std::make_unique<Impl>(std::move(pool), state_file, committed, clock)));
+  return std::unique_ptr<Archive>(new Archive(std::make_unique<Impl>(std::move(pool), state_file, commit_notifier, clock)));
 }
 
-void Archive::write(const std::stop_token& stop) {
+void Archive::run_writer(const std::stop_token& stop) {
   impl_->projection.run(stop);
 }
 
 std::optional<state::FeedPosition> Archive::position() const {
-  return impl_->archived();
+  return impl_->archived_position();
 }
 
-ProjectionStatus Archive::status(Revision here) const {
+ProjectionStatus Archive::status(Revision local_revision) const {
   const Projection::Status written = impl_->projection.status();
-  const Pool::Use use = impl_->pool.use();
-  ProjectionStatus status{.writing = written.running,
+  const ConnectionPool::Stats pool_stats = impl_->pool.stats();
+  ProjectionStatus status{.is_writer = written.running,
                           .error = written.error,
                           .batches = written.batches,
                           .errors = written.errors,
-                          .connects = use.connects,
-                          .went_back = written.went_back,
-                          .connections = {.open = use.open, .in_use = use.taken}};
-  bool has_primary = false, looked = false;
-  const std::vector<ServerState> servers = impl_->servers.all();
+                          .connects = pool_stats.connects,
+                          .rewinds = written.regressions,
+                          .connections = {.open = pool_stats.open, .in_use = pool_stats.in_use}};
+  bool has_primary = false, checked = false;
+  const std::vector<ServerState> servers = impl_->servers.states();
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const ServerState& server = servers[i];
     const Revision revision = server.position ? server.position->revision : 0;
     status.endpoints.push_back({.address = impl_->pool.servers()[i].to_string(),
-                                .role = !server.answers  ? ""
-                                        : server.primary ? "primary"
+                                .role = !server.reachable  ? ""
+                                        : server.is_primary ? "primary"
                                                          : "replica",
                                 .revision = revision,
                                 .error = server.error});
-    looked = looked || server.answers || !server.error.empty();
-    has_primary = has_primary || (server.answers && server.primary);
+    checked = checked || server.reachable || !server.error.empty();
+    has_primary = has_primary || (server.reachable && server.is_primary);
   }
-  const Impl::Measured measured = impl_->measured();
-  if (const auto last = impl_->servers.last_position(); measured.is_ours(last)) status.revision = last->revision;
+  const Impl::LagMeasurement measurement = impl_->measurement();
+  if (const auto last = impl_->servers.last_position(); measurement.is_same_cluster(last)) status.revision = last->revision;
   if (written.running && written.error.empty() && written.position) status.revision = written.position->revision;
-  if (status.error.empty() && looked && !has_primary) status.error = "no primary of the archive is reachable";
-  if (status.error.empty() && !written.running && measured.stalled) status.error = state::kStalledProjection;
-  status.lag_revisions = here - std::min(here, status.revision);
-  status.lag = measured.lag;
+  if (status.error.empty() && checked && !has_primary) status.error = "no primary of the archive is reachable";
+  if (status.error.empty() && !written.running && measurement.stalled) status.error = state::kProjectionStalledMessage;
+  status.lag_revisions = local_revision - std::min(local_revision, status.revision);
+  status.lag = measurement.lag;
   return status;
 }
 
-Result<Answer<Page<ReleaseInfo>>> Archive::history(const state::Queries& here, const ConfigKey& key,
-                                                   const PageRequest& page, const Deadline& until) {
-  using Found = Page<ReleaseInfo>;
+Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queries& local, const ConfigAddress& address,
+                                                   const PageRequest& page, const Deadline& deadline) {
+  using Value = Page<ReleaseInfo>;
   TRY(const std::uint64_t before,
-      state::decode_numbered_cursor(page, state::kByRelease, std::numeric_limits<std::int64_t>::max()));
+      state::decode_numeric_cursor(page, state::kReleaseCursor, std::numeric_limits<std::int64_t>::max()));
   // The node knows which configs there are.
-  TRY(Found own, here.history(key, page));
-  TRY(const std::uint64_t first_release, here.first_own_release(key));
-  const auto answer =
-      impl_->query<Found>(until, [&](Connection& connection, const state::FeedPosition& at) -> Result<Found> {
-        TRY(Found found, here.history(key, page, at.release));
+  TRY(Value local_result, local.list_releases(address, page));
+  TRY(const std::uint64_t first_release, local.get_first_release_id(address));
+  const auto result =
+      impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
+        TRY(Value found, local.list_releases(address, page, feed_position.release_id));
         if (!found.next.empty()) return found;
-        const std::uint64_t from = std::min(before, at.release + 1);
-        const std::size_t room = page.limit - found.items.size();
-        const auto older = query_history(connection, {key, first_release}, from, room + 1);
+        const std::uint64_t from = std::min(before, feed_position.release_id + 1);
+        const std::size_t remaining = page.limit - found.items.size();
+        const auto older = query_history(connection, {address, first_release}, from, remaining + 1);
         std::uint64_t last = from;
-        for (const auto& each : older) {
+        for (const auto& entry : older) {
           if (found.items.size() == page.limit) {
-            found.next = state::make_cursor(state::kByRelease, std::to_string(last));
+            found.next = state::encode_cursor(state::kReleaseCursor, std::to_string(last));
             break;
           }
-          found.items.push_back(each.item);
-          last = each.id;
+          found.items.push_back(entry.item);
+          last = entry.id;
         }
         return found;
       });
-  if (answer) return *answer;
-  return Answer<Found>{.value = std::move(own), .source = Source::node};
+  if (result) return *result;
+  return QueryResult<Value>{.value = std::move(local_result), .source = ResultSource::node};
 }
 
-Result<Answer<ReleasePtr>> Archive::release(const state::Queries& here, const ConfigKey& key, Version version,
-                                            const Deadline& until) {
-  auto own = here.release(key, version);
-  if (own || own.error().code != Code::not_found) return from_here(std::move(own));
-  TRY(const std::uint64_t first_release, here.first_own_release(key));
-  const auto answer =
-      impl_->query<ReleasePtr>(until, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
-        return query_release(connection, {key, first_release}, version);
+Result<QueryResult<ReleasePtr>> Archive::get_release(const state::Queries& local, const ConfigAddress& address, ReleaseNumber release_number,
+                                            const Deadline& deadline) {
+  auto local_result = local.get_release(address, release_number);
+  if (local_result || local_result.error().code != Code::not_found) return make_local_result(std::move(local_result));
+  TRY(const std::uint64_t first_release, local.get_first_release_id(address));
+  const auto result =
+      impl_->query<ReleasePtr>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
+        return query_release(connection, {address, first_release}, release_number);
       });
-  if (!answer || !answer->value) return from_here(std::move(own));
-  if (const Release& found = *answer->value; sha256_hex(found.content.unguarded()) != found.sha256) {
-    return fail(errors::ArchiveContentDiffers{.key = found.key_text, .version = found.version});
+  if (!result || !result->value) return make_local_result(std::move(local_result));
+  if (const Release& found = *result->value; sha256_hex(found.content.unchecked_bytes()) != found.sha256) {
+    return fail(errors::ArchiveContentDiffers{.key = found.address_text, .version = found.number});
   }
-  return *answer;
+  return *result;
 }
 
-Result<Answer<Page<AuditRecord>>> Archive::audit(const state::Queries& here, const AuditFilter& filter,
-                                                 const PageRequest& page, const Deadline& until) {
-  using Found = Page<AuditRecord>;
+Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::Queries& local, const AuditFilter& filter,
+                                                 const PageRequest& page, const Deadline& deadline) {
+  using Value = Page<AuditRecord>;
   TRY(const std::uint64_t before,
-      state::decode_numbered_cursor(page, state::kByRecord, std::numeric_limits<std::int64_t>::max()));
-  std::optional<Error> failed_here;
-  const auto answer =
-      impl_->query<Found>(until, [&](Connection& connection, const state::FeedPosition& at) -> Result<Found> {
-        auto newest = here.audit(filter, page, at.audit);
-        if (!newest) {
-          failed_here = newest.error();
-          return Found();
+      state::decode_numeric_cursor(page, state::kAuditCursor, std::numeric_limits<std::int64_t>::max()));
+  std::optional<Error> local_error;
+  const auto result =
+      impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
+        auto latest = local.list_audit_records(filter, page, feed_position.audit_id);
+        if (!latest) {
+          local_error = latest.error();
+          return Value();
         }
-        Found found = *std::move(newest);
+        Value found = *std::move(latest);
         if (!found.next.empty()) return found;
-        const std::uint64_t from = std::min(before, at.audit + 1);
+        const std::uint64_t from = std::min(before, feed_position.audit_id + 1);
         std::uint64_t last = from;
-        for (AuditRecord& each : query_audit(connection, filter, from, page.limit - found.items.size() + 1)) {
+        for (AuditRecord& entry : query_audit(connection, filter, from, page.limit - found.items.size() + 1)) {
           if (found.items.size() == page.limit) {
-            found.next = state::make_cursor(state::kByRecord, std::to_string(last));
+            found.next = state::encode_cursor(state::kAuditCursor, std::to_string(last));
             break;
           }
-          last = each.id;
-          found.items.push_back(std::move(each));
+          last = entry.id;
+          found.items.push_back(std::move(entry));
         }
         return found;
       });
-  if (failed_here) return fail(*std::move(failed_here));
-  if (answer) return *answer;
-  return from_here(here.audit(filter, page));
+  if (local_error) return fail(*std::move(local_error));
+  if (result) return *result;
+  return make_local_result(local.list_audit_records(filter, page));
 }
 
-Result<ReleasePtr> Archive::gray_content(const state::Queries& here, const ConfigKey& key, Revision revision,
-                                         const Deadline& until) {
-  TRY(ReleasePtr own, here.gray_content(key, revision));
-  if (own) return own;
-  TRY(const std::uint64_t first_release, here.first_own_release(key));
-  const auto answer =
-      impl_->query<ReleasePtr>(until, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
-        return query_gray_content(connection, {key, first_release}, revision);
+Result<ReleasePtr> Archive::get_gray_content(const state::Queries& local, const ConfigAddress& address, Revision revision,
+                                         const Deadline& deadline) {
+  TRY(ReleasePtr local_result, local.get_gray_content(address, revision));
+  if (local_result) return local_result;
+  TRY(const std::uint64_t first_release, local.get_first_release_id(address));
+  const auto result =
+      impl_->query<ReleasePtr>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
+        return query_gray_content(connection, {address, first_release}, revision);
       });
-  if (!answer || !answer->value) return nullptr;
-  if (sha256_hex(answer->value->content.unguarded()) != answer->value->sha256)
-    return fail(errors::ArchiveGrayContentDiffers{.key = key.to_string(), .revision = revision});
-  return answer->value;
+  if (!result || !result->value) return nullptr;
+  if (sha256_hex(result->value->content.unchecked_bytes()) != result->value->sha256)
+    return fail(errors::ArchiveGrayContentDiffers{.key = address.to_string(), .revision = revision});
+  return result->value;
 }
 
-Result<std::vector<GrayContentInfo>> Archive::gray_contents(const state::Queries& here, const ConfigKey& key,
-                                                            Version first, Version last, const Deadline& until) {
-  using Found = std::vector<GrayContentInfo>;
+Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Queries& local, const ConfigAddress& address,
+                                                            ReleaseNumber first_release_number, ReleaseNumber last_release_number, const Deadline& deadline) {
+  using Value = std::vector<GrayContentInfo>;
   constexpr std::size_t kLimit = 1000;
-  TRY(Found found, here.gray_contents(key));
-  TRY(const std::uint64_t first_release, here.first_own_release(key));
-  const auto answer =
-      impl_->query<Found>(until, [&](Connection& connection, const state::FeedPosition&) -> Result<Found> {
-        return query_gray_contents(connection, {key, first_release}, first, last, kLimit);
+  TRY(Value found, local.list_gray_contents(address));
+  TRY(const std::uint64_t first_release, local.get_first_release_id(address));
+  const auto result =
+      impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<Value> {
+        return query_gray_contents(connection, {address, first_release}, first_release_number, last_release_number, kLimit);
       });
-  if (answer) found.insert(found.end(), answer->value.begin(), answer->value.end());
+  if (result) found.insert(found.end(), result->value.begin(), result->value.end());
   // The node has the newer status.
   std::ranges::stable_sort(found, std::greater(), &GrayContentInfo::revision);
   found.erase(std::ranges::unique(found, {}, &GrayContentInfo::revision).begin(), found.end());
   return found;
 }
 
-Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, const Deadline& until) {
+Result<Archive::VerifyResult> Archive::verify(const state::FeedPosition& after, const Deadline& deadline) {
   TRY(const std::size_t server, impl_->servers.find_primary({}));
-  const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
-  return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<Verified> {
+  const CancellableDeadline limit{.expires_at = impl_->clock.now() + deadline.remaining(), .stop_token = {}};
+  return impl_->pool.with_connection(server, limit, [&](Connection& connection) -> Result<VerifyResult> {
     connection.begin("REPEATABLE READ READ ONLY");
     const auto position = read_position(connection);
     if (!position) return fail(errors::ArchiveNotCreated{});
-    if (position->rebuilding()) {
+    if (position->is_rebuilding()) {
       return fail(errors::ArchiveRebuilding{});
     }
-    const std::lock_guard lock(impl_->reading);
-    TRY(state::FeedBatch here, impl_->feed.read(after, {.gray_contents = true}, until));
+    const std::lock_guard lock(impl_->feed_mutex);
+    TRY(state::FeedBatch local, impl_->feed.read(after, {.include_gray_contents = true}, deadline));
     // Data that is not archived yet is no difference.
-    std::erase_if(here.releases, [&](const auto& each) { return each.id > position->at.release; });
-    std::erase_if(here.audits, [&](const auto& each) { return each.id > position->at.audit; });
-    Verified verified{.until = {.release = std::min(here.until.release, position->at.release),
-                                .audit = std::min(here.until.audit, position->at.audit)},
-                      .archive = position->at,
-                      .releases = here.releases.size(),
-                      .audits = here.audits.size(),
-                      .differences = {},
-                      .all = false};
-    verified.all = verified.until == position->at || here.all();
-    verified.differences =
-        differences(here.releases, query_releases(connection, after.release, verified.until.release));
-    const auto of_audits = differences(here.audits, query_audits(connection, after.audit, verified.until.audit));
-    verified.differences.insert(verified.differences.end(), of_audits.begin(), of_audits.end());
-    for (const auto& [content, status] : here.gray_contents) {
+    std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete.release_id; });
+    std::erase_if(local.audits, [&](const auto& entry) { return entry.id > position->complete.audit_id; });
+    VerifyResult result{.end_position = {.release_id = std::min(local.end_position.release_id, position->complete.release_id),
+                                .audit_id = std::min(local.end_position.audit_id, position->complete.audit_id)},
+                      .archive_position = position->complete,
+                      .releases = local.releases.size(),
+                      .audits = local.audits.size(),
+                      .mismatches = {},
+                      .done = false};
+    result.done = result.end_position == position->complete || local.is_caught_up();
+    result.mismatches =
+        find_mismatches(local.releases, query_release_range(connection, after.release_id, result.end_position.release_id));
+    const auto audit_mismatches = find_mismatches(local.audits, query_audit_range(connection, after.audit_id, result.end_position.audit_id));
+    result.mismatches.insert(result.mismatches.end(), audit_mismatches.begin(), audit_mismatches.end());
+    for (const auto& [content, status] : local.gray_contents) {
       if (content->revision > position->revision) continue;
-      const ReleasePtr there = query_gray_content(connection, {content->key}, content->revision);
-      if (there && there->content.unguarded() == content->content.unguarded() && there->sha256 == content->sha256)
+      const ReleasePtr archived = query_gray_content(connection, {content->address}, content->revision);
+      if (archived && archived->content.unchecked_bytes() == content->content.unchecked_bytes() && archived->sha256 == content->sha256)
         continue;
-      verified.differences.push_back(fmt::format("gray release {} of {}, revision {}: {}", content->gray_name,
-                                                 content->key_text, content->revision,
-                                                 there ? "the content differs" : "it is missing"));
+      result.mismatches.push_back(fmt::format("gray release {} of {}, revision {}: {}", content->gray_name,
+                                                 content->address_text, content->revision,
+                                                 archived ? "the content differs" : "it is missing"));
     }
     connection.commit();
-    return verified;
+    return result;
   });
 }
 
-Result<> Archive::encrypted_items(const std::function<Result<>(EncryptedItem&)>& each, bool complete,
-                                  const Deadline& until) {
+Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_complete,
+                                  const Deadline& deadline) {
   TRY(const std::size_t server, impl_->servers.find_primary({}));
-  state::FeedNewest here;
+  state::FeedHead local;
   {
-    const std::lock_guard lock(impl_->reading);
-    TRY(here, impl_->feed.newest(until));
+    const std::lock_guard lock(impl_->feed_mutex);
+    TRY(local, impl_->feed.read_head(deadline));
   }
-  const Mono give_up = impl_->limit(until).until;
+  const SteadyTime give_up_at = impl_->make_deadline(deadline).expires_at;
   for (bool is_ready = false; !is_ready;) {
-    TRY(const auto position, impl_->pool.with(server, impl_->limit(until), [](Connection& connection) {
-      return Result<std::optional<Position>>(read_position(connection));
+    TRY(const auto position, impl_->pool.with_connection(server, impl_->make_deadline(deadline), [](Connection& connection) {
+      return Result<std::optional<ArchivePosition>>(read_position(connection));
     }));
-    if (!position || position->cluster_id != here.cluster_id) return fail(errors::ArchiveNotCreated{});
-    is_ready = !complete || !precedes(position->at, here.at);
-    if (!is_ready && impl_->clock.now() >= give_up) return fail(errors::ArchiveNotComplete{});
+    if (!position || position->cluster_id != local.cluster_id) return fail(errors::ArchiveNotCreated{});
+    is_ready = !require_complete || !is_behind(position->complete, local.position);
+    if (!is_ready && impl_->clock.now() >= give_up_at) return fail(errors::ArchiveNotComplete{});
     if (!is_ready) std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
   for (const auto kind : {EncryptedItem::Kind::release, EncryptedItem::Kind::gray_content}) {
@@ -413,44 +413,44 @@ Result<> Archive::encrypted_items(const std::function<Result<>(EncryptedItem&)>&
       if (!items) return false;
       for (EncryptedItem& item : *items) {
         const std::string before = item.bytes;
-        TRYV(each(item));
+        TRYV(visitor(item));
         if (item.bytes != before) update_encrypted_item(connection, item);
       }
       return true;
     };
     for (bool more = true; more;) {
-      if (until.passed()) return fail(errors::DatabaseTimedOut{.server = impl_->pool.servers()[server].to_string()});
-      TRY(more, impl_->pool.with(server, impl_->limit(until), next_rows));
+      if (deadline.is_expired()) return fail(errors::DatabaseTimedOut{.server = impl_->pool.servers()[server].to_string()});
+      TRY(more, impl_->pool.with_connection(server, impl_->make_deadline(deadline), next_rows));
     }
   }
   return {};
 }
 
-Result<> Archive::rebuild(const Deadline& until) {
+Result<> Archive::rebuild(const Deadline& deadline) {
   TRY(const std::size_t server, impl_->servers.find_primary({}));
-  const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
-  return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<> {
+  const CancellableDeadline limit{.expires_at = impl_->clock.now() + deadline.remaining(), .stop_token = {}};
+  return impl_->pool.with_connection(server, limit, [&](Connection& connection) -> Result<> {
     const auto position = read_position(connection);
     if (!position) return fail(errors::ArchiveNotCreated{});
-    state::FeedNewest newest;
+    state::FeedHead latest;
     {
-      const std::lock_guard lock(impl_->reading);
-      TRY(newest, impl_->feed.newest(until));
+      const std::lock_guard lock(impl_->feed_mutex);
+      TRY(latest, impl_->feed.read_head(deadline));
     }
     connection.begin();
-    const Values last{std::to_string(newest.at.release), std::to_string(newest.at.audit)};
-    connection.run(
+    const QueryParams last{std::to_string(latest.position.release_id), std::to_string(latest.position.audit_id)};
+    connection.execute(
         "UPDATE position SET release = 0, audit = 0, revision = 0, cluster_id = $3, release_written = "
         "least(release_written, $1), audit_written = least(audit_written, $2)",
-        {last[0], last[1], newest.cluster_id});
-    connection.run("DELETE FROM config");
+        {last[0], last[1], latest.cluster_id});
+    connection.execute("DELETE FROM config");
     // Deletes rows of another history: this cluster will use the same numbers for other data.
-    connection.run("DELETE FROM release WHERE id > $1", {last[0]});
-    connection.run("DELETE FROM audit WHERE id > $1", {last[1]});
-    connection.run("DELETE FROM gray_content WHERE revision > $1", {std::to_string(newest.revision)});
+    connection.execute("DELETE FROM release WHERE id > $1", {last[0]});
+    connection.execute("DELETE FROM audit WHERE id > $1", {last[1]});
+    connection.execute("DELETE FROM gray_content WHERE revision > $1", {std::to_string(latest.revision)});
     connection.commit();
     return {};
   });
 }
 
-}  // namespace cc::archive
+}  // namespace cc::archive_position

@@ -37,75 +37,75 @@ struct Options {
 };
 
 // invalid_argument for an invalid list of hosts.
-Result<> check_hosts(std::string_view hosts);
+Result<> validate_hosts(std::string_view hosts);
 
 // The source of an answer. Its newest part always comes from the node itself.
-enum class Source { node, replica, primary };
-std::string_view to_string(Source source);
+enum class ResultSource { node, replica, primary };
+std::string_view to_string(ResultSource source);
 
 template <class T>
-struct Answer {
+struct QueryResult {
   T value;
-  Source source = Source::node;
+  ResultSource source = ResultSource::node;
 };
 
 // Wraps an answer that comes from the node alone.
 template <class T>
-Result<Answer<T>> from_here(Result<T> answer) {
-  TRY(T value, std::move(answer));
-  return Answer<T>{.value = std::move(value), .source = Source::node};
+Result<QueryResult<T>> make_local_result(Result<T> result) {
+  TRY(T value, std::move(result));
+  return QueryResult<T>{.value = std::move(value), .source = ResultSource::node};
 }
 
 class Archive {
  public:
-  // `state_file`: the node's state; `committed` is notified after each commit to it.
-  static Result<std::unique_ptr<Archive>> open(const Options& options, const Path& state_file, EventNotifier& committed,
+  // `state_file`: the node's state; `commit_notifier` is notified after each commit to it.
+  static Result<std::unique_ptr<Archive>> open(const Options& options, const Path& state_file, EventNotifier& commit_notifier,
                                                const Clock& clock);
   ~Archive();
 
   // Called on the leader, on its own thread: writes the archive until `stop` is requested.
-  void write(const std::stop_token& stop);
+  void run_writer(const std::stop_token& stop);
 
   // The last known position up to which the archive is complete. Nothing while the primary is unreachable, or has no
   // archive of this cluster.
   std::optional<state::FeedPosition> position() const;
 
-  // The status from the view of this node, whose revision is `here`. While the primary is unreachable, revision and
+  // The status from the view of this node, whose revision is `local_revision`. While the primary is unreachable, revision and
   // lag are measured from its last known position.
-  ProjectionStatus status(Revision here) const;
+  ProjectionStatus status(Revision local_revision) const;
 
-  // Like state::Queries, including the complete history. `here` provides what is not archived yet. It provides
+  // Like state::Queries, including the complete history. `local` provides what is not archived yet. It provides
   // everything if no reachable server has all history that this node may have deleted.
-  Result<Answer<Page<ReleaseInfo>>> history(const state::Queries& here, const ConfigKey& key, const PageRequest& page,
-                                            const Deadline& until);
-  Result<Answer<ReleasePtr>> release(const state::Queries& here, const ConfigKey& key, Version version,
-                                     const Deadline& until);
-  Result<Answer<Page<AuditRecord>>> audit(const state::Queries& here, const AuditFilter& filter,
-                                          const PageRequest& page, const Deadline& until);
-  Result<ReleasePtr> gray_content(const state::Queries& here, const ConfigKey& key, Revision revision,
-                                  const Deadline& until);
-  // From the archive: only those that are based on the releases `first` to `last`, and at most the newest 1000.
-  Result<std::vector<GrayContentInfo>> gray_contents(const state::Queries& here, const ConfigKey& key, Version first,
-                                                     Version last, const Deadline& until);
+  Result<QueryResult<Page<ReleaseInfo>>> list_releases(const state::Queries& local, const ConfigAddress& address, const PageRequest& page,
+                                            const Deadline& deadline);
+  Result<QueryResult<ReleasePtr>> get_release(const state::Queries& local, const ConfigAddress& address, ReleaseNumber release_number,
+                                     const Deadline& deadline);
+  Result<QueryResult<Page<AuditRecord>>> list_audit_records(const state::Queries& local, const AuditFilter& filter,
+                                          const PageRequest& page, const Deadline& deadline);
+  Result<ReleasePtr> get_gray_content(const state::Queries& local, const ConfigAddress& address, Revision revision,
+                                  const Deadline& deadline);
+  // From the archive: only those that are based on the releases `first_release_number` to `last_release_number`, and at most the newest 1000.
+  Result<std::vector<GrayContentInfo>> list_gray_contents(const state::Queries& local, const ConfigAddress& address, ReleaseNumber first_release_number,
+                                                     ReleaseNumber last_release_number, const Deadline& deadline);
 
   // The result of comparing a part of this node's history with the archive.
-  struct Verified {
-    state::FeedPosition until;               // end of this part; the next one continues there
-    state::FeedPosition archive;             // the position of the archive
+  struct VerifyResult {
+    state::FeedPosition end_position;               // end of this part; the next one continues there
+    state::FeedPosition archive_position;             // the position of the archive
     std::uint64_t releases = 0, audits = 0;  // numbers of compared items
-    std::vector<std::string> differences;
-    bool all = false;  // nothing is left to compare
+    std::vector<std::string> mismatches;
+    bool done = false;  // nothing is left to compare
   };
-  Result<Verified> verify(const state::FeedPosition& after, const Deadline& until);
+  Result<VerifyResult> verify(const state::FeedPosition& after, const Deadline& deadline);
 
-  // Calls `each` for the releases and gray contents of the primary that are encrypted, or may have encrypted values.
-  // Bytes that it changes are stored. Its first error ends that. With `complete`, it is unavailable unless the archive
+  // Calls `visitor` for the releases and gray contents of the primary that are encrypted, or may have encrypted values.
+  // Bytes that it changes are stored. Its first error ends that. With `require_complete`, it is unavailable unless the archive
   // has all that this node has: then no older bytes are written afterwards.
-  Result<> encrypted_items(const std::function<Result<>(EncryptedItem&)>& each, bool complete, const Deadline& until);
+  Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_complete, const Deadline& deadline);
 
   // Requests the leader to write everything again that the nodes still have. Data that only the archive has is kept.
   // Returns immediately.
-  Result<> rebuild(const Deadline& until);
+  Result<> rebuild(const Deadline& deadline);
 
  private:
   struct Impl;
@@ -113,4 +113,4 @@ class Archive {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace cc::archive
+}  // namespace cc::archive_position

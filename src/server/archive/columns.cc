@@ -6,7 +6,7 @@
 
 namespace cc::archive {
 
-std::string BulkInsert::statement() const {
+std::string BulkInsert::insert_statement() const {
   std::vector<std::string> selected;
   selected.reserve(columns_.size());
   for (const Column& column : columns_) {
@@ -14,31 +14,31 @@ std::string BulkInsert::statement() const {
                            ? fmt::format("'epoch'::timestamptz + t.{} * interval '1 millisecond'", column.name)
                            : fmt::format("t.{}", column.name));
   }
-  return fmt::format("INSERT INTO {0} ({1}) SELECT {2} FROM {3} AS t ({1})", table_, names(columns_.size()),
-                     fmt::join(selected, ", "), arrays(columns_.size()));
+  return fmt::format("INSERT INTO {0} ({1}) SELECT {2} FROM {3} AS t ({1})", table_, column_names(columns_.size()),
+                     fmt::join(selected, ", "), unnest_expression(columns_.size()));
 }
 
 std::string BulkInsert::upsert_statement(std::size_t key_columns) const {
   std::vector<std::string> updates;
   for (const Column& column : std::span(columns_).subspan(key_columns))
     updates.push_back(fmt::format("{0} = excluded.{0}", column.name));
-  return fmt::format("{} ON CONFLICT ({}) DO UPDATE SET {} WHERE {}.revision <> excluded.revision", statement(),
-                     names(key_columns), fmt::join(updates, ", "), table_);
+  return fmt::format("{} ON CONFLICT ({}) DO UPDATE SET {} WHERE {}.revision <> excluded.revision", insert_statement(),
+                     column_names(key_columns), fmt::join(updates, ", "), table_);
 }
 
-std::string BulkInsert::delete_others_statement(std::size_t key_columns) const {
-  return fmt::format("DELETE FROM {} WHERE ({}) NOT IN (SELECT * FROM {})", table_, names(key_columns),
-                     arrays(key_columns));
+std::string BulkInsert::delete_missing_statement(std::size_t key_columns) const {
+  return fmt::format("DELETE FROM {} WHERE ({}) NOT IN (SELECT * FROM {})", table_, column_names(key_columns),
+                     unnest_expression(key_columns));
 }
 
-std::string BulkInsert::names(std::size_t count) const {
+std::string BulkInsert::column_names(std::size_t count) const {
   std::string list;
   for (std::size_t i = 0; i < count; ++i)
     list += fmt::format("{}{}", i == 0 ? "" : ", ", columns_[i].name);
   return list;
 }
 
-std::string BulkInsert::arrays(std::size_t count) const {
+std::string BulkInsert::unnest_expression(std::size_t count) const {
   std::string list;
   for (std::size_t i = 0; i < count; ++i)
     list += fmt::format("{}${}::{}[]", i == 0 ? "" : ", ", i + 1, columns_[i].type);

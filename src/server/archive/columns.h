@@ -26,51 +26,51 @@ struct Bytea {
 
 // For each type of a member: the type in which PostgreSQL gets and returns it, and its text in that type.
 template <class T>
-struct Sql;
+struct SqlTraits;
 template <>
-struct Sql<std::string> {
+struct SqlTraits<std::string> {
   static constexpr std::string_view kType = "text";
-  static std::string text(const std::string& value) { return storable(value); }
+  static std::string to_sql(const std::string& value) { return sanitize_text(value); }
   static std::string parse(const pqxx::field& field) { return field.as<std::string>(); }
 };
 template <std::integral Number>
-struct Sql<Number> {
+struct SqlTraits<Number> {
   static constexpr std::string_view kType = std::same_as<Number, bool> ? "boolean" : "bigint";
-  static std::string text(Number value) { return fmt::to_string(value); }
+  static std::string to_sql(Number value) { return fmt::to_string(value); }
   static Number parse(const pqxx::field& field) { return field.as<Number>(); }
 };
 template <>
-struct Sql<Format> {
+struct SqlTraits<Format> {
   static constexpr std::string_view kType = "text";
-  static std::string text(Format value) { return std::string(to_string(value)); }
+  static std::string to_sql(Format value) { return std::string(to_string(value)); }
   static Format parse(const pqxx::field& field) { return parse_format(field.c_str()).value_or(Format::text); }
 };
 // Milliseconds, which the statements convert from and to timestamptz.
 template <>
-struct Sql<Wall> {
+struct SqlTraits<Timestamp> {
   static constexpr std::string_view kType = "bigint";
-  static std::string text(Wall value) { return fmt::to_string(value.time_since_epoch().count()); }
-  static Wall parse(const pqxx::field& field) { return Wall(std::chrono::milliseconds(field.as<std::int64_t>())); }
+  static std::string to_sql(Timestamp value) { return fmt::to_string(value.time_since_epoch().count()); }
+  static Timestamp parse(const pqxx::field& field) { return Timestamp(std::chrono::milliseconds(field.as<std::int64_t>())); }
 };
 template <class T>
-struct Sql<std::optional<T>> {
-  static constexpr std::string_view kType = Sql<T>::kType;
-  static std::optional<std::string> text(const std::optional<T>& value) {
-    return value ? std::optional(Sql<T>::text(*value)) : std::nullopt;
+struct SqlTraits<std::optional<T>> {
+  static constexpr std::string_view kType = SqlTraits<T>::kType;
+  static std::optional<std::string> to_sql(const std::optional<T>& value) {
+    return value ? std::optional(SqlTraits<T>::to_sql(*value)) : std::nullopt;
   }
   static std::optional<T> parse(const pqxx::field& field) {
-    return field.is_null() ? std::nullopt : std::optional(Sql<T>::parse(field));
+    return field.is_null() ? std::nullopt : std::optional(SqlTraits<T>::parse(field));
   }
 };
 template <>
-struct Sql<Bytea> {
+struct SqlTraits<Bytea> {
   static constexpr std::string_view kType = "bytea";
 };
 
 // The content of a gray release, without its key, name and status.
-inline constexpr auto kArchivedGrayContents = state::partial_table_of<ReleaseInfo>(
+inline constexpr auto kGrayContentTable = state::make_partial_table<ReleaseInfo>(
     "gray_content", state::column("revision", &ReleaseInfo::revision),
-    state::column("base_version", &ReleaseInfo::version), state::column("format", &ReleaseInfo::format),
+    state::column("base_version", &ReleaseInfo::number), state::column("format", &ReleaseInfo::format),
     state::column("secret", &ReleaseInfo::secret), state::column("md5", &ReleaseInfo::md5),
     state::column("sha256", &ReleaseInfo::sha256), state::column("author", &ReleaseInfo::author),
     state::column("comment", &ReleaseInfo::comment), state::column("time", &ReleaseInfo::time),
@@ -79,10 +79,10 @@ inline constexpr auto kArchivedGrayContents = state::partial_table_of<ReleaseInf
 
 // The list after SELECT from which read_row() reads.
 template <class Table>
-std::string select_list(const Table& table) {
+std::string build_select_list(const Table& table) {
   std::string list;
   table.for_each([&](const auto& column) {
-    constexpr bool kIsTime = std::same_as<decltype(column.member), Wall Table::Record::*>;
+    constexpr bool kIsTime = std::same_as<decltype(column.member), Timestamp Table::Record::*>;
     if (!list.empty()) list += ", ";
     list += kIsTime ? fmt::format("(extract(epoch FROM {0}) * 1000)::bigint AS {0}_ms", column.name)
                     : std::string(column.name);
@@ -94,10 +94,10 @@ std::string select_list(const Table& table) {
 template <class Table>
 Table::Record read_row(const Table& table, const pqxx::row& row) {
   typename Table::Record record;
-  pqxx::row::size_type at = 0;
+  pqxx::row::size_type index = 0;
   table.for_each([&](const auto& column) {
     auto& member = record.*column.member;
-    member = Sql<std::remove_cvref_t<decltype(member)>>::parse(row[at++]);
+    member = SqlTraits<std::remove_cvref_t<decltype(member)>>::parse(row[index++]);
   });
   return record;
 }
@@ -108,49 +108,49 @@ class BulkInsert {
  public:
   explicit BulkInsert(std::string_view table) : table_(table) {}
 
-  // Adds a column. `value_of` returns its value for an item.
-  BulkInsert& add(std::string_view name, const auto& items, const auto& value_of) {
-    using Value = std::remove_cvref_t<decltype(std::invoke(value_of, *items.begin()))>;
-    Array array;
+  // Adds a column. `get_value` returns its value for an item.
+  BulkInsert& add_column(std::string_view name, const auto& items, const auto& get_value) {
+    using Value = std::remove_cvref_t<decltype(std::invoke(get_value, *items.begin()))>;
+    ArrayLiteralBuilder array;
     for (const auto& item : items) {
       if constexpr (std::same_as<Value, Bytea>) {
-        array.add_bytes(std::invoke(value_of, item).bytes);
+        array.add_bytes(std::invoke(get_value, item).bytes);
       } else {
-        const std::optional<std::string> text = Sql<Value>::text(std::invoke(value_of, item));
+        const std::optional<std::string> text = SqlTraits<Value>::to_sql(std::invoke(get_value, item));
         text ? array.add(*text) : array.add_null();
       }
     }
-    columns_.push_back({.name = name, .type = Sql<Value>::kType, .is_time = std::same_as<Value, Wall>});
-    values_.push_back(array.take());
+    columns_.push_back({.name = name, .type = SqlTraits<Value>::kType, .is_time = std::same_as<Value, Timestamp>});
+    values_.push_back(array.finish());
     return *this;
   }
-  // Adds all columns of the table. `record_of` returns a reference to the record of an item.
-  template <class RecordOf = std::identity>
-  BulkInsert& add_all(const auto& table, const auto& items, const RecordOf& record_of = {}) {
+  // Adds all columns of the table. `get_record` returns a reference to the record of an item.
+  template <class GetRecord = std::identity>
+  BulkInsert& add_columns(const auto& table, const auto& items, const GetRecord& get_record = {}) {
     table.for_each([&](const auto& column) {
-      add(column.name, items, [&](const auto& item) -> const auto& { return record_of(item).*column.member; });
+      add_column(column.name, items, [&](const auto& item) -> const auto& { return get_record(item).*column.member; });
     });
     return *this;
   }
 
-  std::string statement() const;
+  std::string insert_statement() const;
   // The same, but it updates a row that has the values of the first `key_columns` columns and another `revision`.
   std::string upsert_statement(std::size_t key_columns) const;
   // Deletes the rows whose first `key_columns` columns are not among the values. Takes only these values.
-  std::string delete_others_statement(std::size_t key_columns) const;
-  const Values& values() const { return values_; }
+  std::string delete_missing_statement(std::size_t key_columns) const;
+  const QueryParams& values() const { return values_; }
 
  private:
   struct Column {
     std::string_view name, type;
     bool is_time = false;
   };
-  std::string names(std::size_t count) const;   // of the first columns
-  std::string arrays(std::size_t count) const;  // their values as a table
+  std::string column_names(std::size_t count) const;   // of the first columns
+  std::string unnest_expression(std::size_t count) const;  // their values as a table
 
   std::string_view table_;
   std::vector<Column> columns_;
-  Values values_;
+  QueryParams values_;
 };
 
 }  // namespace cc::archive

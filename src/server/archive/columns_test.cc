@@ -13,19 +13,19 @@ using testing::ElementsAre;
 
 struct Note {
   std::string name;
-  Wall time{};
+  Timestamp time{};
   std::optional<std::uint64_t> revision;
 };
 constexpr auto kNotes =
-    state::table_of<Note>("note", state::column("name", &Note::name), state::column("time", &Note::time),
+    state::make_table<Note>("note", state::column("name", &Note::name), state::column("time", &Note::time),
                           state::column("revision", &Note::revision));
 
 TEST(BulkInsert, PassesAnArrayForEachColumn) {
-  const std::vector<Note> notes{{.name = R"(a "b" \ {c})", .time = Wall(std::chrono::seconds(2)), .revision = 7},
+  const std::vector<Note> notes{{.name = R"(a "b" \ {c})", .time = Timestamp(std::chrono::seconds(2)), .revision = 7},
                                 {.name = "NULL", .revision = std::nullopt}};
   BulkInsert insert("note");
-  insert.add_all(kNotes, notes).add("bytes", notes, [](const Note&) { return Bytea{std::string_view("\0\xff", 2)}; });
-  EXPECT_EQ(insert.statement(),
+  insert.add_columns(kNotes, notes).add_column("bytes", notes, [](const Note&) { return Bytea{std::string_view("\0\xff", 2)}; });
+  EXPECT_EQ(insert.insert_statement(),
             "INSERT INTO note (name, time, revision, bytes) "
             "SELECT t.name, 'epoch'::timestamptz + t.time * interval '1 millisecond', t.revision, t.bytes "
             "FROM unnest($1::text[], $2::bigint[], $3::bigint[], $4::bytea[]) AS t (name, time, revision, bytes)");
@@ -36,7 +36,7 @@ TEST(BulkInsert, PassesAnArrayForEachColumn) {
 TEST(BulkInsert, EscapesTextThatPostgresqlWouldRefuse) {
   const std::vector<Note> notes{{.name = std::string("a\0\xff", 3), .revision = 1}};
   BulkInsert insert("note");
-  const std::string names = insert.add_all(kNotes, notes).values().front();
+  const std::string names = insert.add_columns(kNotes, notes).values().front();
   EXPECT_FALSE(names.contains('\0'));
   EXPECT_EQ(find_invalid_utf8(names), std::string_view::npos);
 }

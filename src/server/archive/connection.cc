@@ -18,7 +18,7 @@ namespace cc::archive {
 namespace {
 
 // Quotes a value for libpq: backslashes before quotes and backslashes.
-std::string quoted_for_libpq(std::string_view value) {
+std::string quote_libpq_value(std::string_view value) {
   std::string text = "'";
   for (const char c : value) {
     if (c == '\'' || c == '\\') text += '\\';
@@ -34,28 +34,28 @@ constexpr std::string_view kTransactionSettings =
     "SET LOCAL tcp_keepalives_count = 3";
 // A leader that hangs during a batch must not lock the position forever. A session that waits for a lock does not
 // notice that the node has closed the connection, so this time is limited, too: longer than the node waits for a batch.
-constexpr std::string_view kShortLimits =
+constexpr std::string_view kShortTimeouts =
     "SET LOCAL idle_in_transaction_session_timeout = '5s'; SET LOCAL lock_timeout = '10s'; "
     "SET LOCAL tcp_user_timeout = '5s'";
 // Overrides the limits that the role or the database may have.
-constexpr std::string_view kLongLimits =
+constexpr std::string_view kLongTimeouts =
     "SET LOCAL idle_in_transaction_session_timeout = 0; SET LOCAL lock_timeout = '30s'; "
     "SET LOCAL statement_timeout = 0";
-constexpr int kWithTransactionTimeout = 170000;  // the first version of PostgreSQL that has this setting
+constexpr int kMinVersionWithTransactionTimeout = 170000;  // the first version of PostgreSQL that has this setting
 
-std::string libpq_parameters(const Server& server, const Access& access) {
-  std::string words = fmt::format(
+std::string build_connection_string(const Endpoint& server, const ConnectOptions& options) {
+  std::string conninfo = fmt::format(
       "host={} port={} user={} dbname={} sslmode={} application_name=config-center client_encoding=UTF8 "
       "connect_timeout={} tcp_user_timeout=5000 keepalives_idle=5 keepalives_interval=2 keepalives_count=3",
-      quoted_for_libpq(server.host), server.port, quoted_for_libpq(access.username), quoted_for_libpq(access.database),
-      quoted_for_libpq(access.sslmode), access.connect_timeout);
-  if (!access.root_certificate.empty()) words += " sslrootcert=" + quoted_for_libpq(access.root_certificate);
-  if (!access.password.empty()) words += " password=" + quoted_for_libpq(access.password);
-  return words;
+      quote_libpq_value(server.host), server.port, quote_libpq_value(options.username), quote_libpq_value(options.database),
+      quote_libpq_value(options.sslmode), options.connect_timeout_seconds);
+  if (!options.root_certificate.empty()) conninfo += " sslrootcert=" + quote_libpq_value(options.root_certificate);
+  if (!options.password.empty()) conninfo += " password=" + quote_libpq_value(options.password);
+  return conninfo;
 }
 
 // Messages of libpq have line breaks, and repeat the error for each address.
-std::string one_line(std::string_view text) {
+std::string to_single_line(std::string_view text) {
   std::string line;
   for (const std::string_view part : split(text, '\n')) {
     if (trim(part).empty()) continue;
@@ -67,27 +67,27 @@ std::string one_line(std::string_view text) {
 
 }  // namespace
 
-std::string Server::to_string() const {
-  return host_and_port(host, port);
+std::string Endpoint::to_string() const {
+  return format_host_and_port(host, port);
 }
 
-Result<std::vector<Server>> parse_servers(std::string_view hosts, std::uint16_t port) {
-  std::vector<Server> servers;
+Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint16_t port) {
+  std::vector<Endpoint> servers;
   for (const std::string_view part : split(hosts, ',')) {
     const std::string_view text = trim(part);
     if (text.empty()) return fail(errors::DatabaseHostEmpty{});
-    Server server{.host = std::string(text), .port = port};
+    Endpoint server{.host = std::string(text), .port = port};
     const bool bare_ipv6 = std::ranges::count(text, ':') > 1 && !text.starts_with('[');
     if (text.contains(':') && !bare_ipv6) {
-      TRY(const HostAndPort given, parse_host_and_port(text));
-      server = {.host = given.host, .port = given.port};
+      TRY(const HostAndPort parsed, parse_host_and_port(text));
+      server = {.host = parsed.host, .port = parsed.port};
     }
     servers.push_back(std::move(server));
   }
   return servers;
 }
 
-Connection::Connection(const Server& server, const Access& access) : connection_(libpq_parameters(server, access)) {
+Connection::Connection(const Endpoint& server, const ConnectOptions& options) : connection_(build_connection_string(server, options)) {
 #if PQXX_VERSION_MAJOR < 7
   // Otherwise libpqxx reconnects by itself, and a transaction would continue on another connection. Deprecated since
   // version 7, which no longer reconnects.
@@ -99,15 +99,15 @@ Connection::Connection(const Server& server, const Access& access) : connection_
   session_ = std::make_unique<pqxx::nontransaction>(connection_);
 }
 
-pqxx::result Connection::run(const std::string& sql, const Values& values) {
-  if (in_transaction_) return execute(sql, values);
+pqxx::result Connection::execute(const std::string& sql, const QueryParams& values) {
+  if (in_transaction_) return execute_raw(sql, values);
   begin();
-  pqxx::result result = execute(sql, values);
+  pqxx::result result = execute_raw(sql, values);
   commit();
   return result;
 }
 
-pqxx::result Connection::execute(const std::string& sql, const Values& values) {
+pqxx::result Connection::execute_raw(const std::string& sql, const QueryParams& values) {
   if (values.empty()) return session_->exec(sql);
 #if PQXX_VERSION_MAJOR < 7
   return session_->exec_params(sql, pqxx::prepare::make_dynamic_params(values));
@@ -118,43 +118,43 @@ pqxx::result Connection::execute(const std::string& sql, const Values& values) {
 #endif
 }
 
-void Connection::begin_with(std::string_view how, std::string_view limits) {
-  execute(fmt::format("BEGIN ISOLATION LEVEL {}; {}; {}", how, kTransactionSettings, limits), {});
+void Connection::begin_transaction(std::string_view isolation, std::string_view timeout_settings) {
+  execute_raw(fmt::format("BEGIN ISOLATION LEVEL {}; {}; {}", isolation, kTransactionSettings, timeout_settings), {});
   in_transaction_ = true;
 }
 
-void Connection::begin(std::string_view how) {
-  begin_with(how, kShortLimits);
+void Connection::begin(std::string_view isolation) {
+  begin_transaction(isolation, kShortTimeouts);
 }
 
-void Connection::begin_long(std::string_view how) {
-  begin_with(how, kLongLimits);
-  if (connection_.server_version() >= kWithTransactionTimeout) run("SET LOCAL transaction_timeout = 0");
+void Connection::begin_without_timeout(std::string_view isolation) {
+  begin_transaction(isolation, kLongTimeouts);
+  if (connection_.server_version() >= kMinVersionWithTransactionTimeout) execute("SET LOCAL transaction_timeout = 0");
 }
 
 void Connection::commit() {
   in_transaction_ = false;
-  execute("COMMIT", {});
+  execute_raw("COMMIT", {});
 }
 
 void Connection::rollback() {
   in_transaction_ = false;
-  execute("ROLLBACK", {});
+  execute_raw("ROLLBACK", {});
 }
 
 // An idle server sends only the end of the connection and changes of its settings. In both cases a new connection is
 // fine.
-bool Connection::ended() const {
-  ::pollfd one{.fd = socket(), .events = POLLIN | POLLRDHUP, .revents = 0};
-  return ::poll(&one, 1, 0) != 0;
+bool Connection::is_closed() const {
+  ::pollfd poll_fd{.fd = socket(), .events = POLLIN | POLLRDHUP, .revents = 0};
+  return ::poll(&poll_fd, 1, 0) != 0;
 }
 
-void Array::separate() {
+void ArrayLiteralBuilder::add_separator() {
   if (text_.size() > 1) text_ += ',';
 }
 
-void Array::add(std::string_view text) {
-  separate();
+void ArrayLiteralBuilder::add(std::string_view text) {
+  add_separator();
   text_ += '"';
   for (const char c : text) {
     if (c == '"' || c == '\\') text_ += '\\';
@@ -163,14 +163,14 @@ void Array::add(std::string_view text) {
   text_ += '"';
 }
 
-void Array::add(std::uint64_t number) {
-  separate();
+void ArrayLiteralBuilder::add(std::uint64_t number) {
+  add_separator();
   text_ += std::to_string(number);
 }
 
-void Array::add_bytes(std::string_view bytes) {
+void ArrayLiteralBuilder::add_bytes(std::string_view bytes) {
   constexpr std::string_view kDigits = "0123456789abcdef";
-  separate();
+  add_separator();
   text_ += R"("\\x)";
   for (const char c : bytes) {
     const auto byte = static_cast<unsigned char>(c);
@@ -180,17 +180,17 @@ void Array::add_bytes(std::string_view bytes) {
   text_ += '"';
 }
 
-void Array::add_null() {
-  separate();
+void ArrayLiteralBuilder::add_null() {
+  add_separator();
   text_ += "NULL";
 }
 
-std::string storable(std::string_view text) {
+std::string sanitize_text(std::string_view text) {
   if (!text.contains('\0') && find_invalid_utf8(text) == std::string_view::npos) return std::string(text);
-  return printable(text);
+  return escape_unprintable(text);
 }
 
-Error no_primary(const std::vector<Error>& errors) {
+Error no_primary_error(const std::vector<Error>& errors) {
   Error error =
       errors::ArchivePrimaryUnreachable{.cause = errors.empty() ? ErrorValue("") : ErrorValue(errors.front())};
   for (std::size_t i = 1; i < errors.size(); ++i)
@@ -198,38 +198,38 @@ Error no_primary(const std::vector<Error>& errors) {
   return error;
 }
 
-Error error_of(const std::exception& exception, const std::string& where) {
-  const auto said = [&](Code code, const std::optional<Phrase>& advice = {}) {
-    Error error = errors::DatabaseFailed{.server = where, .cause = one_line(exception.what())};
+Error exception_to_error(const std::exception& exception, const std::string& server_name) {
+  const auto make_error = [&](Code code, const std::optional<LocalizedMessage>& advice = {}) {
+    Error error = errors::DatabaseFailed{.server = server_name, .cause = to_single_line(exception.what())};
     error.code = code;
     return advice ? std::move(error).with_advice(*advice) : std::move(error);
   };
   if (dynamic_cast<const std::bad_alloc*>(&exception) != nullptr)
-    return errors::DatabaseConnectionNoMemory{.server = where};
-  if (const auto* full = dynamic_cast<const PoolExhausted*>(&exception)) return full->error;
+    return errors::DatabaseConnectionNoMemory{.server = server_name};
+  if (const auto* full = dynamic_cast<const PoolExhaustedError*>(&exception)) return full->error;
   if (dynamic_cast<const pqxx::broken_connection*>(&exception) != nullptr) {
-    const std::string_view what = exception.what();
-    if (what.contains("authentication failed") || what.contains("no password supplied"))
-      return said(Code::permission_denied, errors::DatabaseLoginAdvice{});
-    if (what.contains("database") && what.contains("does not exist"))
-      return said(Code::unavailable, errors::DatabaseMissingAdvice{});
-    return said(Code::unavailable);
+    const std::string_view message = exception.what();
+    if (message.contains("authentication failed") || message.contains("no password supplied"))
+      return make_error(Code::permission_denied, errors::DatabaseLoginAdvice{});
+    if (message.contains("database") && message.contains("does not exist"))
+      return make_error(Code::unavailable, errors::DatabaseMissingAdvice{});
+    return make_error(Code::unavailable);
   }
   // libpqxx 6 gives these two no SQLSTATE.
   if (dynamic_cast<const pqxx::insufficient_privilege*>(&exception) != nullptr) {
-    return said(Code::permission_denied, errors::DatabasePrivilegeAdvice{});
+    return make_error(Code::permission_denied, errors::DatabasePrivilegeAdvice{});
   }
-  if (dynamic_cast<const pqxx::transaction_rollback*>(&exception) != nullptr) return said(Code::unavailable);
+  if (dynamic_cast<const pqxx::transaction_rollback*>(&exception) != nullptr) return make_error(Code::unavailable);
   if (const auto* sql = dynamic_cast<const pqxx::sql_error*>(&exception)) {
     const std::string& state = sql->sqlstate();
-    if (state == "53100") return said(Code::unavailable, errors::DatabaseDiskAdvice{});
-    if (state == "25006") return said(Code::unavailable, errors::DatabaseReplicaAdvice{});
-    if (state == "57014" || state == "55P03") return said(Code::timeout);
-    constexpr std::array<std::string_view, 4> kPassing{"08", "40", "53", "57"};  // classes: connection, rollback, …
-    if (std::ranges::any_of(kPassing, [&](std::string_view each) { return state.starts_with(each); }))
-      return said(Code::unavailable);
+    if (state == "53100") return make_error(Code::unavailable, errors::DatabaseDiskAdvice{});
+    if (state == "25006") return make_error(Code::unavailable, errors::DatabaseReplicaAdvice{});
+    if (state == "57014" || state == "55P03") return make_error(Code::timeout);
+    constexpr std::array<std::string_view, 4> kTransientClasses{"08", "40", "53", "57"};  // classes: connection, rollback, …
+    if (std::ranges::any_of(kTransientClasses, [&](std::string_view prefix) { return state.starts_with(prefix); }))
+      return make_error(Code::unavailable);
   }
-  return said(Code::internal);
+  return make_error(Code::internal);
 }
 
 }  // namespace cc::archive

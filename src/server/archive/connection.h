@@ -1,4 +1,4 @@
-// One connection to PostgreSQL. Inside src/server/archive, errors are exceptions of libpqxx; guarded() converts them to
+// One connection to PostgreSQL. Inside src/server/archive, errors are exceptions of libpqxx; catch_exceptions() converts them to
 // Errors at the border of the folder.
 #pragma once
 
@@ -20,98 +20,98 @@
 namespace cc::archive {
 
 // A server of the settings.
-struct Server {
+struct Endpoint {
   std::string host;
   std::uint16_t port = 5432;
 
   std::string to_string() const;
 };
 // Parses "db1,db2:5433,[::1]:5432"; `port` is the default. invalid_argument for an empty or invalid host.
-Result<std::vector<Server>> parse_servers(std::string_view hosts, std::uint16_t port);
+Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint16_t port);
 
-struct Access {
+struct ConnectOptions {
   std::string username, password, database;
   std::string sslmode = "prefer";  // as in libpq
   std::string root_certificate;    // a file, or empty
-  int connect_timeout = 2;         // seconds
+  int connect_timeout_seconds = 2;         // seconds
 };
 
 // The deadline for operations on a connection. After it, or when they are cancelled, the connection is closed.
-struct Limit {
-  Mono until;
-  std::stop_token cancelled;
+struct CancellableDeadline {
+  SteadyTime expires_at;
+  std::stop_token stop_token;
 };
 
-using Values = std::vector<std::string>;
+using QueryParams = std::vector<std::string>;
 
 // Keeps nothing in the session: settings, locks and cursors end with their transaction, and no statement is prepared.
 // So a pooler may run each transaction on another connection to the server.
 class Connection {
  public:
   // Throws an exception after at most two seconds.
-  Connection(const Server& server, const Access& access);
+  Connection(const Endpoint& server, const ConnectOptions& options);
 
   // Runs one statement, in the open transaction or in its own. `values` are $1, $2, … Names without a schema are those
   // of the schema config_center.
-  pqxx::result run(const std::string& sql, const Values& values = {});
-  // `how`: "REPEATABLE READ READ ONLY". The server ends the transaction if it is idle for five seconds.
-  void begin(std::string_view how = "READ COMMITTED");
+  pqxx::result execute(const std::string& sql, const QueryParams& values = {});
+  // `isolation`: "REPEATABLE READ READ ONLY". The server ends the transaction if it is idle for five seconds.
+  void begin(std::string_view isolation = "READ COMMITTED");
   // The same without a time limit, for a dump or a restore.
-  void begin_long(std::string_view how = "READ COMMITTED");
+  void begin_without_timeout(std::string_view isolation = "READ COMMITTED");
   void commit();
   void rollback();
 
   // For an idle connection: whether the server has closed it or has announced that.
-  bool ended() const;
+  bool is_closed() const;
 
   int socket() const { return connection_.sock(); }
-  Mono opened() const { return opened_; }
+  SteadyTime opened_at() const { return opened_at_; }
 
  private:
-  void begin_with(std::string_view how, std::string_view limits);
-  pqxx::result execute(const std::string& sql, const Values& values);
+  void begin_transaction(std::string_view isolation, std::string_view timeout_settings);
+  pqxx::result execute_raw(const std::string& sql, const QueryParams& values);
 
   pqxx::connection connection_;
   std::unique_ptr<pqxx::nontransaction> session_;
   bool in_transaction_ = false;
-  Mono opened_ = std::chrono::steady_clock::now();
+  SteadyTime opened_at_ = std::chrono::steady_clock::now();
 };
 
 // A PostgreSQL array as text, to pass the values of many rows.
-class Array {
+class ArrayLiteralBuilder {
  public:
   void add(std::string_view text);
   void add(std::uint64_t number);
   void add_bytes(std::string_view bytes);  // of a bytea[]
   void add_null();
-  std::string take() { return std::move(text_.append(1, '}')); }
+  std::string finish() { return std::move(text_.append(1, '}')); }
 
  private:
-  void separate();
+  void add_separator();
   std::string text_ = "{";
 };
 
 // PostgreSQL accepts neither NUL nor invalid UTF-8: such characters are escaped.
-std::string storable(std::string_view text);
+std::string sanitize_text(std::string_view text);
 
-struct PoolExhausted : std::runtime_error {
-  explicit PoolExhausted(Error why) : std::runtime_error(why.message), error(std::move(why)) {}
+struct PoolExhaustedError : std::runtime_error {
+  explicit PoolExhaustedError(Error cause) : std::runtime_error(cause.message), error(std::move(cause)) {}
   Error error;
 };
 
 // Converts an error of PostgreSQL or the network to an Error, with advice.
-Error error_of(const std::exception& exception, const std::string& where);
+Error exception_to_error(const std::exception& exception, const std::string& server_name);
 
 // `errors`: why each server is not the primary.
-Error no_primary(const std::vector<Error>& errors);
+Error no_primary_error(const std::vector<Error>& errors);
 
-// Runs `body`, which returns a Result, and converts exceptions of libpqxx to Errors. `where`: the server.
+// Runs `body`, which returns a Result, and converts exceptions of libpqxx to Errors. `server_name`: the server.
 template <class Body>
-auto guarded(const std::string& where, Body&& body) -> decltype(body()) {
+auto catch_exceptions(const std::string& server_name, Body&& body) -> decltype(body()) {
   try {
     return body();
   } catch (const std::exception& exception) {
-    return fail(error_of(exception, where));
+    return fail(exception_to_error(exception, server_name));
   }
 }
 

@@ -14,26 +14,26 @@ namespace {
 
 // A value as the archive stores it, for people.
 template <class T>
-std::string shown_value(const T& value) {
-  if constexpr (std::same_as<T, Wall>) {
+std::string format_value(const T& value) {
+  if constexpr (std::same_as<T, Timestamp>) {
     return format_time(value);
   } else {
-    return std::optional<std::string>(Sql<T>::text(value)).value_or("");
+    return std::optional<std::string>(SqlTraits<T>::to_sql(value)).value_or("");
   }
 }
 
 // Collects the fields that differ.
-class Comparison {
+class FieldComparer {
  public:
   template <class T>
-  void field(std::string_view name, const T& here, const T& archived) {
-    if (here == archived) return;
-    text_ += fmt::format("{}{} is \"{}\", in the archive \"{}\"", text_.empty() ? "" : "; ", name, here, archived);
+  void compare_field(std::string_view name, const T& local, const T& archived) {
+    if (local == archived) return;
+    text_ += fmt::format("{}{} is \"{}\", in the archive \"{}\"", text_.empty() ? "" : "; ", name, local, archived);
   }
-  void columns(const auto& table, const auto& here, const auto& archived) {
+  void compare_columns(const auto& table, const auto& local, const auto& archived) {
     table.for_each([&](const auto& column) {
-      if (here.*column.member != archived.*column.member)
-        field(column.name, shown_value(here.*column.member), shown_value(archived.*column.member));
+      if (local.*column.member != archived.*column.member)
+        compare_field(column.name, format_value(local.*column.member), format_value(archived.*column.member));
     });
   }
   const std::string& text() const { return text_; }
@@ -42,70 +42,70 @@ class Comparison {
   std::string text_;
 };
 
-std::uint64_t number_of(const state::FeedRelease& each) {
-  return each.id;
+std::uint64_t record_id(const state::FeedRelease& record) {
+  return record.id;
 }
-std::uint64_t number_of(const AuditRecord& each) {
-  return each.id;
+std::uint64_t record_id(const AuditRecord& record) {
+  return record.id;
 }
 
-std::string name_of(const state::FeedRelease& each) {
-  return fmt::format("row {} ({} release {}{})", each.id, each.release->key_text, each.release->version,
-                     each.release->deleted ? ", deleted" : "");
+std::string describe(const state::FeedRelease& record) {
+  return fmt::format("row {} ({} release {}{})", record.id, record.release->address_text, record.release->number,
+                     record.release->deleted ? ", deleted" : "");
 }
-std::string name_of(const AuditRecord& each) {
-  return fmt::format("audit record {} ({} {})", each.id, each.action, each.target);
+std::string describe(const AuditRecord& record) {
+  return fmt::format("audit record {} ({} {})", record.id, record.action, record.target);
 }
 
 std::string compare(const state::FeedRelease& a, const state::FeedRelease& b) {
-  const Release& here = *a.release;
+  const Release& local = *a.release;
   const Release& archived = *b.release;
-  Comparison of;
-  of.field("key", here.key_text, archived.key_text);
-  of.columns(state::kReleaseTable, here, archived);
+  FieldComparer comparer;
+  comparer.compare_field("key", local.address_text, archived.address_text);
+  comparer.compare_columns(state::kReleaseTable, local, archived);
   // Contents may be long or secret: only checksums are shown.
-  if (here.content.unguarded() != archived.content.unguarded())
-    of.field("content's sha256", here.sha256, sha256_hex(archived.content.unguarded()));
-  return of.text();
+  if (local.content.unchecked_bytes() != archived.content.unchecked_bytes())
+    comparer.compare_field("content's sha256", local.sha256, sha256_hex(archived.content.unchecked_bytes()));
+  return comparer.text();
 }
 
-std::string compare(const AuditRecord& here, const AuditRecord& archived) {
-  Comparison of;
-  of.columns(state::kAuditTable, here, archived);
-  return of.text();
+std::string compare(const AuditRecord& local, const AuditRecord& archived) {
+  FieldComparer comparer;
+  comparer.compare_columns(state::kAuditTable, local, archived);
+  return comparer.text();
 }
 
 // requires: both are ordered by number.
 template <class T>
-std::vector<std::string> compare_all(const std::vector<T>& here, const std::vector<T>& archived) {
+std::vector<std::string> compare_all(const std::vector<T>& local, const std::vector<T>& archived) {
   std::vector<std::string> found;
   auto other = archived.begin();
-  for (const T& each : here) {
-    while (other != archived.end() && number_of(*other) < number_of(each))
+  for (const T& record : local) {
+    while (other != archived.end() && record_id(*other) < record_id(record))
       ++other;
-    if (other == archived.end() || number_of(*other) != number_of(each)) {
-      found.push_back(name_of(each) + " is not in the archive");
+    if (other == archived.end() || record_id(*other) != record_id(record)) {
+      found.push_back(describe(record) + " is not in the archive");
       continue;
     }
-    if (const std::string text = compare(each, *other); !text.empty())
-      found.push_back(fmt::format("{}: {}", name_of(each), text));
+    if (const std::string text = compare(record, *other); !text.empty())
+      found.push_back(fmt::format("{}: {}", describe(record), text));
   }
   for (std::size_t i = 1; i < archived.size(); ++i) {
-    if (number_of(archived[i]) == number_of(archived[i - 1]))
-      found.push_back(name_of(archived[i]) + " is in the archive more than once");
+    if (record_id(archived[i]) == record_id(archived[i - 1]))
+      found.push_back(describe(archived[i]) + " is in the archive more than once");
   }
   return found;
 }
 
 }  // namespace
 
-std::vector<std::string> differences(const std::vector<state::FeedRelease>& here,
+std::vector<std::string> find_mismatches(const std::vector<state::FeedRelease>& local,
                                      const std::vector<state::FeedRelease>& archived) {
-  return compare_all(here, archived);
+  return compare_all(local, archived);
 }
 
-std::vector<std::string> differences(const std::vector<AuditRecord>& here, const std::vector<AuditRecord>& archived) {
-  return compare_all(here, archived);
+std::vector<std::string> find_mismatches(const std::vector<AuditRecord>& local, const std::vector<AuditRecord>& archived) {
+  return compare_all(local, archived);
 }
 
 }  // namespace cc::archive

@@ -15,8 +15,8 @@ using testing::Not;
 
 state::FeedRelease numbered(std::uint64_t id, void (*change)(Release&) = nullptr) {
   auto release = std::make_shared<Release>();
-  release->key_text = "dev/shop/default/a.yaml";
-  release->version = id;
+  release->address_text = "dev/shop/default/a.yaml";
+  release->number = id;
   release->content = "password: old";
   if (change != nullptr) change(*release);
   return {.id = id, .release = std::move(release)};
@@ -24,40 +24,40 @@ state::FeedRelease numbered(std::uint64_t id, void (*change)(Release&) = nullptr
 using Releases = std::vector<state::FeedRelease>;
 
 TEST(Differences, IgnoreWhatOnlyTheArchiveHas) {
-  EXPECT_THAT(differences(Releases{numbered(2)}, Releases{numbered(1), numbered(2), numbered(3)}), IsEmpty());
+  EXPECT_THAT(find_mismatches(Releases{numbered(2)}, Releases{numbered(1), numbered(2), numbered(3)}), IsEmpty());
 }
 
 TEST(Differences, NameMissingAndRepeatedReleases) {
-  EXPECT_THAT(differences(Releases{numbered(1), numbered(2)}, Releases{numbered(2), numbered(2)}),
+  EXPECT_THAT(find_mismatches(Releases{numbered(1), numbered(2)}, Releases{numbered(2), numbered(2)}),
               ElementsAre("row 1 (dev/shop/default/a.yaml release 1) is not in the archive",
                           "row 2 (dev/shop/default/a.yaml release 2) is in the archive more than once"));
 }
 
 TEST(Differences, NameEachColumnThatDiffers) {
-  const auto here = numbered(1, [](Release& release) {
+  const auto local = numbered(1, [](Release& release) {
     release.rolled_back_from = 3;
-    release.emergency = "down";
+    release.emergency_reason = "down";
   });
-  EXPECT_THAT(differences(Releases{here}, Releases{numbered(1)}),
+  EXPECT_THAT(find_mismatches(Releases{local}, Releases{numbered(1)}),
               ElementsAre(R"(row 1 (dev/shop/default/a.yaml release 1): rolled_back_from is "3", in the archive ""; )"
                           R"(emergency is "down", in the archive "")"));
 }
 
 TEST(Differences, DoNotShowContents) {
   const auto archived = numbered(1, [](Release& release) { release.content = "password: new"; });
-  const auto found = differences(Releases{numbered(1)}, Releases{archived});
+  const auto found = find_mismatches(Releases{numbered(1)}, Releases{archived});
   ASSERT_THAT(found, ElementsAre(HasSubstr("content's sha256")));
   EXPECT_THAT(found.front(), Not(HasSubstr("password")));
 }
 
 TEST(Differences, CompareTextsAsTheArchiveStoresThem) {
-  AuditRecord here;
-  here.actor = "li\xff";
-  AuditRecord archived = here;
-  archived.actor = storable(here.actor);
-  EXPECT_THAT(differences(std::vector{here}, std::vector{archived}), IsEmpty());
+  AuditRecord local;
+  local.actor = "li\xff";
+  AuditRecord archived = local;
+  archived.actor = sanitize_text(local.actor);
+  EXPECT_THAT(find_mismatches(std::vector{local}, std::vector{archived}), IsEmpty());
   archived.count = 2;
-  EXPECT_THAT(differences(std::vector{here}, std::vector{archived}),
+  EXPECT_THAT(find_mismatches(std::vector{local}, std::vector{archived}),
               ElementsAre(HasSubstr(R"(count is "1", in the archive "2")")));
 }
 

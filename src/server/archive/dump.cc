@@ -16,41 +16,41 @@ namespace {
 constexpr std::chrono::seconds kQueryTimeout{60};
 constexpr std::chrono::hours kDumpTimeout{12};  // for the largest archives
 
-Limit soon(const Clock& clock, std::stop_token stop = {}) {
-  return {.until = clock.now() + kQueryTimeout, .cancelled = std::move(stop)};
+CancellableDeadline query_deadline(const Clock& clock, std::stop_token stop = {}) {
+  return {.expires_at = clock.now() + kQueryTimeout, .stop_token = std::move(stop)};
 }
 
-Limit for_a_dump(const Clock& clock, std::stop_token stop = {}) {
-  return {.until = clock.now() + kDumpTimeout, .cancelled = std::move(stop)};
+CancellableDeadline dump_deadline(const Clock& clock, std::stop_token stop = {}) {
+  return {.expires_at = clock.now() + kDumpTimeout, .stop_token = std::move(stop)};
 }
 
 // All tables of the archive, for an SQL statement: "config_center.migration, config_center.position, …".
-std::string all_tables(std::string_view prefix = {}) {
+std::string format_table_list(std::string_view prefix = {}) {
   std::string list = fmt::format("config_center.{}migration", prefix);
   for (const std::string_view table : kDataTables)
     list += fmt::format(", config_center.{}{}", prefix, table);
   return list;
 }
 
-Result<Extent> extent_at(Connection& connection, const Server& server) {
-  Extent out{.server = server.to_string()};
+Result<ArchiveInfo> query_archive_info(Connection& connection, const Endpoint& server) {
+  ArchiveInfo out{.server = server.to_string()};
   const auto position = read_position(connection);
   if (has_table(connection, "position"))
-    out.has_rows = connection.run("SELECT EXISTS (SELECT FROM release) OR EXISTS (SELECT FROM audit)")[0][0].as<bool>();
+    out.has_rows = connection.execute("SELECT EXISTS (SELECT FROM release) OR EXISTS (SELECT FROM audit)")[0][0].as<bool>();
   if (!position) return out;
   out.cluster_id = position->cluster_id;
   out.revision = position->revision;
-  out.at = position->at;
+  out.position = position->complete;
   return out;
 }
 
-std::unexpected<Error> archive_exists(const Extent& there) {
-  return fail(errors::ArchiveExists{.server = there.server, .revision = there.revision});
+std::unexpected<Error> archive_exists_error(const ArchiveInfo& existing) {
+  return fail(errors::ArchiveExists{.server = existing.server, .revision = existing.revision});
 }
 
-bool may_rename_schema(Connection& connection) {
+bool can_rename_schema(Connection& connection) {
   return connection
-      .run(
+      .execute(
           "SELECT has_database_privilege(current_database(), 'CREATE') AND pg_has_role(nspowner, 'USAGE') "
           "FROM pg_namespace WHERE nspname = 'config_center'")[0][0]
       .as<bool>();
@@ -59,54 +59,54 @@ bool may_rename_schema(Connection& connection) {
 // Renames the tables of the archive, their partitions and their indexes: all these names are needed again. An index
 // gets a number, because its name would become too long.
 void rename_tables(Connection& connection, const std::string& prefix) {
-  const pqxx::result statements = connection.run(
+  const pqxx::result statements = connection.execute(
       "WITH own AS (SELECT unnest(string_to_array($1, ', '))::regclass::oid AS id "
       "UNION SELECT inhrelid FROM pg_inherits WHERE inhparent = 'audit'::regclass) "
       "SELECT format('ALTER TABLE %s RENAME TO %I', oid::regclass, $2::text || relname) "
       "FROM pg_class JOIN own ON id = oid UNION ALL "
       "SELECT format('ALTER INDEX %s RENAME TO %I', indexrelid::regclass, $2::text || indexrelid) "
       "FROM pg_index JOIN own ON id = indrelid",
-      {all_tables(), prefix});
+      {format_table_list(), prefix});
   for (const auto& statement : statements)
-    connection.run(statement[0].as<std::string>());
+    connection.execute(statement[0].as<std::string>());
 }
 
 // Makes the names of the tables available: drops an archive without rows, and renames any other.
-Result<SetAside> set_aside(Connection& connection, const Server& server, bool replace) {
-  if (!has_table(connection, "position")) return SetAside();
-  connection.run(fmt::format("LOCK TABLE {} IN ACCESS EXCLUSIVE MODE", all_tables()));
-  TRY(const Extent there, extent_at(connection, server));
-  if (!there.has_rows) {
-    connection.run("DROP TABLE " + all_tables());
-    return SetAside();
+Result<RenamedArchive> rename_existing_archive(Connection& connection, const Endpoint& server, bool replace) {
+  if (!has_table(connection, "position")) return RenamedArchive();
+  connection.execute(fmt::format("LOCK TABLE {} IN ACCESS EXCLUSIVE MODE", format_table_list()));
+  TRY(const ArchiveInfo existing, query_archive_info(connection, server));
+  if (!existing.has_rows) {
+    connection.execute("DROP TABLE " + format_table_list());
+    return RenamedArchive();
   }
-  if (!replace) return archive_exists(there);
+  if (!replace) return archive_exists_error(existing);
   const std::string before = "before_" + to_hex(random_bytes(4));
-  if (may_rename_schema(connection)) {
+  if (can_rename_schema(connection)) {
     const std::string schema = "config_center_" + before;
-    connection.run("ALTER SCHEMA config_center RENAME TO " + schema);
-    return SetAside{.name = schema, .drop = fmt::format("DROP SCHEMA {} CASCADE", schema)};
+    connection.execute("ALTER SCHEMA config_center RENAME TO " + schema);
+    return RenamedArchive{.name = schema, .drop_statement = fmt::format("DROP SCHEMA {} CASCADE", schema)};
   }
   rename_tables(connection, before + "_");
-  return SetAside{.name = fmt::format("config_center.{}_*", before), .drop = "DROP TABLE " + all_tables(before + "_")};
+  return RenamedArchive{.name = fmt::format("config_center.{}_*", before), .drop_statement = "DROP TABLE " + format_table_list(before + "_")};
 }
 
 }  // namespace
 
-Result<Extent> extent_of(const Options& options, const Clock& clock) {
-  TRY(const Primary primary, Primary::find(options, clock, soon(clock)));
-  return primary.with(soon(clock), [&](Connection& connection) -> Result<Extent> {
-    connection.begin_long("REPEATABLE READ READ ONLY");  // at idle priority, even this may take some seconds
-    TRY(Extent extent, extent_at(connection, primary.server()));
+Result<ArchiveInfo> read_archive_info(const Options& options, const Clock& clock) {
+  TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock)));
+  return primary.with_connection(query_deadline(clock), [&](Connection& connection) -> Result<ArchiveInfo> {
+    connection.begin_without_timeout("REPEATABLE READ READ ONLY");  // at idle priority, even this may take some seconds
+    TRY(ArchiveInfo info, query_archive_info(connection, primary.server()));
     connection.commit();
-    return extent;
+    return info;
   });
 }
 
 struct ArchiveSnapshot::Impl {
-  Primary primary;
+  PrimaryConnection primary;
   const Clock& clock;
-  Extent extent;
+  ArchiveInfo info;
 };
 
 ArchiveSnapshot::ArchiveSnapshot(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -114,72 +114,72 @@ ArchiveSnapshot::~ArchiveSnapshot() = default;
 ArchiveSnapshot::ArchiveSnapshot(ArchiveSnapshot&&) noexcept = default;
 ArchiveSnapshot& ArchiveSnapshot::operator=(ArchiveSnapshot&&) noexcept = default;
 
-Result<ArchiveSnapshot> ArchiveSnapshot::hold(const Options& options, const Clock& clock) {
-  TRY(Primary primary, Primary::find(options, clock, soon(clock)));
+Result<ArchiveSnapshot> ArchiveSnapshot::acquire(const Options& options, const Clock& clock) {
+  TRY(PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock)));
   auto impl = std::make_unique<Impl>(Impl{.primary = std::move(primary), .clock = clock});
   const auto no_archive = [&] {
     return fail(errors::DatabaseWithoutArchive{.server = impl->primary.server().to_string()});
   };
-  TRYV(impl->primary.with(soon(clock), [&](Connection& connection) -> Result<> {
-    connection.begin_long();
+  TRYV(impl->primary.with_connection(query_deadline(clock), [&](Connection& connection) -> Result<> {
+    connection.begin_without_timeout();
     TRY(const std::uint64_t version, schema_version(connection));
     connection.commit();
     if (version == 0) return no_archive();
-    connection.begin_long("REPEATABLE READ READ ONLY");
+    connection.begin_without_timeout("REPEATABLE READ READ ONLY");
     // Before the first query takes the snapshot: it would see no rows in tables that a restore creates later.
-    connection.run(fmt::format("LOCK TABLE {} IN ACCESS SHARE MODE", all_tables()));
-    TRY(impl->extent, extent_at(connection, impl->primary.server()));
-    if (impl->extent.cluster_id.empty()) return no_archive();
+    connection.execute(fmt::format("LOCK TABLE {} IN ACCESS SHARE MODE", format_table_list()));
+    TRY(impl->info, query_archive_info(connection, impl->primary.server()));
+    if (impl->info.cluster_id.empty()) return no_archive();
     return {};
   }));
   return ArchiveSnapshot(std::move(impl));
 }
 
-const Extent& ArchiveSnapshot::extent() const {
-  return impl_->extent;
+const ArchiveInfo& ArchiveSnapshot::info() const {
+  return impl_->info;
 }
 
-Result<> ArchiveSnapshot::dump(const Path& to, const std::stop_token& stop) const {
-  return impl_->primary.with(for_a_dump(impl_->clock, stop),
-                             [&](Connection& connection) { return write_rows(connection, to); });
+Result<> ArchiveSnapshot::dump(const Path& path, const std::stop_token& stop) const {
+  return impl_->primary.with_connection(dump_deadline(impl_->clock, stop),
+                             [&](Connection& connection) { return dump_rows(connection, path); });
 }
 
 // Temporary tables need no CREATE on the database, and are not sent to replicas.
-Result<> trial_restore_dump(const Options& options, const Dump& dump, const Clock& clock, const std::stop_token& stop) {
-  TRY(const Primary primary, Primary::find(options, clock, soon(clock, stop)));
-  return primary.with(for_a_dump(clock, stop), [&](Connection& connection) -> Result<> {
-    connection.begin_long();
-    if (!connection.run("SELECT has_database_privilege(current_database(), 'TEMPORARY')")[0][0].as<bool>()) {
+Result<> verify_dump(const Options& options, const DumpSource& dump, const Clock& clock, const std::stop_token& stop) {
+  TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock, stop)));
+  return primary.with_connection(dump_deadline(clock, stop), [&](Connection& connection) -> Result<> {
+    connection.begin_without_timeout();
+    if (!connection.execute("SELECT has_database_privilege(current_database(), 'TEMPORARY')")[0][0].as<bool>()) {
       return fail(errors::DatabaseTemporaryDenied{
           .server = primary.server().to_string(), .database = options.database, .user = options.username});
     }
-    connection.run("SET LOCAL search_path = pg_temp");
+    connection.execute("SET LOCAL search_path = pg_temp");
     TRYV(load_rows(connection, dump));
     connection.rollback();
     return {};
   });
 }
 
-Result<Extent> check_restore_dump(const Options& options, bool replace, const Clock& clock) {
-  TRY(Extent there, extent_of(options, clock));
-  if (there.has_rows && !replace) return archive_exists(there);
-  return there;
+Result<ArchiveInfo> check_restore_preconditions(const Options& options, bool replace, const Clock& clock) {
+  TRY(ArchiveInfo existing, read_archive_info(options, clock));
+  if (existing.has_rows && !replace) return archive_exists_error(existing);
+  return existing;
 }
 
-Result<RestoredDump> restore_dump(const Options& options, const Dump& dump, bool replace, const Clock& clock) {
-  TRY(const Primary primary, Primary::find(options, clock, soon(clock)));
-  auto restored = primary.with(for_a_dump(clock), [&](Connection& connection) -> Result<RestoredDump> {
-    RestoredDump out;
-    connection.begin_long();
+Result<RestoreResult> restore_dump(const Options& options, const DumpSource& dump, bool replace, const Clock& clock) {
+  TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock)));
+  auto restored = primary.with_connection(dump_deadline(clock), [&](Connection& connection) -> Result<RestoreResult> {
+    RestoreResult out;
+    connection.begin_without_timeout();
     lock_schema(connection);
-    TRY(out.set_aside, set_aside(connection, primary.server(), replace));
+    TRY(out.previous_archive, rename_existing_archive(connection, primary.server(), replace));
     create_schema(connection);
     TRYV(load_rows(connection, dump));
-    TRY(out.extent, extent_at(connection, primary.server()));
+    TRY(out.info, query_archive_info(connection, primary.server()));
     return out;
   });
   if (!restored) return fail(std::move(restored).error().with_context(errors::DatabaseUnchanged{}));
-  auto committed = primary.with(for_a_dump(clock), [](Connection& connection) -> Result<> {
+  auto committed = primary.with_connection(dump_deadline(clock), [](Connection& connection) -> Result<> {
     connection.commit();
     return {};
   });

@@ -16,28 +16,28 @@
 namespace cc::archive {
 
 // The position of an archive, as reported by its primary.
-struct Extent {
+struct ArchiveInfo {
   std::string server;      // "10.0.0.11:5432"
   std::string cluster_id;  // empty: no node has created an archive there
   Revision revision = 0;   // complete up to this revision
-  state::FeedPosition at;
+  state::FeedPosition position;
   bool has_rows = false;  // whether it has releases or audit records
 };
-Result<Extent> extent_of(const Options& options, const Clock& clock);
+Result<ArchiveInfo> read_archive_info(const Options& options, const Clock& clock);
 
 // A snapshot of the archive, held until it is dumped or discarded: later changes are not in the dump.
 class ArchiveSnapshot {
  public:
   // unavailable if there is no archive, or a newer version has written it. `clock` must outlive the snapshot.
-  static Result<ArchiveSnapshot> hold(const Options& options, const Clock& clock);
+  static Result<ArchiveSnapshot> acquire(const Options& options, const Clock& clock);
   ~ArchiveSnapshot();
   ArchiveSnapshot(ArchiveSnapshot&&) noexcept;
   ArchiveSnapshot& operator=(ArchiveSnapshot&&) noexcept;
 
-  const Extent& extent() const;
+  const ArchiveInfo& info() const;
 
-  // Creates the file `to` with all rows of the archive's tables. unavailable once `stop` is requested.
-  Result<> dump(const Path& to, const std::stop_token& stop) const;
+  // Creates the file `path` with all rows of the archive's tables. unavailable once `stop` is requested.
+  Result<> dump(const Path& path, const std::stop_token& stop) const;
 
  private:
   struct Impl;
@@ -45,29 +45,29 @@ class ArchiveSnapshot {
   std::unique_ptr<Impl> impl_;
 };
 
-struct Dump {
+struct DumpSource {
   Path file;
   std::string cluster_id;  // the archive in it must belong to this cluster
 };
 
 // Restores the dump into temporary tables on the primary, and discards them. It neither changes nor locks the archive.
 // corruption if the dump is damaged; permission_denied without the privilege TEMPORARY on the database.
-Result<> trial_restore_dump(const Options& options, const Dump& dump, const Clock& clock, const std::stop_token& stop);
+Result<> verify_dump(const Options& options, const DumpSource& dump, const Clock& clock, const std::stop_token& stop);
 
 // A previous archive that a restore has renamed. Both texts are empty if there was none.
-struct SetAside {
+struct RenamedArchive {
   std::string name;  // a schema, "config_center_before_1a2b3c4d", or tables, "config_center.before_1a2b3c4d_*"
-  std::string drop;  // the SQL statement that deletes it
+  std::string drop_statement;  // the SQL statement that deletes it
 };
-struct RestoredDump {
-  Extent extent;
-  SetAside set_aside;
+struct RestoreResult {
+  ArchiveInfo info;
+  RenamedArchive previous_archive;
 };
 // Checks the conditions of restore_dump(): the database, and no existing archive unless `replace` is set
 // (already_exists).
-Result<Extent> check_restore_dump(const Options& options, bool replace, const Clock& clock);
+Result<ArchiveInfo> check_restore_preconditions(const Options& options, bool replace, const Clock& clock);
 // Restores the archive in one transaction: completely, or the database is unchanged. With `replace`, an existing
 // archive is renamed, not deleted. Nodes may be running: they wait, and continue from the restored position.
-Result<RestoredDump> restore_dump(const Options& options, const Dump& dump, bool replace, const Clock& clock);
+Result<RestoreResult> restore_dump(const Options& options, const DumpSource& dump, bool replace, const Clock& clock);
 
 }  // namespace cc::archive

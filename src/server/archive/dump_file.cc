@@ -11,68 +11,68 @@
 namespace cc::archive {
 namespace {
 
-constexpr std::size_t kLongestLine = 1u << 30;  // PostgreSQL's limit for a value
+constexpr std::size_t kMaxLineBytes = 1u << 30;  // PostgreSQL's limit for a value
 
-std::unexpected<Error> file_failed(const ErrorValue& doing, const Path& path) {
-  return fail(errors::DumpFileFailed{.doing = doing, .path = path.string(), .cause = std::strerror(errno)});
+std::unexpected<Error> dump_file_error(const ErrorValue& operation, const Path& path) {
+  return fail(errors::DumpFileFailed{.doing = operation, .path = path.string(), .cause = std::strerror(errno)});
 }
 
 }  // namespace
 
-std::unexpected<Error> damaged_dump(const ErrorValue& why) {
-  return fail(errors::ArchiveDumpDamaged{.problem = why});
+std::unexpected<Error> corrupt_dump_error(const ErrorValue& reason) {
+  return fail(errors::ArchiveDumpDamaged{.problem = reason});
 }
 
 // The backup itself is compressed. The lightest compression here saves disk space until then.
 Result<DumpWriter> DumpWriter::create(const Path& path) {
   GzipFile file(gzopen(path.c_str(), "wb1xe"), &gzclose);
-  if (!file) return file_failed(errors::DumpFileCreate{}, path);
+  if (!file) return dump_file_error(errors::DumpFileCreate{}, path);
   return DumpWriter(path, std::move(file));
 }
 
 Result<> DumpWriter::write_line(std::string_view line) {
   throttle_background_work();
   if (gzfwrite(line.data(), 1, line.size(), file_.get()) != line.size() || gzputc(file_.get(), '\n') < 0)
-    return file_failed(errors::DumpFileWrite{}, path_);
+    return dump_file_error(errors::DumpFileWrite{}, path_);
   return {};
 }
 
 Result<> DumpWriter::finish() {
-  if (gzclose(file_.release()) != Z_OK) return file_failed(errors::DumpFileWrite{}, path_);
+  if (gzclose(file_.release()) != Z_OK) return dump_file_error(errors::DumpFileWrite{}, path_);
   return {};
 }
 
 Result<DumpReader> DumpReader::open(const Path& path) {
   GzipFile file(gzopen(path.c_str(), "rbe"), &gzclose);
-  if (!file) return file_failed(errors::DumpFileOpen{}, path);
+  if (!file) return dump_file_error(errors::DumpFileOpen{}, path);
   return DumpReader(std::move(file));
 }
 
 Result<std::string> DumpReader::read_line() {
   throttle_background_work();
   std::string line;
-  std::array<char, 4096> piece{};
+  std::array<char, 4096> chunk{};
   while (!line.ends_with('\n')) {
-    if (line.size() > kLongestLine) return damaged_dump(errors::DumpLineTooLong{});
-    if (gzgets(file_.get(), piece.data(), static_cast<int>(piece.size())) == nullptr)
-      return damaged_dump(errors::DumpIncomplete{});
-    line += piece.data();
+    if (line.size() > kMaxLineBytes) return corrupt_dump_error(errors::DumpLineTooLong{});
+    if (gzgets(file_.get(), chunk.data(), static_cast<int>(chunk.size())) == nullptr)
+      return corrupt_dump_error(errors::DumpIncomplete{});
+    line += chunk.data();
   }
   line.pop_back();
   return line;
 }
 
-Result<std::string> DumpReader::read_after(std::string_view word) {
+Result<std::string> DumpReader::read_tagged_line(std::string_view tag) {
   TRY(const std::string line, read_line());
-  if (line.substr(0, line.find(' ')) != word) return damaged_dump(errors::DumpLineMissing{.word = word});
-  return std::string(trim(std::string_view(line).substr(word.size())));
+  if (line.substr(0, line.find(' ')) != tag) return corrupt_dump_error(errors::DumpLineMissing{.word = tag});
+  return std::string(trim(std::string_view(line).substr(tag.size())));
 }
 
 Result<> DumpReader::finish() {
-  if (gzgetc(file_.get()) >= 0) return damaged_dump(errors::DumpTrailingData{});
+  if (gzgetc(file_.get()) >= 0) return corrupt_dump_error(errors::DumpTrailingData{});
   int error = Z_OK;
   gzerror(file_.get(), &error);
-  if (error != Z_OK) return damaged_dump(errors::DumpChecksumWrong{});
+  if (error != Z_OK) return corrupt_dump_error(errors::DumpChecksumWrong{});
   return {};
 }
 

@@ -43,7 +43,7 @@ class DumpReader {
 
   Result<std::string> read_line();
   // Reads a line that begins with this word, and returns what follows it.
-  Result<std::string> read_after(std::string_view word);
+  Result<std::string> read_tagged_line(std::string_view tag);
   // Checks that there is no further line, and the checksum.
   Result<> finish();
 
@@ -52,6 +52,6 @@ class DumpReader {
   GzipFile file_;
 };
 
-std::unexpected<Error> damaged_dump(const ErrorValue& why);
+std::unexpected<Error> corrupt_dump_error(const ErrorValue& reason);
 
 }  // namespace cc::archive

@@ -17,19 +17,19 @@ class DumpFile : public testing::Test {
   }
   Result<> read_all() const {
     TRY(DumpReader reader, DumpReader::open(file));
-    TRYV(reader.read_after("table"));
+    TRYV(reader.read_tagged_line("table"));
     TRYV(reader.read_line());
     return reader.finish();
   }
 
-  const TempDirectory folder;
-  const Path file = folder.path() / "dump.gz";
+  const TempDirectory directory;
+  const Path file = directory.path() / "dump.gz";
   const std::string row = std::string(10'000, 'x');
 };
 
 TEST_F(DumpFile, ReturnsItsLines) {
   DumpReader reader = DumpReader::open(file).value();
-  EXPECT_EQ(reader.read_after("table").value(), "release");
+  EXPECT_EQ(reader.read_tagged_line("table").value(), "release");
   EXPECT_EQ(reader.read_line().value(), row);
   EXPECT_TRUE(reader.finish());
 }
@@ -46,7 +46,7 @@ TEST_F(DumpFile, IsDamagedIfAnyEndIsMissing) {
 
 TEST_F(DumpFile, IsDamagedWithAnUnexpectedLine) {
   DumpReader reader = DumpReader::open(file).value();
-  EXPECT_FALSE(reader.read_after("schema"));
+  EXPECT_FALSE(reader.read_tagged_line("schema"));
   EXPECT_FALSE(reader.finish());
 }
 

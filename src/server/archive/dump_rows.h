@@ -16,10 +16,10 @@ namespace cc::archive {
 inline constexpr std::array<std::string_view, 8> kDataTables{"position", "environment", "application",  "cluster",
                                                              "config",   "release",     "gray_content", "audit"};
 
-// Creates the file `to`.
-Result<> write_rows(Connection& connection, const Path& to);
+// Creates the file `path`.
+Result<> dump_rows(Connection& connection, const Path& path);
 
 // Creates the tables in the first schema of the search_path, inserts all rows, and migrates them to the newest version.
-Result<> load_rows(Connection& connection, const Dump& dump);
+Result<> load_rows(Connection& connection, const DumpSource& dump);
 
 }  // namespace cc::archive

@@ -7,70 +7,70 @@
 
 namespace cc::archive {
 
-Pool::Pool(PoolOptions options, const Clock& clock) : options_(std::move(options)), clock_(clock), watchdog_(clock) {}
+ConnectionPool::ConnectionPool(PoolOptions options, const Clock& clock) : options_(std::move(options)), clock_(clock), watchdog_(clock) {}
 
-Pool::~Pool() = default;
+ConnectionPool::~ConnectionPool() = default;
 
-Pool::Lease Pool::take(std::size_t server, const Limit& limit) {
-  std::unique_ptr<Connection> connection = find_or_make_room(server, limit);
+ConnectionPool::Lease ConnectionPool::acquire(std::size_t server, const CancellableDeadline& deadline) {
+  std::unique_ptr<Connection> connection = reserve_slot(server, deadline);
   if (!connection) {
     try {
-      connection = std::make_unique<Connection>(options_.servers[server], options_.access);
+      connection = std::make_unique<Connection>(options_.servers[server], options_.connect_options);
     } catch (...) {
-      give_back(server, nullptr);
+      release(server, nullptr);
       throw;
     }
   }
-  return {*this, server, std::move(connection), limit};
+  return {*this, server, std::move(connection), deadline};
 }
 
 // Returns null if a new connection may be opened.
-std::unique_ptr<Connection> Pool::find_or_make_room(std::size_t server, const Limit& limit) {
+std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server, const CancellableDeadline& deadline) {
   std::unique_lock lock(mutex_);
-  const auto room = [&] { return taken_ < options_.size; };
-  const bool found = given_back_.wait_for(lock, limit.cancelled, limit.until - clock_.now(), room);
+  const auto has_capacity = [&] { return in_use_ < options_.size; };
+  const bool found = released_.wait_for(lock, deadline.stop_token, deadline.expires_at - clock_.now(), has_capacity);
   if (!found) {
-    throw PoolExhausted(errors::DatabasePoolExhausted{.size = options_.size});
+    throw PoolExhaustedError(errors::DatabasePoolExhausted{.size = options_.size});
   }
-  ++taken_;
-  const Mono now = clock_.now();
-  std::erase_if(idle_, [&](const Idle& idle) {
-    return now - idle.connection->opened() > options_.max_lifetime || idle.connection->ended();
+  ++in_use_;
+  const SteadyTime now = clock_.now();
+  std::erase_if(idle_, [&](const IdleConnection& idle) {
+    return now - idle.connection->opened_at() > options_.max_lifetime || idle.connection->is_closed();
   });
-  if (const auto idle = std::ranges::find(idle_, server, &Idle::server); idle != idle_.end()) {
+  if (const auto idle = std::ranges::find(idle_, server, &IdleConnection::server); idle != idle_.end()) {
     auto connection = std::move(idle->connection);
     idle_.erase(idle);
     return connection;
   }
-  if (taken_ + idle_.size() > options_.size) idle_.erase(idle_.begin());
+  if (in_use_ + idle_.size() > options_.size) idle_.erase(idle_.begin());
   ++connects_;
   return nullptr;
 }
 
-void Pool::give_back(std::size_t server, std::unique_ptr<Connection> connection) {
+void ConnectionPool::release(std::size_t server, std::unique_ptr<Connection> connection) {
   {
     const std::lock_guard lock(mutex_);
-    --taken_;
-    if (connection && clock_.now() - connection->opened() <= options_.max_lifetime)
+    --in_use_;
+    if (connection && clock_.now() - connection->opened_at() <= options_.max_lifetime)
       idle_.push_back({.server = server, .connection = std::move(connection)});
   }
-  given_back_.notify_one();
+  released_.notify_one();
 }
 
-Pool::Use Pool::use() const {
+ConnectionPool::Stats ConnectionPool::stats() const {
   const std::lock_guard lock(mutex_);
-  return {.open = idle_.size() + taken_, .taken = taken_, .connects = connects_};
+  return {.open = idle_.size() + in_use_, .in_use = in_use_, .connects = connects_};
 }
 
-Pool::Lease::Lease(Pool& owner, std::size_t server, std::unique_ptr<Connection> connection, const Limit& limit)
+ConnectionPool::Lease::Lease(ConnectionPool& owner, std::size_t server, std::unique_ptr<Connection> connection, const CancellableDeadline& deadline)
     : owner_(owner), server_(server), connection_(std::move(connection)) {
-  watch_.emplace(owner.watchdog_, connection_->socket(), limit.until, limit.cancelled);
+  watch_.emplace(owner.watchdog_, connection_->socket(), deadline.expires_at, deadline.stop_token);
 }
 
-Pool::Lease::~Lease() {
+ConnectionPool::Lease::~Lease() {
   watch_.reset();
   if (!reusable_) connection_.reset();
-  owner_.give_back(server_, std::move(connection_));
+  owner_.release(server_, std::move(connection_));
 }
 
 }  // namespace cc::archive

@@ -11,27 +11,27 @@
 
 namespace cc::archive {
 
-Access access_of(const Options& options);
+ConnectOptions make_connect_options(const Options& options);
 
-class Primary {
+class PrimaryConnection {
  public:
   // unavailable if no server is a primary, with the errors of all servers.
-  static Result<Primary> find(const Options& options, const Clock& clock, const Limit& limit);
+  static Result<PrimaryConnection> connect(const Options& options, const Clock& clock, const CancellableDeadline& deadline);
 
-  const Server& server() const { return server_; }
+  const Endpoint& server() const { return server_; }
 
   // Runs `body(connection)`, which returns a Result; at the limit the connection is closed. Exceptions become Errors.
   template <class Body>
-  auto with(const Limit& limit, const Body& body) const -> decltype(body(std::declval<Connection&>())) {
-    return guarded(server_.to_string(), [&] {
-      const Watchdog::Watch watch(*watchdog_, connection_->socket(), limit.until, limit.cancelled);
+  auto with_connection(const CancellableDeadline& deadline, const Body& body) const -> decltype(body(std::declval<Connection&>())) {
+    return catch_exceptions(server_.to_string(), [&] {
+      const SocketWatchdog::Guard watch(*watchdog_, connection_->socket(), deadline.expires_at, deadline.stop_token);
       return body(*connection_);
     });
   }
 
  private:
-  Server server_;
-  std::unique_ptr<Watchdog> watchdog_;
+  Endpoint server_;
+  std::unique_ptr<SocketWatchdog> watchdog_;
   std::unique_ptr<Connection> connection_;
 };
 

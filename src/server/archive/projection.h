@@ -18,8 +18,8 @@ namespace cc::archive {
 
 class Projection {
  public:
-  // `committed` is notified after each commit to the state.
-  Projection(Pool& pool, Servers& servers, Path state_file, EventNotifier& committed, const Clock& clock);
+  // `commit_notifier` is notified after each commit to the state.
+  Projection(ConnectionPool& pool, ServerMonitor& servers, Path state_file, EventNotifier& commit_notifier, const Clock& clock);
 
   // Runs until `stop` is requested, and returns soon after that. One thread at a time.
   void run(const std::stop_token& stop);
@@ -28,36 +28,36 @@ class Projection {
   struct Status {
     bool running = false;
     std::string error;
-    std::optional<Position> position;
-    std::uint64_t batches = 0, errors = 0, went_back = 0;
+    std::optional<ArchivePosition> position;
+    std::uint64_t batches = 0, errors = 0, regressions = 0;
   };
   Status status() const;
 
  private:
   // Whether there is more to write, or another node has written.
-  enum class Step { more, all, position_changed };
+  enum class BatchResult { has_more, caught_up, position_changed };
 
   void wait_for_cluster(const std::stop_token& stop);
   // Returns after an error, or after another node has changed the archive. Then call it again.
-  Result<> write_all(const std::stop_token& stop);
+  Result<> write_loop(const std::stop_token& stop);
   Result<> migrate_schema(std::size_t server, const std::stop_token& stop);
-  Result<Position> begin(Connection& connection);
-  Result<Step> write_some(std::size_t server, Position& position, const std::stop_token& stop);
-  Result<> check_history(const Position& position, const state::FeedBatch& batch) const;
-  Result<bool> check_server(std::size_t server, const Position& position, const std::stop_token& stop);
-  void note(const Position& position);
-  void note_batch();
+  Result<ArchivePosition> start_writing(Connection& connection);
+  Result<BatchResult> write_batch(std::size_t server, ArchivePosition& position, const std::stop_token& stop);
+  Result<> check_not_ahead(const ArchivePosition& position, const state::FeedBatch& batch) const;
+  Result<bool> is_archive_unchanged(std::size_t server, const ArchivePosition& position, const std::stop_token& stop);
+  void record_position(const ArchivePosition& position);
+  void record_batch();
 
-  Pool& pool_;
-  Servers& servers_;
+  ConnectionPool& pool_;
+  ServerMonitor& servers_;
   state::ChangeFeed feed_;
-  EventNotifier& committed_;
+  EventNotifier& commit_notifier_;
   const Clock& clock_;
-  Writer writer_;
-  state::FeedLimits limits_;
-  std::uint64_t newest_ = 0;        // the newest release at the last batch
+  BatchWriter writer_;
+  state::FeedReadOptions limits_;
+  std::uint64_t latest_release_id_ = 0;        // the newest release at the last batch
   bool hierarchy_written_ = false;  // since run() was called
-  state::FeedPosition highest_;     // the newest position that this node has seen
+  state::FeedPosition max_position_;     // the newest position that this node has seen
   mutable std::mutex mutex_;
   Status status_;  // guarded by mutex_
 };

@@ -13,18 +13,18 @@
 namespace cc::archive {
 namespace {
 
-// `more`: further columns, after a comma.
-std::string select_releases(std::string_view more, std::string_view where) {
-  return fmt::format("SELECT {}, id, key{} FROM release WHERE {}", select_list(state::kReleaseTable), more, where);
+// `extra_columns`: further columns, after a comma.
+std::string select_releases(std::string_view extra_columns, std::string_view where) {
+  return fmt::format("SELECT {}, id, key{} FROM release WHERE {}", build_select_list(state::kReleaseTable), extra_columns, where);
 }
 
 std::string select_audits(std::string_view where) {
-  return fmt::format("SELECT {} FROM audit WHERE {}", select_list(state::kAuditTable), where);
+  return fmt::format("SELECT {} FROM audit WHERE {}", build_select_list(state::kAuditTable), where);
 }
 
-ReleaseInfo info_of(const pqxx::row& row) {
+ReleaseInfo read_release_info(const pqxx::row& row) {
   ReleaseInfo info = read_row(state::kReleaseTable, row);
-  info.key_text = row["key"].as<std::string>();
+  info.address_text = row["key"].as<std::string>();
   return info;
 }
 
@@ -38,25 +38,25 @@ std::string from_hex(std::string_view text) {
 }
 
 // The row has the columns of `table`, the key, and the content as hex digits.
-std::shared_ptr<Release> release_in_row(const auto& table, const pqxx::row& row) {
+std::shared_ptr<Release> read_release(const auto& table, const pqxx::row& row) {
   auto release = std::make_shared<Release>();
   static_cast<ReleaseInfo&>(*release) = read_row(table, row);
-  release->key_text = row["key"].as<std::string>();
-  release->key = ConfigKey::of(parts_of(release->key_text));
+  release->address_text = row["key"].as<std::string>();
+  release->address = ConfigAddress::from_parts(split_address(release->address_text));
   release->etag = fmt::format("\"{}\"", release->revision);
   release->content = from_hex(row["content"].c_str());
   return release;
 }
 
-std::vector<state::FeedRelease> find_releases(Connection& connection, std::string_view where, const Values& values) {
+std::vector<state::FeedRelease> find_releases(Connection& connection, std::string_view where, const QueryParams& values) {
   std::vector<state::FeedRelease> found;
-  for (const auto& row : connection.run(select_releases(", encode(content, 'hex') AS content", where), values))
-    found.push_back({.id = row["id"].as<std::uint64_t>(), .release = release_in_row(state::kReleaseTable, row)});
+  for (const auto& row : connection.execute(select_releases(", encode(content, 'hex') AS content", where), values))
+    found.push_back({.id = row["id"].as<std::uint64_t>(), .release = read_release(state::kReleaseTable, row)});
   return found;
 }
 
 // Escapes text for LIKE.
-std::string literally(std::string_view text) {
+std::string escape_like(std::string_view text) {
   std::string pattern;
   for (const char c : text) {
     if (c == '%' || c == '_' || c == '\\') pattern += '\\';
@@ -67,21 +67,21 @@ std::string literally(std::string_view text) {
 
 }  // namespace
 
-std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const ArchivedConfig& config,
-                                                 std::uint64_t before, std::size_t limit) {
-  std::vector<Numbered<ReleaseInfo>> found;
+std::vector<Row<ReleaseInfo>> query_history(Connection& connection, const ArchivedConfig& config,
+                                                 std::uint64_t before_id, std::size_t limit) {
+  std::vector<Row<ReleaseInfo>> found;
   for (const auto& row :
-       connection.run(select_releases("", "key = $1 AND id < $2 AND id >= $4 ORDER BY id DESC LIMIT $3"),
-                      {config.key.to_string(), std::to_string(before), std::to_string(limit),
-                       std::to_string(config.first_release)}))
-    found.push_back({.id = row["id"].as<std::uint64_t>(), .item = info_of(row)});
+       connection.execute(select_releases("", "key = $1 AND id < $2 AND id >= $4 ORDER BY id DESC LIMIT $3"),
+                      {config.address.to_string(), std::to_string(before_id), std::to_string(limit),
+                       std::to_string(config.first_release_id)}))
+    found.push_back({.id = row["id"].as<std::uint64_t>(), .item = read_release_info(row)});
   return found;
 }
 
-std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before,
+std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before_id,
                                      std::size_t limit) {
   std::string where = "id < $1";
-  Values values{std::to_string(before)};
+  QueryParams values{std::to_string(before_id)};
   const auto add = [&](std::string_view condition, std::string value) {
     values.push_back(std::move(value));
     where += fmt::format(" AND {} ${}", condition, values.size());
@@ -94,24 +94,24 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
   if (filter.config_changes) where += " AND revision <> 0 AND (action LIKE 'config.%' OR action LIKE 'gray.%')";
   if (!filter.target.empty()) {
     add("(target =", filter.target);
-    values.push_back(literally(filter.target_begins()) + "%");
+    values.push_back(escape_like(filter.target_prefix()) + "%");
     where += fmt::format(" OR target LIKE ${}", values.size());
-    if (const AuditFilter::Place place = filter.application_place(); !place.application.empty()) {
-      // The targets of change requests are a range of the index: "prod/" and a number. `after` is not read as JSON,
+    if (const AuditFilter::ApplicationScope scope = filter.application_scope(); !scope.application.empty()) {
+      // The targets of change requests are a range of the index: "prod/" and a number. `after_id` is not read as JSON,
       // because PostgreSQL refuses some of its escapes.
       constexpr std::string_view kApplications =
           R"sql(substring(after from '"applications":\[((?:"(?:[^"\\]|\\.)*",?)*)\]'))sql";
-      values.push_back(place.environment + "/1");
-      values.push_back(place.environment + "/:");
-      values.push_back("," + boost::json::serialize(boost::json::string(place.application)));
+      values.push_back(scope.environment + "/1");
+      values.push_back(scope.environment + "/:");
+      values.push_back("," + boost::json::serialize(boost::json::string(scope.application)));
       where += fmt::format(
           " OR (target ~>=~ ${} AND target ~<~ ${} AND action LIKE 'change_request.%' AND strpos(',' || {}, ${}) > 0)",
           values.size() - 2, values.size() - 1, kApplications, values.size());
     }
     where += ")";
   }
-  const auto add_time = [&](std::string_view condition, Wall time) {
-    add(condition, Sql<Wall>::text(time));
+  const auto add_time = [&](std::string_view condition, Timestamp time) {
+    add(condition, SqlTraits<Timestamp>::to_sql(time));
     where += "::bigint * interval '1 millisecond' + 'epoch'::timestamptz";
   };
   if (filter.from) add_time("time >=", *filter.from);
@@ -119,80 +119,80 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
   values.push_back(std::to_string(limit));
   std::vector<AuditRecord> found;
   for (const auto& row :
-       connection.run(select_audits(fmt::format("{} ORDER BY id DESC LIMIT ${}", where, values.size())), values))
+       connection.execute(select_audits(fmt::format("{} ORDER BY id DESC LIMIT ${}", where, values.size())), values))
     found.push_back(read_row(state::kAuditTable, row));
   return found;
 }
 
-ReleasePtr query_release(Connection& connection, const ArchivedConfig& config, Version version) {
+ReleasePtr query_release(Connection& connection, const ArchivedConfig& config, ReleaseNumber release_number) {
   const auto found =
       find_releases(connection, "key = $1 AND version = $2 AND id >= $3 AND NOT deleted",
-                    {config.key.to_string(), std::to_string(version), std::to_string(config.first_release)});
+                    {config.address.to_string(), std::to_string(release_number), std::to_string(config.first_release_id)});
   return found.empty() ? nullptr : found.front().release;
 }
 
 ReleasePtr query_gray_content(Connection& connection, const ArchivedConfig& config, Revision revision) {
-  const pqxx::result rows = connection.run(
+  const pqxx::result rows = connection.execute(
       fmt::format(
           "SELECT {}, key, name, encode(content, 'hex') AS content FROM gray_content WHERE key = $1 AND revision = $2 "
           "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $3 ORDER BY id LIMIT 1)",
-          select_list(kArchivedGrayContents)),
-      {config.key.to_string(), std::to_string(revision), std::to_string(config.first_release)});
+          build_select_list(kGrayContentTable)),
+      {config.address.to_string(), std::to_string(revision), std::to_string(config.first_release_id)});
   if (rows.empty()) return nullptr;
-  auto content = release_in_row(kArchivedGrayContents, rows[0]);
+  auto content = read_release(kGrayContentTable, rows[0]);
   content->gray_name = rows[0]["name"].as<std::string>();
   return content;
 }
 
-std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& connection, EncryptedItem& last) {
-  constexpr std::size_t kRowsAtOnce = 100;
+std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& connection, EncryptedItem& cursor) {
+  constexpr std::size_t kRowsPerQuery = 100;
   const std::string content = fmt::format(
       "CASE WHEN substr(content, 1, {}) = decode('{}', 'hex') OR position(decode('{}', 'hex') IN content) > 0 "
       "THEN encode(content, 'hex') ELSE '' END",
-      kSealedMagic.size(), to_hex(kSealedMagic), to_hex(kSealedValueBegin));
-  const std::string number = std::to_string(last.number);
+      kEncryptedMagic.size(), to_hex(kEncryptedMagic), to_hex(kEncryptedValuePrefix));
+  const std::string number = std::to_string(cursor.number);
   const pqxx::result rows =
-      last.kind == EncryptedItem::Kind::release
-          ? connection.run(
-                fmt::format("SELECT key, id, {} FROM release WHERE id > $1 ORDER BY id LIMIT {}", content, kRowsAtOnce),
+      cursor.kind == EncryptedItem::Kind::release
+          ? connection.execute(
+                fmt::format("SELECT key, id, {} FROM release WHERE id > $1 ORDER BY id LIMIT {}", content, kRowsPerQuery),
                 {number})
-          : connection.run(fmt::format("SELECT key, revision, {} FROM gray_content WHERE (key, revision) > "
+          : connection.execute(fmt::format("SELECT key, revision, {} FROM gray_content WHERE (key, revision) > "
                                        "($1::text, $2::bigint) ORDER BY key, revision LIMIT {}",
-                                       content, kRowsAtOnce),
-                           {last.key, number});
+                                       content, kRowsPerQuery),
+                           {cursor.key, number});
   if (rows.empty()) return std::nullopt;
   std::vector<EncryptedItem> found;
   for (const auto& row : rows) {
-    last.key = last.place = row[0].as<std::string>();
-    last.number = row[1].as<std::uint64_t>();
-    if (const std::string_view hex = row[2].c_str(); !hex.empty()) found.emplace_back(last).bytes = from_hex(hex);
+    cursor.key = cursor.encryption_context = row[0].as<std::string>();
+    cursor.number = row[1].as<std::uint64_t>();
+    if (const std::string_view hex = row[2].c_str(); !hex.empty()) found.emplace_back(cursor).bytes = from_hex(hex);
   }
   return found;
 }
 
 void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
   const bool is_release = item.kind == EncryptedItem::Kind::release;
-  connection.run(
+  connection.execute(
       fmt::format("UPDATE {} SET content = decode($3, 'hex'), md5 = $4, sha256 = $5 WHERE key = $1 AND {} = $2",
                   is_release ? "release" : "gray_content", is_release ? "id" : "revision"),
       {item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes), sha256_hex(item.bytes)});
 }
 
-std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfig& config, Version first,
-                                                 Version last, std::size_t limit) {
+std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfig& config, ReleaseNumber first,
+                                                 ReleaseNumber last, std::size_t limit) {
   const std::string select = fmt::format(
       "SELECT {}, name, status FROM gray_content WHERE key = $1 AND base_version BETWEEN $2 AND $3 "
       "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $5 ORDER BY id LIMIT 1) "
       "ORDER BY revision DESC LIMIT $4",
-      select_list(kArchivedGrayContents));
+      build_select_list(kGrayContentTable));
   std::vector<GrayContentInfo> found;
-  for (const auto& row : connection.run(select, {config.key.to_string(), std::to_string(first), std::to_string(last),
-                                                 std::to_string(limit), std::to_string(config.first_release)})) {
-    const ReleaseInfo info = read_row(kArchivedGrayContents, row);
-    found.push_back({.key = config.key.to_string(),
+  for (const auto& row : connection.execute(select, {config.address.to_string(), std::to_string(first), std::to_string(last),
+                                                 std::to_string(limit), std::to_string(config.first_release_id)})) {
+    const ReleaseInfo info = read_row(kGrayContentTable, row);
+    found.push_back({.address = config.address.to_string(),
                      .name = row["name"].as<std::string>(),
                      .revision = info.revision,
-                     .base_version = info.version,
+                     .base_release = info.number,
                      .time = info.time,
                      .author = info.author,
                      .comment = info.comment,
@@ -201,14 +201,14 @@ std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const A
   return found;
 }
 
-std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint64_t after, std::uint64_t until) {
-  return find_releases(connection, "id > $1 AND id <= $2 ORDER BY id", {std::to_string(after), std::to_string(until)});
+std::vector<state::FeedRelease> query_release_range(Connection& connection, std::uint64_t after_id, std::uint64_t last_id) {
+  return find_releases(connection, "id > $1 AND id <= $2 ORDER BY id", {std::to_string(after_id), std::to_string(last_id)});
 }
 
-std::vector<AuditRecord> query_audits(Connection& connection, std::uint64_t after, std::uint64_t until) {
+std::vector<AuditRecord> query_audit_range(Connection& connection, std::uint64_t after_id, std::uint64_t last_id) {
   std::vector<AuditRecord> found;
-  for (const auto& row : connection.run(select_audits("id > $1 AND id <= $2 ORDER BY id, time"),
-                                        {std::to_string(after), std::to_string(until)}))
+  for (const auto& row : connection.execute(select_audits("id > $1 AND id <= $2 ORDER BY id, time"),
+                                        {std::to_string(after_id), std::to_string(last_id)}))
     found.push_back(read_row(state::kAuditTable, row));
   return found;
 }

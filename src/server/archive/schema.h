@@ -22,33 +22,33 @@ Result<bool> needs_migration(Connection& connection);
 Result<std::uint64_t> schema_version(Connection& connection);
 
 // The version that migrate() creates.
-std::uint64_t newest_schema_version();
+std::uint64_t latest_schema_version();
 // unavailable for a newer one.
-Result<> require_known_schema(std::uint64_t version);
+Result<> check_schema_supported(std::uint64_t version);
 
 // The steps of migrate(), for the open transaction. Tables are those of the first schema of its search_path.
 // Waits until no other transaction creates or replaces the archive, and keeps them waiting.
 void lock_schema(Connection& connection);
 // Creates the schema config_center unless it exists.
 void create_schema(Connection& connection);
-// Changes the tables from one version to a later one. With `from` 0 it creates them.
-void migrate_tables(Connection& connection, std::uint64_t from, std::uint64_t to);
+// Changes the tables from one version to a later one. With `from_version` 0 it creates them.
+void migrate_tables(Connection& connection, std::uint64_t from_version, std::uint64_t to_version);
 
-// The partition of the table `audit` for one month in UTC: "audit_2026_11".
+// The partition of the table `audit_id` for one month in UTC: "audit_2026_11".
 std::string partition_name(std::chrono::year_month month);
 void create_partition(Connection& connection, std::chrono::year_month month);
 
 // Whether the schema config_center has a table with this name.
 bool has_table(Connection& connection, const std::string& name);
 
-struct Position {
+struct ArchivePosition {
   std::string cluster_id;
-  state::FeedPosition at;       // the archive is complete up to here
-  state::FeedPosition written;  // the newest position ever: greater than `at` during a rebuild
+  state::FeedPosition complete;       // the archive is complete up to here
+  state::FeedPosition high_water_mark;  // the newest position ever: greater than `complete` during a rebuild
   Revision revision = 0;        // complete up to this revision
-  bool rebuilding() const { return at.release < written.release || at.audit < written.audit; }
+  bool is_rebuilding() const { return complete.release_id < high_water_mark.release_id || complete.audit_id < high_water_mark.audit_id; }
 };
 // Nothing until a node has created the archive.
-std::optional<Position> read_position(Connection& connection);
+std::optional<ArchivePosition> read_position(Connection& connection);
 
 }  // namespace cc::archive

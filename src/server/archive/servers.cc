@@ -11,99 +11,99 @@
 namespace cc::archive {
 namespace {
 
-constexpr std::chrono::seconds kLookEvery{2};
+constexpr std::chrono::seconds kCheckInterval{2};
 constexpr std::chrono::seconds kServerTimeout{2};
 
 // Also true during a rebuild.
-bool has(const ServerState& state, const state::FeedPosition& needed) {
-  return state.answers && state.position && state.position->written.release >= needed.release &&
-         state.position->written.audit >= needed.audit;
+bool has_reached(const ServerState& state, const state::FeedPosition& min_position) {
+  return state.reachable && state.position && state.position->high_water_mark.release_id >= min_position.release_id &&
+         state.position->high_water_mark.audit_id >= min_position.audit_id;
 }
 
 }  // namespace
 
-Servers::Servers(Pool& pool, const Clock& clock, std::function<void()> looked)
-    : pool_(pool), clock_(clock), looked_(std::move(looked)), states_(pool.servers().size()) {
+ServerMonitor::ServerMonitor(ConnectionPool& pool, const Clock& clock, std::function<void()> on_checked)
+    : pool_(pool), clock_(clock), on_checked_(std::move(on_checked)), states_(pool.servers().size()) {
   thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
 }
 
-Servers::~Servers() = default;
+ServerMonitor::~ServerMonitor() = default;
 
-std::vector<ServerState> Servers::all() const {
+std::vector<ServerState> ServerMonitor::states() const {
   const std::lock_guard lock(mutex_);
   return states_;
 }
 
-std::optional<Position> Servers::last_position() const {
+std::optional<ArchivePosition> ServerMonitor::last_position() const {
   const std::lock_guard lock(mutex_);
   return last_position_;
 }
 
-void Servers::note(const Position& position) {
+void ServerMonitor::record_position(const ArchivePosition& position) {
   const std::lock_guard lock(mutex_);
   last_position_ = position;
 }
 
-ServerState Servers::look(std::size_t server, const std::stop_token& stop) {
-  const Limit limit{.until = clock_.now() + kServerTimeout, .cancelled = stop};
-  auto found = pool_.with(server, limit, [](Connection& connection) -> Result<ServerState> {
+ServerState ServerMonitor::check_server(std::size_t server, const std::stop_token& stop) {
+  const CancellableDeadline deadline{.expires_at = clock_.now() + kServerTimeout, .stop_token = stop};
+  auto found = pool_.with_connection(server, deadline, [](Connection& connection) -> Result<ServerState> {
     connection.begin();  // behind a pooler, only one transaction is sure to reach one server
-    const bool replica = connection.run("SELECT pg_is_in_recovery()")[0][0].as<bool>();
+    const bool replica = connection.execute("SELECT pg_is_in_recovery()")[0][0].as<bool>();
     auto position = read_position(connection);
     connection.commit();
-    return ServerState{.answers = true, .primary = !replica, .position = std::move(position), .error = {}};
+    return ServerState{.reachable = true, .is_primary = !replica, .position = std::move(position), .error = {}};
   });
-  const bool none_free = !found && found.error().code == Code::exhausted;
+  const bool pool_exhausted = !found && found.error().code == Code::exhausted;
   ServerState state = found ? *std::move(found) : ServerState{.error = found.error().message};
   // A full pool is not an error of the server.
   const std::lock_guard lock(mutex_);
-  if (none_free) return states_[server];
+  if (pool_exhausted) return states_[server];
   states_[server] = state;
-  if (state.primary) last_position_ = state.position.value_or(Position());
+  if (state.is_primary) last_position_ = state.position.value_or(ArchivePosition());
   return state;
 }
 
-Result<std::size_t> Servers::find_primary(const std::stop_token& stop) {
-  const std::vector<ServerState> before = all();
+Result<std::size_t> ServerMonitor::find_primary(const std::stop_token& stop) {
+  const std::vector<ServerState> before = states();
   std::vector<std::size_t> order(before.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::partition(order, [&](std::size_t i) { return before[i].answers && before[i].primary; });
+  std::ranges::partition(order, [&](std::size_t i) { return before[i].reachable && before[i].is_primary; });
   std::vector<Error> errors;
   for (const std::size_t server : order) {
     if (stop.stop_requested()) break;
-    const ServerState state = look(server, stop);
-    if (state.primary) return server;
-    errors.push_back(state.answers ? Error(errors::DatabaseIsReplica{.server = pool_.servers()[server].to_string()})
+    const ServerState state = check_server(server, stop);
+    if (state.is_primary) return server;
+    errors.push_back(state.reachable ? Error(errors::DatabaseIsReplica{.server = pool_.servers()[server].to_string()})
                                    : Error{Code::internal, state.error});
   }
-  return fail(no_primary(errors));
+  return fail(no_primary_error(errors));
 }
 
-std::vector<std::size_t> Servers::readers(const state::FeedPosition& needed) {
+std::vector<std::size_t> ServerMonitor::select_read_servers(const state::FeedPosition& min_position) {
   const std::lock_guard lock(mutex_);
   std::vector<std::size_t> replicas, primaries;
-  ++turn_;
+  ++round_robin_;
   for (std::size_t i = 0; i < states_.size(); ++i) {
-    const std::size_t server = (i + turn_) % states_.size();
-    if (has(states_[server], needed)) (states_[server].primary ? primaries : replicas).push_back(server);
+    const std::size_t server = (i + round_robin_) % states_.size();
+    if (has_reached(states_[server], min_position)) (states_[server].is_primary ? primaries : replicas).push_back(server);
   }
   replicas.insert(replicas.end(), primaries.begin(), primaries.end());
   return replicas;
 }
 
-void Servers::failed(std::size_t server, const Error& why) {
+void ServerMonitor::mark_failed(std::size_t server, const Error& error) {
   const std::lock_guard lock(mutex_);
-  states_[server].answers = false;
-  states_[server].error = why.message;
+  states_[server].reachable = false;
+  states_[server].error = error.message;
 }
 
-void Servers::run(const std::stop_token& stop) {
+void ServerMonitor::run(const std::stop_token& stop) {
   ::pthread_setname_np(::pthread_self(), "cc-archive");
   while (!stop.stop_requested()) {
     for (std::size_t server = 0; server < pool_.servers().size() && !stop.stop_requested(); ++server)
-      look(server, stop);
-    looked_();
-    interruptible_sleep(kLookEvery, stop);
+      check_server(server, stop);
+    on_checked_();
+    interruptible_sleep(kCheckInterval, stop);
   }
 }
 

@@ -7,50 +7,50 @@
 
 namespace cc::archive {
 
-Watchdog::Watchdog(const Clock& clock) : clock_(clock), thread_([this](const std::stop_token& stop) { run(stop); }) {}
+SocketWatchdog::SocketWatchdog(const Clock& clock) : clock_(clock), thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
-Watchdog::~Watchdog() = default;
+SocketWatchdog::~SocketWatchdog() = default;
 
-std::uint64_t Watchdog::add(Watched watched) {
-  std::uint64_t number = 0;
+std::uint64_t SocketWatchdog::add(Entry entry) {
+  std::uint64_t id = 0;
   {
     const std::lock_guard lock(mutex_);
-    number = ++last_;
-    watched_.emplace(number, watched);
+    id = ++last_id_;
+    entries_.emplace(id, entry);
   }
   changed_.notify_all();
-  return number;
+  return id;
 }
 
-void Watchdog::remove(std::uint64_t number) {
+void SocketWatchdog::remove(std::uint64_t id) {
   const std::lock_guard lock(mutex_);
-  watched_.erase(number);
+  entries_.erase(id);
 }
 
-void Watchdog::run(const std::stop_token& stop) {
+void SocketWatchdog::run(const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
   while (!stop.stop_requested()) {
-    const Mono now = clock_.now();
-    Mono next = now + std::chrono::hours(1);
-    for (auto& [number, watched] : watched_) {
-      if (watched.until <= now) {
-        ::shutdown(watched.socket, SHUT_RDWR);
-        watched.until = Mono::max();
+    const SteadyTime now = clock_.now();
+    SteadyTime next = now + std::chrono::hours(1);
+    for (auto& [id, entry] : entries_) {
+      if (entry.deadline <= now) {
+        ::shutdown(entry.socket, SHUT_RDWR);
+        entry.deadline = SteadyTime::max();
       }
-      next = std::min(next, watched.until);
+      next = std::min(next, entry.deadline);
     }
-    const std::uint64_t seen = last_;
-    changed_.wait_for(lock, stop, next - now, [&] { return last_ != seen; });
+    const std::uint64_t seen = last_id_;
+    changed_.wait_for(lock, stop, next - now, [&] { return last_id_ != seen; });
   }
 }
 
-Watchdog::Watch::Watch(Watchdog& owner, int socket, Mono until, std::stop_token cancelled)
+SocketWatchdog::Guard::Guard(SocketWatchdog& owner, int socket, SteadyTime deadline, std::stop_token stop_token)
     : owner_(owner),
-      number_(owner.add({.socket = socket, .until = until})),
-      cancelled_(std::move(cancelled), [socket] { ::shutdown(socket, SHUT_RDWR); }) {}
+      id_(owner.add({.socket = socket, .deadline = deadline})),
+      on_stop_(std::move(stop_token), [socket] { ::shutdown(socket, SHUT_RDWR); }) {}
 
-Watchdog::Watch::~Watch() {
-  owner_.remove(number_);
+SocketWatchdog::Guard::~Guard() {
+  owner_.remove(id_);
 }
 
 }  // namespace cc::archive

@@ -15,42 +15,42 @@
 namespace cc::archive {
 
 // Thread-safe.
-class Watchdog {
+class SocketWatchdog {
  public:
-  explicit Watchdog(const Clock& clock);
-  ~Watchdog();
+  explicit SocketWatchdog(const Clock& clock);
+  ~SocketWatchdog();
 
   // Watches a socket until it is destroyed, which must happen before the socket is closed.
-  class Watch;
+  class Guard;
 
  private:
-  struct Watched {
+  struct Entry {
     int socket;
-    Mono until;
+    SteadyTime deadline;
   };
-  std::uint64_t add(Watched watched);
-  void remove(std::uint64_t number);
+  std::uint64_t add(Entry entry);
+  void remove(std::uint64_t id);
   void run(const std::stop_token& stop);
 
   const Clock& clock_;
   std::mutex mutex_;
   std::condition_variable_any changed_;
-  std::map<std::uint64_t, Watched> watched_;  // guarded by mutex_
-  std::uint64_t last_ = 0;                    // guarded by mutex_
+  std::map<std::uint64_t, Entry> entries_;  // guarded by mutex_
+  std::uint64_t last_id_ = 0;                    // guarded by mutex_
   std::jthread thread_;
 };
 
-class Watchdog::Watch {
+class SocketWatchdog::Guard {
  public:
-  Watch(Watchdog& owner, int socket, Mono until, std::stop_token cancelled);
-  Watch(const Watch&) = delete;
-  Watch& operator=(const Watch&) = delete;
-  ~Watch();
+  Guard(SocketWatchdog& owner, int socket, SteadyTime deadline, std::stop_token stop_token);
+  Guard(const Guard&) = delete;
+  Guard& operator=(const Guard&) = delete;
+  ~Guard();
 
  private:
-  Watchdog& owner_;
-  std::uint64_t number_;
-  std::stop_callback<std::function<void()>> cancelled_;
+  SocketWatchdog& owner_;
+  std::uint64_t id_;
+  std::stop_callback<std::function<void()>> on_stop_;
 };
 
 }  // namespace cc::archive

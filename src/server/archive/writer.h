@@ -11,15 +11,15 @@
 
 namespace cc::archive {
 
-class Writer {
+class BatchWriter {
  public:
   // Writes one batch in one transaction, which also moves the position from `from` to the end of the batch. Returns
   // the new position. Returns nothing, and changes nothing, if the position is not `from` because another node has
   // written. Throws.
-  std::optional<Position> write(Connection& connection, const Position& from, const state::FeedBatch& batch);
+  std::optional<ArchivePosition> write(Connection& connection, const ArchivePosition& from, const state::FeedBatch& batch);
 
  private:
-  void make_partitions(Connection& connection, const std::vector<AuditRecord>& audits);
+  void ensure_partitions(Connection& connection, const std::vector<AuditRecord>& audits);
 
   std::set<std::string> partitions_;  // known to exist
 };

@@ -25,9 +25,9 @@ namespace {
 constexpr const char* kManifestEntry = "manifest.json";
 constexpr const char* kStateEntry = "state.db";
 constexpr const char* kDumpEntry = "archive.dump";
-constexpr std::int64_t kLargestManifest = 64u << 10;
-constexpr std::size_t kBlock = 64u << 10;
-constexpr const char* kCompression = "1";  // for Zstandard: a higher level takes twice as long for 10 % less
+constexpr std::int64_t kMaxManifestBytes = 64u << 10;
+constexpr std::size_t kBlockBytes = 64u << 10;
+constexpr const char* kCompressionLevel = "1";  // for Zstandard: a higher level takes twice as long for 10 % less
 
 using Entry = std::unique_ptr<archive_entry, decltype(&archive_entry_free)>;
 
@@ -35,14 +35,14 @@ struct FileChecksum {
   std::uint64_t bytes = 0;
   std::string sha256;
 };
-Result<FileChecksum> checksum_of(const Path& file, const std::stop_token& stop) {
+Result<FileChecksum> compute_file_checksum(const Path& file, const std::stop_token& stop) {
   FileChecksum out;
   Sha256 hash;
   TRYV(read_chunks(
       file,
-      [&](std::string_view piece) {
-        hash.add(piece);
-        out.bytes += piece.size();
+      [&](std::string_view chunk) {
+        hash.update(chunk);
+        out.bytes += chunk.size();
         throttle_background_work();
       },
       stop));
@@ -53,351 +53,351 @@ Result<FileChecksum> checksum_of(const Path& file, const std::stop_token& stop) 
 // --- writing ---
 
 // Writes the tar archive inside the backup file.
-class Packing {
+class TarWriter {
  public:
-  Packing(Writer& to, Wall time) : to_(to), time_(time) {}
+  TarWriter(EncryptedFileWriter& destination, Timestamp time) : writer_(destination), time_(time) {}
 
-  Result<> begin() {
+  Result<> open() {
     archive* const a = tar_.get();
     archive_write_set_format_pax_restricted(a);
     const bool opened = archive_write_add_filter_zstd(a) == ARCHIVE_OK &&
-                        archive_write_set_filter_option(a, "zstd", "compression-level", kCompression) == ARCHIVE_OK &&
+                        archive_write_set_filter_option(a, "zstd", "compression-level", kCompressionLevel) == ARCHIVE_OK &&
                         archive_write_set_bytes_in_last_block(a, 1) == ARCHIVE_OK &&
-                        archive_write_open(a, this, nullptr, &Packing::take, nullptr) == ARCHIVE_OK;
-    return opened ? Result<>{} : failed();
+                        archive_write_open(a, this, nullptr, &TarWriter::write_callback, nullptr) == ARCHIVE_OK;
+    return opened ? Result<>{} : last_error();
   }
-  Result<> entry(const char* name, std::uint64_t size) {
-    const Entry made(archive_entry_new(), &archive_entry_free);
-    archive_entry_set_pathname(made.get(), name);
-    archive_entry_set_size(made.get(), static_cast<la_int64_t>(size));
-    archive_entry_set_filetype(made.get(), AE_IFREG);
-    archive_entry_set_perm(made.get(), 0600);
-    archive_entry_set_mtime(made.get(), std::chrono::floor<std::chrono::seconds>(time_).time_since_epoch().count(), 0);
-    return archive_write_header(tar_.get(), made.get()) == ARCHIVE_OK ? Result<>{} : failed();
+  Result<> add_entry(const char* name, std::uint64_t size) {
+    const Entry entry(archive_entry_new(), &archive_entry_free);
+    archive_entry_set_pathname(entry.get(), name);
+    archive_entry_set_size(entry.get(), static_cast<la_int64_t>(size));
+    archive_entry_set_filetype(entry.get(), AE_IFREG);
+    archive_entry_set_perm(entry.get(), 0600);
+    archive_entry_set_mtime(entry.get(), std::chrono::floor<std::chrono::seconds>(time_).time_since_epoch().count(), 0);
+    return archive_write_header(tar_.get(), entry.get()) == ARCHIVE_OK ? Result<>{} : last_error();
   }
-  Result<> content(std::string_view bytes) {
+  Result<> write(std::string_view bytes) {
     const auto written = archive_write_data(tar_.get(), bytes.data(), bytes.size());
-    return written == static_cast<la_ssize_t>(bytes.size()) ? Result<>{} : failed();
+    return written == static_cast<la_ssize_t>(bytes.size()) ? Result<>{} : last_error();
   }
-  Result<> finish() { return archive_write_close(tar_.get()) == ARCHIVE_OK ? Result<>{} : failed(); }
+  Result<> finish() { return archive_write_close(tar_.get()) == ARCHIVE_OK ? Result<>{} : last_error(); }
 
  private:
-  static la_ssize_t take(archive*, void* self, const void* bytes, std::size_t size) {
-    auto& packing = *static_cast<Packing*>(self);
-    packing.how_ = packing.to_.write({static_cast<const char*>(bytes), size});
-    return packing.how_ ? static_cast<la_ssize_t>(size) : -1;
+  static la_ssize_t write_callback(archive*, void* self, const void* bytes, std::size_t size) {
+    auto& tar = *static_cast<TarWriter*>(self);
+    tar.status_ = tar.writer_.write({static_cast<const char*>(bytes), size});
+    return tar.status_ ? static_cast<la_ssize_t>(size) : -1;
   }
-  Result<> failed() {
-    if (!how_) return how_;
+  Result<> last_error() {
+    if (!status_) return status_;
     const char* text = archive_error_string(tar_.get());
     return fail(Code::internal, fmt::format("packing a backup: {}", text != nullptr ? text : "unknown reason"));
   }
 
-  Writer& to_;
-  Wall time_;
-  Result<> how_;
+  EncryptedFileWriter& writer_;
+  Timestamp time_;
+  Result<> status_;
   std::unique_ptr<archive, decltype(&archive_write_free)> tar_{archive_write_new(), &archive_write_free};
 };
 
 // The size of all entries except the manifest.
-std::uint64_t size_of(const Manifest& manifest) {
-  return manifest.state_bytes + (manifest.history ? manifest.history->dump_bytes : 0);
+std::uint64_t payload_bytes(const Manifest& manifest) {
+  return manifest.state_bytes + (manifest.archive ? manifest.archive->dump_bytes : 0);
 }
 
 // Packs the files of `scratch` that the manifest names.
-Result<> pack(const Manifest& manifest, const ScratchFolder& scratch, const Path& file, std::string_view key,
-              const Progress& progress, const std::stop_token& stop) {
-  TRY(Writer writer, Writer::create(file, key));
-  Packing packing(writer, manifest.time);
-  TRYV(packing.begin());
+Result<> pack(const Manifest& manifest, const ScratchDirectory& scratch, const Path& file, std::string_view encryption_key,
+              const ProgressCallback& progress, const std::stop_token& stop) {
+  TRY(EncryptedFileWriter writer, EncryptedFileWriter::create(file, encryption_key));
+  TarWriter tar(writer, manifest.time);
+  TRYV(tar.open());
   const std::string text = manifest.encode();
-  TRYV(packing.entry(kManifestEntry, text.size()));
-  TRYV(packing.content(text));
+  TRYV(tar.add_entry(kManifestEntry, text.size()));
+  TRYV(tar.write(text));
   std::uint64_t done = 0;
   const auto add = [&](const char* name, const Path& from, std::uint64_t bytes) -> Result<> {
-    TRYV(packing.entry(name, bytes));
+    TRYV(tar.add_entry(name, bytes));
     Result<> packed;
     TRYV(read_chunks(
         from,
-        [&](std::string_view piece) {
-          if (packed) packed = packing.content(piece);
-          done += piece.size();
-          if (progress) progress(done, size_of(manifest));
+        [&](std::string_view chunk) {
+          if (packed) packed = tar.write(chunk);
+          done += chunk.size();
+          if (progress) progress(done, payload_bytes(manifest));
           throttle_background_work();
         },
         stop));
     return packed;
   };
-  TRYV(add(kStateEntry, scratch.state(), manifest.state_bytes));
-  if (manifest.history && manifest.history->included())
-    TRYV(add(kDumpEntry, scratch.dump(), manifest.history->dump_bytes));
-  TRYV(packing.finish());
+  TRYV(add(kStateEntry, scratch.state_file(), manifest.state_bytes));
+  if (manifest.archive && manifest.archive->has_dump())
+    TRYV(add(kDumpEntry, scratch.dump_file(), manifest.archive->dump_bytes));
+  TRYV(tar.finish());
   return writer.finish();
 }
 
-std::string name_of(const Manifest& manifest) {
-  return manifest.name() + std::string(kEnding);
+std::string backup_file_name(const Manifest& manifest) {
+  return manifest.name() + std::string(kFileExtension);
 }
 
-std::unexpected<Error> there_already(const std::string& where) {
-  return fail(errors::BackupFileExists{.file = where});
+std::unexpected<Error> file_exists_error(const std::string& location) {
+  return fail(errors::BackupFileExists{.file = location});
 }
 
 // Copies the current state, and creates the dump of the archive beside it.
-Result<Manifest> collect(const Source& source, const ScratchFolder& scratch, Wall now) {
+Result<Manifest> collect_files(const CreateOptions& options, const ScratchDirectory& scratch, Timestamp now) {
   {
-    TRY(const auto held, state::hold_snapshot(source.state, source.stop));
-    TRYV(held->write(scratch.state()));
+    TRY(const auto snapshot, state::open_snapshot(options.state_file, options.stop));
+    TRYV(snapshot->write(scratch.state_file()));
   }
-  Manifest manifest{.product = CC_VERSION, .time = now, .node_id = source.node_id};
-  TRY(manifest.contents, state::summarize_state(scratch.state()));
-  TRY(const FileChecksum state, checksum_of(scratch.state(), source.stop));
+  Manifest manifest{.product_version = CC_VERSION, .time = now, .node_id = options.node_id};
+  TRY(manifest.summary, state::summarize_state(scratch.state_file()));
+  TRY(const FileChecksum state, compute_file_checksum(scratch.state_file(), options.stop));
   manifest.state_bytes = state.bytes;
   manifest.state_sha256 = state.sha256;
-  if (!source.history) return manifest;
-  TRY(History history, source.history(scratch.state(), scratch.dump()));
+  if (!options.dump_archive) return manifest;
+  TRY(ArchiveSummary history, options.dump_archive(scratch.state_file(), scratch.dump_file()));
   std::error_code absent;
-  if (std::filesystem::exists(scratch.dump(), absent)) {
-    TRY(const FileChecksum dump, checksum_of(scratch.dump(), source.stop));
+  if (std::filesystem::exists(scratch.dump_file(), absent)) {
+    TRY(const FileChecksum dump, compute_file_checksum(scratch.dump_file(), options.stop));
     history.dump_bytes = dump.bytes;
     history.dump_sha256 = dump.sha256;
   }
-  manifest.history = std::move(history);
+  manifest.archive = std::move(history);
   return manifest;
 }
 
 // --- reading ---
 
-class Unpacking {
+class TarReader {
  public:
-  Unpacking(std::string where, Reader from) : where_(std::move(where)), from_(std::move(from)) {}
+  TarReader(std::string location, EncryptedFileReader from) : location_(std::move(location)), reader_(std::move(from)) {}
 
-  Result<> begin() {
+  Result<> open() {
     archive* const a = tar_.get();
     const bool opened = archive_read_support_filter_zstd(a) == ARCHIVE_OK &&
                         archive_read_support_format_tar(a) == ARCHIVE_OK &&
-                        archive_read_open(a, this, nullptr, &Unpacking::give, nullptr) == ARCHIVE_OK;
-    return opened ? Result<>{} : failed();
+                        archive_read_open(a, this, nullptr, &TarReader::read_callback, nullptr) == ARCHIVE_OK;
+    return opened ? Result<>{} : last_error();
   }
   // Moves to the next entry, which must have this name. Returns its size.
-  Result<std::int64_t> next(std::string_view name) {
+  Result<std::int64_t> next_entry(std::string_view name) {
     archive_entry* entry = nullptr;
-    if (archive_read_next_header(tar_.get(), &entry) != ARCHIVE_OK) return fail(failed().error());
+    if (archive_read_next_header(tar_.get(), &entry) != ARCHIVE_OK) return fail(last_error().error());
     const char* found = archive_entry_pathname(entry);
     if (found == nullptr || found != name) {
-      return damaged(where_, errors::DamageEntryMissing{.entry = name});
+      return corruption_error(location_, errors::DamageEntryMissing{.entry = name});
     }
     return archive_entry_size(entry);
   }
   // The next bytes of the entry; empty at its end.
-  Result<std::string_view> content() {
-    const auto got = archive_read_data(tar_.get(), buffer_.data(), buffer_.size());
-    if (got < 0) return fail(failed().error());
-    return std::string_view(buffer_.data(), static_cast<std::size_t>(got));
+  Result<std::string_view> read() {
+    const auto count = archive_read_data(tar_.get(), buffer_.data(), buffer_.size());
+    if (count < 0) return fail(last_error().error());
+    return std::string_view(buffer_.data(), static_cast<std::size_t>(count));
   }
   // Reads to the end of the file, which contains the checksum of everything before.
-  Result<> end() {
+  Result<> finish() {
     archive_entry* entry = nullptr;
     const int found = archive_read_next_header(tar_.get(), &entry);
-    if (found == ARCHIVE_OK) return damaged(where_, errors::DamageExtraEntry{});
-    if (found != ARCHIVE_EOF) return failed();
+    if (found == ARCHIVE_OK) return corruption_error(location_, errors::DamageExtraEntry{});
+    if (found != ARCHIVE_EOF) return last_error();
     while (true) {
-      TRY(const std::string_view rest, from_.next());
+      TRY(const std::string_view rest, reader_.read_chunk());
       if (rest.empty()) return {};
     }
   }
 
  private:
-  static la_ssize_t give(archive* a, void* self, const void** bytes) {
-    auto& unpacking = *static_cast<Unpacking*>(self);
-    auto piece = unpacking.from_.next();
-    if (!piece) {
-      unpacking.how_ = fail(std::move(piece).error());
+  static la_ssize_t read_callback(archive* a, void* self, const void** bytes) {
+    auto& tar = *static_cast<TarReader*>(self);
+    auto chunk = tar.reader_.read_chunk();
+    if (!chunk) {
+      tar.status_ = fail(std::move(chunk).error());
       archive_set_error(a, EIO, "it is unreadable");
       return -1;
     }
-    *bytes = piece->data();
-    return static_cast<la_ssize_t>(piece->size());
+    *bytes = chunk->data();
+    return static_cast<la_ssize_t>(chunk->size());
   }
-  Result<> failed() {
-    if (!how_) return how_;
+  Result<> last_error() {
+    if (!status_) return status_;
     const char* text = archive_error_string(tar_.get());
-    return text != nullptr ? damaged(where_, text) : damaged(where_, errors::DamageUnknown{});
+    return text != nullptr ? corruption_error(location_, text) : corruption_error(location_, errors::DamageUnknown{});
   }
 
-  std::string where_;
-  Reader from_;
-  Result<> how_;
-  std::array<char, kBlock> buffer_{};
+  std::string location_;
+  EncryptedFileReader reader_;
+  Result<> status_;
+  std::array<char, kBlockBytes> buffer_{};
   std::unique_ptr<archive, decltype(&archive_read_free)> tar_{archive_read_new(), &archive_read_free};
 };
 
-Result<std::unique_ptr<Unpacking>> opened(const File& file, std::string_view key) {
-  TRY(Reader reader, Reader::open(file, key));
-  auto unpacking = std::make_unique<Unpacking>(file.where(), std::move(reader));
-  TRYV(unpacking->begin());
-  return unpacking;
+Result<std::unique_ptr<TarReader>> open_tar(const FileRef& file, std::string_view encryption_key) {
+  TRY(EncryptedFileReader reader, EncryptedFileReader::open(file, encryption_key));
+  auto tar = std::make_unique<TarReader>(file.location(), std::move(reader));
+  TRYV(tar->open());
+  return tar;
 }
 
-Result<Manifest> read_manifest(Unpacking& unpacking) {
-  TRY(const std::int64_t size, unpacking.next(kManifestEntry));
-  if (size < 0 || size > kLargestManifest) return fail(errors::BackupManifestDamaged{.how = errors::DamageSize{}});
+Result<Manifest> read_manifest_entry(TarReader& tar) {
+  TRY(const std::int64_t size, tar.next_entry(kManifestEntry));
+  if (size < 0 || size > kMaxManifestBytes) return fail(errors::BackupManifestDamaged{.how = errors::DamageSize{}});
   std::string text;
   while (true) {
-    TRY(const std::string_view piece, unpacking.content());
-    if (piece.empty()) break;
-    text += piece;
+    TRY(const std::string_view chunk, tar.read());
+    if (chunk.empty()) break;
+    text += chunk;
   }
   return Manifest::decode(text);
 }
 
-using Take = std::function<Result<>(std::string_view piece)>;
+using ChunkCallback = std::function<Result<>(std::string_view chunk)>;
 
-Result<> leave_out(std::string_view) {
+Result<> discard_chunk(std::string_view) {
   return {};
 }
 
 // Passes each piece of the state, and of the dump if there is one, to the given functions, and reads the file to its
 // end.
-Result<Manifest> read_all(const File& file, std::string_view key, const Take& take_state, const Take& take_dump,
-                          const Progress& progress) {
-  TRY(const auto unpacking, opened(file, key));
-  TRY(Manifest manifest, read_manifest(*unpacking));
+Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, const ChunkCallback& on_state_chunk, const ChunkCallback& on_dump_chunk,
+                          const ProgressCallback& progress) {
+  TRY(const auto tar, open_tar(file, encryption_key));
+  TRY(Manifest manifest, read_manifest_entry(*tar));
   std::uint64_t done = 0;
-  const auto read_entry = [&](const char* name, const Take& take) -> Result<FileChecksum> {
-    TRYV(unpacking->next(name));
+  const auto read_entry = [&](const char* name, const ChunkCallback& callback) -> Result<FileChecksum> {
+    TRYV(tar->next_entry(name));
     Sha256 hash;
     FileChecksum out;
     while (true) {
-      TRY(const std::string_view piece, unpacking->content());
-      if (piece.empty()) break;
-      hash.add(piece);
-      out.bytes += piece.size();
-      TRYV(take(piece));
-      done += piece.size();
-      if (progress) progress(done, size_of(manifest));
+      TRY(const std::string_view chunk, tar->read());
+      if (chunk.empty()) break;
+      hash.update(chunk);
+      out.bytes += chunk.size();
+      TRYV(callback(chunk));
+      done += chunk.size();
+      if (progress) progress(done, payload_bytes(manifest));
       throttle_background_work();
     }
     out.sha256 = to_hex(hash.finish());
     return out;
   };
-  TRY(const FileChecksum state, read_entry(kStateEntry, take_state));
+  TRY(const FileChecksum state, read_entry(kStateEntry, on_state_chunk));
   if (state.bytes != manifest.state_bytes || state.sha256 != manifest.state_sha256)
-    return damaged(file.where(), errors::DamageState{});
-  if (const auto& history = manifest.history; history && history->included()) {
-    TRY(const FileChecksum dump, read_entry(kDumpEntry, take_dump));
+    return corruption_error(file.location(), errors::DamageState{});
+  if (const auto& history = manifest.archive; history && history->has_dump()) {
+    TRY(const FileChecksum dump, read_entry(kDumpEntry, on_dump_chunk));
     if (dump.bytes != history->dump_bytes || dump.sha256 != history->dump_sha256)
-      return damaged(file.where(), errors::DamageDump{});
+      return corruption_error(file.location(), errors::DamageDump{});
   }
-  TRYV(unpacking->end());
+  TRYV(tar->finish());
   return manifest;
 }
 
 }  // namespace
 
-Result<Created> create(const Source& source, const Path& to, std::string_view key, Wall now, const Progress& progress) {
-  const auto must_be_new = [](const Path& file) -> Result<> {
+Result<CreateResult> create(const CreateOptions& options, const Path& destination, std::string_view encryption_key, Timestamp now, const ProgressCallback& progress) {
+  const auto require_absent = [](const Path& file) -> Result<> {
     std::error_code absent;
     if (!std::filesystem::exists(std::filesystem::symlink_status(file, absent))) return {};
-    return there_already(file.string());
+    return file_exists_error(file.string());
   };
   std::error_code error;
-  const bool is_folder = std::filesystem::is_directory(to, error);
-  if (!is_folder) TRYV(must_be_new(to));
-  TRY(const ScratchFolder scratch, ScratchFolder::make(source.scratch));
-  TRY(const Manifest manifest, collect(source, scratch, now));
-  const Path file = is_folder ? to / name_of(manifest) : to;
-  TRYV(must_be_new(file));
-  const Path beside = file.string() + std::string(kUnfinished);
-  std::filesystem::remove(beside, error);  // left by a killed process
-  TRYV(pack(manifest, scratch, beside, key, progress, source.stop));
-  const std::uint64_t bytes = std::filesystem::file_size(beside, error);
-  if (auto moved = move_file(beside, file); !moved) {
-    std::filesystem::remove(beside, error);
+  const bool is_directory = std::filesystem::is_directory(destination, error);
+  if (!is_directory) TRYV(require_absent(destination));
+  TRY(const ScratchDirectory scratch, ScratchDirectory::create(options.scratch_dir));
+  TRY(const Manifest manifest, collect_files(options, scratch, now));
+  const Path file = is_directory ? destination / backup_file_name(manifest) : destination;
+  TRYV(require_absent(file));
+  const Path temp_file = file.string() + std::string(kTempSuffix);
+  std::filesystem::remove(temp_file, error);  // left by a killed process
+  TRYV(pack(manifest, scratch, temp_file, encryption_key, progress, options.stop));
+  const std::uint64_t bytes = std::filesystem::file_size(temp_file, error);
+  if (auto moved = move_file(temp_file, file); !moved) {
+    std::filesystem::remove(temp_file, error);
     return fail(std::move(moved).error());
   }
-  return Created{.manifest = manifest, .file = file_at(file), .bytes = bytes};
+  return CreateResult{.manifest = manifest, .file = make_local_file(file), .bytes = bytes};
 }
 
-Result<Created> create(const Source& source, const std::shared_ptr<Storage>& to, std::string_view key, Wall now,
-                       const Progress& progress, const Progress& uploading) {
-  TRY(const ScratchFolder scratch, ScratchFolder::make(source.scratch));
-  TRY(const Manifest manifest, collect(source, scratch, now));
-  const File file{to, name_of(manifest)};
-  TRY(const auto there, to->list());
-  if (std::ranges::find(there, file.name, &StoredFile::name) != there.end()) return there_already(file.where());
-  TRYV(pack(manifest, scratch, scratch.packed(), key, progress, source.stop));
+Result<CreateResult> create(const CreateOptions& options, const std::shared_ptr<Storage>& destination, std::string_view encryption_key, Timestamp now,
+                       const ProgressCallback& progress, const ProgressCallback& upload_progress) {
+  TRY(const ScratchDirectory scratch, ScratchDirectory::create(options.scratch_dir));
+  TRY(const Manifest manifest, collect_files(options, scratch, now));
+  const FileRef file{destination, backup_file_name(manifest)};
+  TRY(const auto existing, destination->list());
+  if (std::ranges::find(existing, file.name, &FileInfo::name) != existing.end()) return file_exists_error(file.location());
+  TRYV(pack(manifest, scratch, scratch.backup_file(), encryption_key, progress, options.stop));
   std::error_code error;
-  const std::uint64_t bytes = std::filesystem::file_size(scratch.packed(), error);
-  std::filesystem::remove(scratch.state(), error);  // frees the space before a long upload
-  std::filesystem::remove(scratch.dump(), error);
-  TRYV(to->put(file.name, scratch.packed(), uploading));
-  return Created{.manifest = manifest, .file = file, .bytes = bytes};
+  const std::uint64_t bytes = std::filesystem::file_size(scratch.backup_file(), error);
+  std::filesystem::remove(scratch.state_file(), error);  // frees the space before a long upload
+  std::filesystem::remove(scratch.dump_file(), error);
+  TRYV(destination->put(file.name, scratch.backup_file(), upload_progress));
+  return CreateResult{.manifest = manifest, .file = file, .bytes = bytes};
 }
 
-Result<Manifest> manifest_of(const File& file, std::string_view key) {
-  TRY(const auto unpacking, opened(file, key));
-  return read_manifest(*unpacking);
+Result<Manifest> read_manifest(const FileRef& file, std::string_view encryption_key) {
+  TRY(const auto tar, open_tar(file, encryption_key));
+  return read_manifest_entry(*tar);
 }
 
-Result<> must_have_dump(const Manifest& manifest, const std::string& name) {
-  if (manifest.history && manifest.history->included()) return {};
+Result<> require_dump(const Manifest& manifest, const std::string& name) {
+  if (manifest.archive && manifest.archive->has_dump()) return {};
   return fail(errors::BackupWithoutHistory{.backup = name});
 }
 
-Result<Manifest> extract(const File& file, std::string_view key, const Path& to, const Progress& progress,
+Result<Manifest> extract(const FileRef& file, std::string_view encryption_key, const Path& destination, const ProgressCallback& progress,
                          const Path& dump) {
-  TRY(NewFile state, NewFile::create(to, 0600));
-  const Take take_state = [&](std::string_view piece) { return state.write(piece); };
+  TRY(FileWriter state, FileWriter::create(destination, 0600));
+  const ChunkCallback on_state_chunk = [&](std::string_view chunk) { return state.write(chunk); };
   if (dump.empty()) {
-    TRY(Manifest manifest, read_all(file, key, take_state, leave_out, progress));
+    TRY(Manifest manifest, read_all(file, encryption_key, on_state_chunk, discard_chunk, progress));
     TRYV(state.finish());
     return manifest;
   }
-  TRY(NewFile beside, NewFile::create(dump, 0600));
+  TRY(FileWriter dump_file, FileWriter::create(dump, 0600));
   TRY(Manifest manifest,
-      read_all(file, key, take_state, [&](std::string_view piece) { return beside.write(piece); }, progress));
-  TRYV(must_have_dump(manifest, file.where()));
+      read_all(file, encryption_key, on_state_chunk, [&](std::string_view chunk) { return dump_file.write(chunk); }, progress));
+  TRYV(require_dump(manifest, file.location()));
   TRYV(state.finish());
-  TRYV(beside.finish());
+  TRYV(dump_file.finish());
   return manifest;
 }
 
-Result<Manifest> extract_dump(const File& file, std::string_view key, const Path& dump, const Progress& progress) {
-  TRY(NewFile out, NewFile::create(dump, 0600));
+Result<Manifest> extract_dump(const FileRef& file, std::string_view encryption_key, const Path& dump, const ProgressCallback& progress) {
+  TRY(FileWriter out, FileWriter::create(dump, 0600));
   TRY(Manifest manifest,
-      read_all(file, key, leave_out, [&](std::string_view piece) { return out.write(piece); }, progress));
-  TRYV(must_have_dump(manifest, file.where()));
+      read_all(file, encryption_key, discard_chunk, [&](std::string_view chunk) { return out.write(chunk); }, progress));
+  TRYV(require_dump(manifest, file.location()));
   TRYV(out.finish());
   return manifest;
 }
 
-Result<std::vector<ReleasePtr>> configs_in(const File& file, std::string_view key, const std::string& prefix,
-                                           const Path& scratch, const Progress& progress) {
-  TRY(const ScratchFolder beside, ScratchFolder::make(scratch));
-  TRY(const Manifest manifest, extract(file, key, beside.state(), progress));
-  TRY(auto found, state::configs_in(beside.state(), prefix));
+Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_view encryption_key, const std::string& prefix,
+                                           const Path& scratch_dir, const ProgressCallback& progress) {
+  TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
+  TRY(const Manifest manifest, extract(file, encryption_key, temp.state_file(), progress));
+  TRY(auto found, state::read_file_configs(temp.state_file(), prefix));
   if (found.empty())
-    return fail(errors::BackupHasNoConfig{.prefix = prefix, .revision = manifest.contents.position.revision});
-  TRY(const std::string wrapped, state::keyring_in(beside.state()));
+    return fail(errors::BackupHasNoConfig{.prefix = prefix, .revision = manifest.summary.position.revision});
+  TRY(const std::string wrapped, state::read_file_keyring(temp.state_file()));
   if (wrapped.empty()) return found;
-  TRY(const auto keyring, sealing::Keyring::unwrap(wrapped, std::vector{std::string(key)}));
+  TRY(const auto keyring, sealing::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
   for (ReleasePtr& release : found) {
-    TRY(release, sealing::open_release(&keyring, std::move(release)));
+    TRY(release, sealing::decrypt_release(&keyring, std::move(release)));
   }
   return found;
 }
 
-Result<Manifest> verify(const File& file, std::string_view key, Level level, const Path& scratch,
-                        const Progress& progress, const CheckDump& check_dump, const std::stop_token& stop) {
-  if (level == Level::checksums) return read_all(file, key, leave_out, leave_out, progress);
-  TRY(const ScratchFolder beside, ScratchFolder::make(scratch));
-  TRY(const Manifest said, manifest_of(file, key));
-  const bool reads_dump = check_dump && said.history && said.history->included();
-  TRY(Manifest manifest, extract(file, key, beside.state(), progress, reads_dump ? beside.dump() : Path()));
-  TRY(const state::StateSummary contents, state::verify_state(beside.state(), stop));
-  if (!(contents == manifest.contents)) return damaged(file.where(), errors::DamageCounts{});
-  if (reads_dump) TRYV(check_dump(manifest, beside.dump()));
+Result<Manifest> verify(const FileRef& file, std::string_view encryption_key, VerifyLevel level, const Path& scratch_dir,
+                        const ProgressCallback& progress, const DumpVerifier& dump_verifier, const std::stop_token& stop) {
+  if (level == VerifyLevel::checksums) return read_all(file, encryption_key, discard_chunk, discard_chunk, progress);
+  TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
+  TRY(const Manifest header, read_manifest(file, encryption_key));
+  const bool reads_dump = dump_verifier && header.archive && header.archive->has_dump();
+  TRY(Manifest manifest, extract(file, encryption_key, temp.state_file(), progress, reads_dump ? temp.dump_file() : Path()));
+  TRY(const state::StateSummary contents, state::verify_state(temp.state_file(), stop));
+  if (!(contents == manifest.summary)) return corruption_error(file.location(), errors::DamageCounts{});
+  if (reads_dump) TRYV(dump_verifier(manifest, temp.dump_file()));
   return manifest;
 }
 

@@ -12,142 +12,142 @@ namespace cc::backup {
 namespace {
 
 // Suffixes of the files that record a verification or a trial restore of a backup.
-constexpr std::string_view kVerified = ".verified", kRestored = ".restored";
-constexpr std::size_t kLongestNote = 100;
-constexpr std::size_t kDownloaded = 8u << 20;  // bytes per request of a download
+constexpr std::string_view kVerifiedSuffix = ".verified", kRestoredSuffix = ".restored";
+constexpr std::size_t kMaxMarkerBytes = 100;
+constexpr std::size_t kDownloadChunkBytes = 8u << 20;  // bytes per request of a download
 
-std::string note_of(std::string_view name, std::string_view ending) {
-  return fmt::format("{}{}", name, ending);
+std::string marker_name(std::string_view name, std::string_view suffix) {
+  return fmt::format("{}{}", name, suffix);
 }
 
 // Records the size of the verified file and the time. The size shows whether the file was replaced since.
-std::string note(std::uint64_t bytes, Wall time) {
+std::string format_marker(std::uint64_t bytes, Timestamp time) {
   return fmt::format("{} {}\n", bytes, format_time(time));
 }
 
 // Whether the error concerns only this file. Then the other files are still listed.
-bool is_of_the_file(const Error& error) {
+bool is_file_error(const Error& error) {
   return error.code != Code::unavailable && error.code != Code::timeout;
 }
 
 // The recorded time; nothing if there is no record or it is unreadable.
-Result<std::optional<Wall>> noted_at(Storage& storage, const std::vector<StoredFile>& files, const StoredFile& file,
-                                     std::string_view ending) {
-  const std::string name = note_of(file.name, ending);
-  if (std::ranges::find(files, name, &StoredFile::name) == files.end()) return std::nullopt;
-  const auto text = storage.get(name, 0, kLongestNote);
-  if (!text && is_of_the_file(text.error())) return std::nullopt;
+Result<std::optional<Timestamp>> read_marker_time(Storage& storage, const std::vector<FileInfo>& files, const FileInfo& file,
+                                     std::string_view suffix) {
+  const std::string name = marker_name(file.name, suffix);
+  if (std::ranges::find(files, name, &FileInfo::name) == files.end()) return std::nullopt;
+  const auto text = storage.get(name, 0, kMaxMarkerBytes);
+  if (!text && is_file_error(text.error())) return std::nullopt;
   if (!text) return fail(text.error());
   const std::string_view line = trim(*text);
-  const auto noted = parse_uint(line.substr(0, line.find(' ')), "bytes");
+  const auto marked_bytes = parse_uint(line.substr(0, line.find(' ')), "bytes");
   const auto time = parse_time(line.substr(std::min(line.find(' ') + 1, line.size())));
-  return noted && time && *noted == file.bytes ? std::optional(*time) : std::nullopt;
+  return marked_bytes && time && *marked_bytes == file.bytes ? std::optional(*time) : std::nullopt;
 }
 
-Result<std::uint64_t> size_of(const File& file) {
+Result<std::uint64_t> stored_file_size(const FileRef& file) {
   TRY(const auto files, file.storage->list());
-  const auto found = std::ranges::find(files, file.name, &StoredFile::name);
-  if (found == files.end()) return fail(errors::BackupFileNotFound{.file = file.where()});
+  const auto found = std::ranges::find(files, file.name, &FileInfo::name);
+  if (found == files.end()) return fail(errors::BackupFileNotFound{.file = file.location()});
   return found->bytes;
 }
 
 }  // namespace
 
-Result<std::vector<StoredBackup>> list(const std::shared_ptr<Storage>& storage, std::string_view key, Wall now) {
+Result<std::vector<StoredBackup>> list_backups(const std::shared_ptr<Storage>& storage, std::string_view encryption_key, Timestamp now) {
   TRY(const auto files, storage->list());
-  std::vector<StoredBackup> all;
-  for (const StoredFile& file : files) {
-    if (!file.name.ends_with(kEnding)) continue;
-    StoredBackup one{.file = {storage, file.name}, .bytes = file.bytes};
-    if (auto manifest = manifest_of(one.file, key)) {
-      one.manifest = *std::move(manifest);
-    } else if (is_of_the_file(manifest.error())) {
-      one.foreign = manifest.error().code == Code::invalid_argument;
-      one.error = std::move(manifest).error().message;
+  std::vector<StoredBackup> backups;
+  for (const FileInfo& file : files) {
+    if (!file.name.ends_with(kFileExtension)) continue;
+    StoredBackup entry{.file = {storage, file.name}, .bytes = file.bytes};
+    if (auto manifest = read_manifest(entry.file, encryption_key)) {
+      entry.manifest = *std::move(manifest);
+    } else if (is_file_error(manifest.error())) {
+      entry.is_incompatible = manifest.error().code == Code::invalid_argument;
+      entry.error = std::move(manifest).error().message;
     } else {
       return fail(std::move(manifest).error());
     }
-    TRY(one.verified, noted_at(*storage, files, file, kVerified));
-    TRY(one.restored, noted_at(*storage, files, file, kRestored));
-    all.push_back(std::move(one));
+    TRY(entry.verified_at, read_marker_time(*storage, files, file, kVerifiedSuffix));
+    TRY(entry.restored_at, read_marker_time(*storage, files, file, kRestoredSuffix));
+    backups.push_back(std::move(entry));
   }
-  std::ranges::sort(all, std::greater{}, [now](const StoredBackup& each) {
-    if (!each.manifest) return std::tuple(false, Revision{0}, false, Wall::min(), each.file.name);
-    const Wall time = each.manifest->time;
-    return std::tuple(true, each.manifest->contents.position.revision, time <= now, time, each.file.name);
+  std::ranges::sort(backups, std::greater{}, [now](const StoredBackup& entry) {
+    if (!entry.manifest) return std::tuple(false, Revision{0}, false, Timestamp::min(), entry.file.name);
+    const Timestamp time = entry.manifest->time;
+    return std::tuple(true, entry.manifest->summary.position.revision, time <= now, time, entry.file.name);
   });
-  return all;
+  return backups;
 }
 
-bool is_in_history_of(const state::Timeline& timeline, const Manifest& backup) {
-  const state::Timeline& its = backup.contents.timeline;
+bool is_in_timeline_history(const state::Timeline& timeline, const Manifest& backup) {
+  const state::Timeline& backup_timeline = backup.summary.timeline;
   // A timeline without an id has no changes: its backup stands for the one that was restored.
-  const bool is_unchanged = its.id.empty() && !its.earlier.empty();
-  const std::string& id = is_unchanged ? its.earlier.back().id : its.id;
-  const Wall time = is_unchanged ? its.earlier.back().ended : backup.time;
+  const bool is_unchanged = backup_timeline.id.empty() && !backup_timeline.ancestors.empty();
+  const std::string& id = is_unchanged ? backup_timeline.ancestors.back().id : backup_timeline.id;
+  const Timestamp time = is_unchanged ? backup_timeline.ancestors.back().ended_at : backup.time;
   return id == timeline.id ||
-         std::ranges::any_of(timeline.earlier, [&](const auto& each) { return each.id == id && time <= each.ended; });
+         std::ranges::any_of(timeline.ancestors, [&](const auto& entry) { return entry.id == id && time <= entry.ended_at; });
 }
 
-const StoredBackup* latest_of(const std::vector<StoredBackup>& all) {
-  const auto latest = std::ranges::find_if(all, [&](const StoredBackup& candidate) {
-    return candidate.manifest && std::ranges::all_of(all, [&](const StoredBackup& each) {
-             return !each.manifest || is_in_history_of(candidate.manifest->contents.timeline, *each.manifest);
+const StoredBackup* find_latest(const std::vector<StoredBackup>& backups) {
+  const auto latest = std::ranges::find_if(backups, [&](const StoredBackup& candidate) {
+    return candidate.manifest && std::ranges::all_of(backups, [&](const StoredBackup& entry) {
+             return !entry.manifest || is_in_timeline_history(candidate.manifest->summary.timeline, *entry.manifest);
            });
   });
-  return latest == all.end() ? nullptr : &*latest;
+  return latest == backups.end() ? nullptr : &*latest;
 }
 
-void leave_out_others(std::vector<StoredBackup>& all, const state::Timeline& own) {
-  std::erase_if(all, [&](const StoredBackup& each) {
-    if (!each.manifest) return false;
-    const state::Timeline& its = each.manifest->contents.timeline;
-    if (!its.id.empty()) return its.id != own.id;
+void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timeline& timeline) {
+  std::erase_if(backups, [&](const StoredBackup& entry) {
+    if (!entry.manifest) return false;
+    const state::Timeline& backup_timeline = entry.manifest->summary.timeline;
+    if (!backup_timeline.id.empty()) return backup_timeline.id != timeline.id;
     // It was made between a restore and the start of the nodes.
-    return its.earlier.size() != own.earlier.size() || !is_in_history_of(own, *each.manifest);
+    return backup_timeline.ancestors.size() != timeline.ancestors.size() || !is_in_timeline_history(timeline, *entry.manifest);
   });
 }
 
-Result<> note_verified(const File& file, Wall now) {
-  TRY(const std::uint64_t bytes, size_of(file));
-  return file.storage->put_text(note_of(file.name, kVerified), note(bytes, now));
+Result<> mark_verified(const FileRef& file, Timestamp now) {
+  TRY(const std::uint64_t bytes, stored_file_size(file));
+  return file.storage->put_text(marker_name(file.name, kVerifiedSuffix), format_marker(bytes, now));
 }
 
-Result<> note_restored(const File& file, Wall now) {
-  TRYV(note_verified(file, now));
-  TRY(const std::uint64_t bytes, size_of(file));
-  return file.storage->put_text(note_of(file.name, kRestored), note(bytes, now));
+Result<> mark_restored(const FileRef& file, Timestamp now) {
+  TRYV(mark_verified(file, now));
+  TRY(const std::uint64_t bytes, stored_file_size(file));
+  return file.storage->put_text(marker_name(file.name, kRestoredSuffix), format_marker(bytes, now));
 }
 
-Result<std::uint64_t> download(const File& file, const Path& to, const Progress& progress) {
-  TRY(const std::uint64_t bytes, size_of(file));
-  TRY(NewFile out, NewFile::create(to, 0600));
+Result<std::uint64_t> download(const FileRef& file, const Path& destination, const ProgressCallback& progress) {
+  TRY(const std::uint64_t bytes, stored_file_size(file));
+  TRY(FileWriter out, FileWriter::create(destination, 0600));
   std::uint64_t done = 0;
   while (done < bytes) {
-    TRY(const std::string piece, file.storage->get(file.name, done, kDownloaded));
-    if (piece.empty()) return fail(errors::BackupReplaced{.backup = file.where()});
-    TRYV(out.write(piece));
-    done += piece.size();
+    TRY(const std::string chunk, file.storage->get(file.name, done, kDownloadChunkBytes));
+    if (chunk.empty()) return fail(errors::BackupReplaced{.backup = file.location()});
+    TRYV(out.write(chunk));
+    done += chunk.size();
     if (progress) progress(done, bytes);
   }
   TRYV(out.finish());
   return done;
 }
 
-std::vector<StoredBackup> to_remove(const std::vector<StoredBackup>& all, const Retention& retention, const Age& age) {
+std::vector<StoredBackup> select_expired(const std::vector<StoredBackup>& backups, const RetentionPolicy& retention, const RevisionAgeFn& age) {
   std::vector<StoredBackup> out;
-  std::size_t good = 0;
+  std::size_t verified_count = 0;
   bool have_old = false;
-  for (const StoredBackup& each : all) {
-    if (!each.manifest) {
-      if (good > 0 && !each.foreign) out.push_back(each);
+  for (const StoredBackup& entry : backups) {
+    if (!entry.manifest) {
+      if (verified_count > 0 && !entry.is_incompatible) out.push_back(entry);
       continue;
     }
-    const bool old = age(each.manifest->contents.position.revision) >= retention.max_age;
-    const bool stays = good == 0 || (good < retention.max_backups && !(old && have_old));
-    if (!stays) out.push_back(each);
-    if (!stays || !each.good()) continue;
-    ++good;
+    const bool old = age(entry.manifest->summary.position.revision) >= retention.max_age;
+    const bool keep = verified_count == 0 || (verified_count < retention.max_backups && !(old && have_old));
+    if (!keep) out.push_back(entry);
+    if (!keep || !entry.is_verified()) continue;
+    ++verified_count;
     have_old = have_old || old;
   }
   return out;
@@ -158,20 +158,20 @@ Result<> remove(const StoredBackup& backup) {
   // backup.
   const auto& [storage, name] = backup.file;
   TRYV(storage->remove(name));
-  TRYV(storage->remove(note_of(name, kVerified)));
-  if (backup.restored) TRYV(storage->remove(note_of(name, kRestored)));
+  TRYV(storage->remove(marker_name(name, kVerifiedSuffix)));
+  if (backup.restored_at) TRYV(storage->remove(marker_name(name, kRestoredSuffix)));
   return {};
 }
 
-Result<> tidy(Storage& storage) {
-  TRYV(storage.tidy());
+Result<> remove_orphans(Storage& storage) {
+  TRYV(storage.clean_up());
   TRY(const auto files, storage.list());
-  for (const StoredFile& note : files) {
-    for (const std::string_view ending : {kVerified, kRestored}) {
-      if (!note.name.ends_with(ending)) continue;
-      const std::string_view of = std::string_view(note.name).substr(0, note.name.size() - ending.size());
-      if (!of.ends_with(kEnding) || std::ranges::find(files, of, &StoredFile::name) != files.end()) continue;
-      TRYV(storage.remove(note.name));
+  for (const FileInfo& marker : files) {
+    for (const std::string_view suffix : {kVerifiedSuffix, kRestoredSuffix}) {
+      if (!marker.name.ends_with(suffix)) continue;
+      const std::string_view backup_name = std::string_view(marker.name).substr(0, marker.name.size() - suffix.size());
+      if (!backup_name.ends_with(kFileExtension) || std::ranges::find(files, backup_name, &FileInfo::name) != files.end()) continue;
+      TRYV(storage.remove(marker.name));
     }
   }
   return {};

@@ -11,93 +11,93 @@ namespace {
 
 namespace json = boost::json;
 
-std::string text_of(const json::object& object, std::string_view name) {
+std::string string_member(const json::object& object, std::string_view name) {
   return std::string(object.at(name).as_string());
 }
-std::uint64_t number_of(const json::object& object, std::string_view name) {
+std::uint64_t uint_member(const json::object& object, std::string_view name) {
   return object.at(name).to_number<std::uint64_t>();
 }
 // Throws for an invalid time, as the other functions do.
-Wall time_of(const json::object& object, std::string_view name) {
-  return parse_time(text_of(object, name)).value();
+Timestamp time_member(const json::object& object, std::string_view name) {
+  return parse_time(string_member(object, name)).value();
 }
 
 std::string base64_member(const json::object& object, std::string_view name) {
-  return from_base64(text_of(object, name)).value();
+  return from_base64(string_member(object, name)).value();
 }
 
-std::set<state::LaterAccess::RoleGrant> read_role_grants(const json::array& all) {
-  std::set<state::LaterAccess::RoleGrant> grants;
-  for (const json::value& each : all) {
-    const json::object& grant = each.as_object();
-    grants.insert(state::LaterAccess::RoleGrant{.user = text_of(grant, "user"),
-                                                .role = text_of(grant, "role"),
-                                                .environment = text_of(grant, "environment"),
-                                                .application = text_of(grant, "application"),
-                                                .team = text_of(grant, "team")});
+std::set<state::AccessSnapshot::RoleGrant> read_role_grants(const json::array& items) {
+  std::set<state::AccessSnapshot::RoleGrant> grants;
+  for (const json::value& item : items) {
+    const json::object& grant = item.as_object();
+    grants.insert(state::AccessSnapshot::RoleGrant{.user = string_member(grant, "user"),
+                                                .role = string_member(grant, "role"),
+                                                .environment = string_member(grant, "environment"),
+                                                .application = string_member(grant, "application"),
+                                                .team = string_member(grant, "team")});
   }
   return grants;
 }
 
-json::array role_grants_json(const std::set<state::LaterAccess::RoleGrant>& grants) {
-  json::array all;
+json::array role_grants_to_json(const std::set<state::AccessSnapshot::RoleGrant>& grants) {
+  json::array items;
   for (const auto& grant : grants) {
-    all.push_back(json::object{{"user", grant.user},
+    items.push_back(json::object{{"user", grant.user},
                                {"role", grant.role},
                                {"environment", grant.environment},
                                {"application", grant.application},
                                {"team", grant.team}});
   }
-  return all;
+  return items;
 }
 
-state::LaterAccess read_access(const json::object& object) {
-  state::LaterAccess access;
-  for (const json::value& each : object.at("users").as_array()) {
-    const json::object& user = each.as_object();
-    access.users[text_of(user, "name")] = {.created = user.at("created_ms").to_number<std::int64_t>(),
+state::AccessSnapshot read_access(const json::object& object) {
+  state::AccessSnapshot access;
+  for (const json::value& item : object.at("users").as_array()) {
+    const json::object& user = item.as_object();
+    access.users[string_member(user, "name")] = {.created_ms = user.at("created_ms").to_number<std::int64_t>(),
                                            .disabled = user.at("disabled").as_bool(),
                                            .password_hash = base64_member(user, "sealed"),
-                                           .groups = text_of(user, "groups"),
+                                           .groups = string_member(user, "groups"),
                                            .disabled_by_directory = user.at("disabled_by_directory").as_bool(),
-                                           .external_id = text_of(user, "account")};
+                                           .external_id = string_member(user, "account")};
   }
   access.grants = read_role_grants(object.at("grants").as_array());
   access.team_grants = read_role_grants(object.at("team_grants").as_array());
   const json::object& owners = object.at("owners").as_object();
-  for (const auto& each : owners)
-    access.owners.emplace(std::string(each.key()), text_of(owners, each.key()));
-  for (const json::value& each : object.at("team_members").as_array()) {
-    const json::object& member = each.as_object();
-    access.team_members.insert(state::LaterAccess::Member{.team = text_of(member, "team"),
+  for (const auto& item : owners)
+    access.owners.emplace(std::string(item.key()), string_member(owners, item.key()));
+  for (const json::value& item : object.at("team_members").as_array()) {
+    const json::object& member = item.as_object();
+    access.team_members.insert(state::AccessSnapshot::Member{.team = string_member(member, "team"),
                                                           .is_group = member.at("is_group").as_bool(),
-                                                          .name = text_of(member, "name"),
+                                                          .name = string_member(member, "name"),
                                                           .admin = member.at("admin").as_bool()});
   }
-  for (const json::value& each : object.at("keys").as_array()) {
-    const json::object& key = each.as_object();
-    access.keys[text_of(key, "id")] = {.sealed = base64_member(key, "sealed"),
-                                       .applications = text_of(key, "applications")};
+  for (const json::value& item : object.at("keys").as_array()) {
+    const json::object& key = item.as_object();
+    access.access_keys[string_member(key, "id")] = {.encrypted_text = base64_member(key, "sealed"),
+                                       .applications = string_member(key, "applications")};
   }
-  for (const json::value& each : object.at("subscriptions").as_array())
-    access.subscriptions.insert(std::string(each.as_string()));
-  for (const json::value& each : object.at("anonymous_read").as_array())
-    access.anonymous_read.insert(std::string(each.as_string()));
-  for (const json::value& each : object.at("withdrawn").as_array())
-    access.withdrawn.insert(each.to_number<std::uint64_t>());
-  for (const json::value& each : object.at("sent_back").as_array())
-    access.sent_back.insert(each.to_number<std::uint64_t>());
+  for (const json::value& item : object.at("subscriptions").as_array())
+    access.subscriptions.insert(std::string(item.as_string()));
+  for (const json::value& item : object.at("anonymous_read").as_array())
+    access.anonymous_read.insert(std::string(item.as_string()));
+  for (const json::value& item : object.at("withdrawn").as_array())
+    access.withdrawn_requests.insert(item.to_number<std::uint64_t>());
+  for (const json::value& item : object.at("sent_back").as_array())
+    access.sent_back_requests.insert(item.to_number<std::uint64_t>());
   access.keyring = base64_member(object, "keyring");
   return access;
 }
 
-json::object access_json(const state::LaterAccess& access) {
+json::object access_to_json(const state::AccessSnapshot& access) {
   json::array users;
   json::array members;
   json::array keys;
   for (const auto& [name, user] : access.users) {
     users.push_back(json::object{{"name", name},
-                                 {"created_ms", user.created},
+                                 {"created_ms", user.created_ms},
                                  {"disabled", user.disabled},
                                  {"disabled_by_directory", user.disabled_by_directory},
                                  {"groups", user.groups},
@@ -108,12 +108,12 @@ json::object access_json(const state::LaterAccess& access) {
     members.push_back(json::object{
         {"team", member.team}, {"is_group", member.is_group}, {"name", member.name}, {"admin", member.admin}});
   }
-  for (const auto& [id, key] : access.keys)
-    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.sealed)}, {"applications", key.applications}});
+  for (const auto& [id, key] : access.access_keys)
+    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.encrypted_text)}, {"applications", key.applications}});
   json::object out;
   out["users"] = std::move(users);
-  out["grants"] = role_grants_json(access.grants);
-  out["team_grants"] = role_grants_json(access.team_grants);
+  out["grants"] = role_grants_to_json(access.grants);
+  out["team_grants"] = role_grants_to_json(access.team_grants);
   out["team_members"] = std::move(members);
   json::object owners;
   for (const auto& [owned, team] : access.owners)
@@ -122,90 +122,90 @@ json::object access_json(const state::LaterAccess& access) {
   out["keys"] = std::move(keys);
   out["subscriptions"] = json::array(access.subscriptions.begin(), access.subscriptions.end());
   out["anonymous_read"] = json::array(access.anonymous_read.begin(), access.anonymous_read.end());
-  out["withdrawn"] = json::array(access.withdrawn.begin(), access.withdrawn.end());
-  out["sent_back"] = json::array(access.sent_back.begin(), access.sent_back.end());
+  out["withdrawn"] = json::array(access.withdrawn_requests.begin(), access.withdrawn_requests.end());
+  out["sent_back"] = json::array(access.sent_back_requests.begin(), access.sent_back_requests.end());
   out["keyring"] = to_base64(access.keyring);
   return out;
 }
 
-state::ChangesSince read_since(const json::object& object) {
-  state::ChangesSince since{.cluster_id = text_of(object, "cluster_id"),
-                            .from = number_of(object, "from_revision"),
-                            .found = time_of(object, "found"),
-                            .applied = number_of(object, "applied"),
-                            .revision = number_of(object, "revision"),
-                            .last_release = number_of(object, "last_release"),
-                            .last_audit = number_of(object, "last_audit"),
-                            .last_change_request = number_of(object, "last_change_request"),
-                            .version_floor = number_of(object, "version_floor"),
+state::ChangesSinceBackup read_changes(const json::object& object) {
+  state::ChangesSinceBackup changes{.cluster_id = string_member(object, "cluster_id"),
+                            .backup_revision = uint_member(object, "from_revision"),
+                            .compared_at = time_member(object, "found"),
+                            .applied_index = uint_member(object, "applied"),
+                            .revision = uint_member(object, "revision"),
+                            .last_release_id = uint_member(object, "last_release"),
+                            .last_audit_id = uint_member(object, "last_audit"),
+                            .last_change_request = uint_member(object, "last_change_request"),
+                            .release_number_floor = uint_member(object, "version_floor"),
                             .access = read_access(object.at("access").as_object())};
-  if (const json::value* const given = object.if_contains("forgotten"); given != nullptr && !given->is_null()) {
-    const json::object& forgotten = given->as_object();
-    since.forgotten = {number_of(forgotten, "release"), number_of(forgotten, "revision"), time_of(forgotten, "time")};
+  if (const json::value* const member = object.if_contains("forgotten"); member != nullptr && !member->is_null()) {
+    const json::object& purged = member->as_object();
+    changes.purge_watermark = {uint_member(purged, "release"), uint_member(purged, "revision"), time_member(purged, "time")};
   }
-  for (const json::value& each : object.at("configs").as_array()) {
-    const json::object& config = each.as_object();
-    since.configs.push_back({.key = text_of(config, "key"),
-                             .version = number_of(config, "version"),
+  for (const json::value& item : object.at("configs").as_array()) {
+    const json::object& config = item.as_object();
+    changes.configs.push_back({.address = string_member(config, "key"),
+                             .release_number = uint_member(config, "version"),
                              .deleted = config.at("deleted").as_bool(),
-                             .author = text_of(config, "author"),
-                             .time = time_of(config, "time"),
-                             .only_gray = config.at("only_gray").as_bool()});
+                             .author = string_member(config, "author"),
+                             .time = time_member(config, "time"),
+                             .gray_only = config.at("only_gray").as_bool()});
   }
-  for (const json::value& each : object.at("others").as_array()) {
-    const json::object& other = each.as_object();
-    since.others.push_back({.action = text_of(other, "action"),
-                            .target = text_of(other, "target"),
-                            .actor = text_of(other, "actor"),
-                            .time = time_of(other, "time")});
+  for (const json::value& item : object.at("others").as_array()) {
+    const json::object& other = item.as_object();
+    changes.other_changes.push_back({.action = string_member(other, "action"),
+                            .target = string_member(other, "target"),
+                            .actor = string_member(other, "actor"),
+                            .time = time_member(other, "time")});
   }
-  return since;
+  return changes;
 }
 
-json::value forgotten_json(const state::Forgotten& forgotten) {
-  if (forgotten.revision == 0) return nullptr;
-  return {{"release", forgotten.release}, {"revision", forgotten.revision}, {"time", format_time(forgotten.time)}};
+json::value purge_watermark_to_json(const state::PurgeWatermark& purged) {
+  if (purged.revision == 0) return nullptr;
+  return {{"release", purged.release_id}, {"revision", purged.revision}, {"time", format_time(purged.time)}};
 }
 
 }  // namespace
 
-json::object to_json(const state::ChangesSince& since) {
+json::object to_json(const state::ChangesSinceBackup& changes) {
   json::array configs;
   json::array others;
-  configs.reserve(since.configs.size());
-  others.reserve(since.others.size());
-  for (const auto& config : since.configs) {
-    configs.push_back({{"key", config.key},
-                       {"version", config.version},
+  configs.reserve(changes.configs.size());
+  others.reserve(changes.other_changes.size());
+  for (const auto& config : changes.configs) {
+    configs.push_back({{"key", config.address},
+                       {"version", config.release_number},
                        {"deleted", config.deleted},
                        {"author", config.author},
                        {"time", format_time(config.time)},
-                       {"only_gray", config.only_gray}});
+                       {"only_gray", config.gray_only}});
   }
-  for (const auto& other : since.others) {
+  for (const auto& other : changes.other_changes) {
     others.push_back({{"action", other.action},
                       {"target", other.target},
                       {"actor", other.actor},
                       {"time", format_time(other.time)}});
   }
-  return {{"cluster_id", since.cluster_id},
-          {"from_revision", since.from},
-          {"found", format_time(since.found)},
-          {"applied", since.applied},
-          {"revision", since.revision},
-          {"last_release", since.last_release},
-          {"last_audit", since.last_audit},
-          {"last_change_request", since.last_change_request},
-          {"version_floor", since.version_floor},
+  return {{"cluster_id", changes.cluster_id},
+          {"from_revision", changes.backup_revision},
+          {"found", format_time(changes.compared_at)},
+          {"applied", changes.applied_index},
+          {"revision", changes.revision},
+          {"last_release", changes.last_release_id},
+          {"last_audit", changes.last_audit_id},
+          {"last_change_request", changes.last_change_request},
+          {"version_floor", changes.release_number_floor},
           {"configs", std::move(configs)},
           {"others", std::move(others)},
-          {"access", access_json(since.access)},
-          {"forgotten", forgotten_json(since.forgotten)}};
+          {"access", access_to_json(changes.access)},
+          {"forgotten", purge_watermark_to_json(changes.purge_watermark)}};
 }
 
-Result<state::ChangesSince> parse_changes_since(std::string_view text) {
+Result<state::ChangesSinceBackup> parse_changes_since_backup(std::string_view text) {
   try {
-    return read_since(json::parse(text).as_object());
+    return read_changes(json::parse(text).as_object());
   } catch (const std::exception&) {
     return fail(errors::BackupComparisonInvalid{});
   }

@@ -8,9 +8,9 @@
 
 namespace cc::backup {
 
-// `how`: a phrase, or the text of a library.
-inline std::unexpected<Error> damaged(const std::string& where, const ErrorValue& how) {
-  return fail(errors::BackupDamaged{.backup = where, .how = how});
+// `detail`: a phrase, or the text of a library.
+inline std::unexpected<Error> corruption_error(const std::string& location, const ErrorValue& detail) {
+  return fail(errors::BackupDamaged{.backup = location, .how = detail});
 }
 
 }  // namespace cc::backup

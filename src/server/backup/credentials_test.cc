@@ -8,21 +8,21 @@ namespace {
 
 TEST(Credentials, CanBeAMapping) {
   EXPECT_EQ(
-      credentials_as_text("s3", R"({"access_key_id": "a", "secret_access_key": "b", "session_token": "c"})").value(),
+      normalize_credentials("s3", R"({"access_key_id": "a", "secret_access_key": "b", "session_token": "c"})").value(),
       "a b c");
-  EXPECT_EQ(credentials_as_text("gcs", R"({"access_key_id": "a", "secret_access_key": "b"})").value(), "a b ");
-  EXPECT_EQ(credentials_as_text("azure", R"({"account_name": "a", "account_key": "b"})").value(),
+  EXPECT_EQ(normalize_credentials("gcs", R"({"access_key_id": "a", "secret_access_key": "b"})").value(), "a b ");
+  EXPECT_EQ(normalize_credentials("azure", R"({"account_name": "a", "account_key": "b"})").value(),
             "AccountName=a;AccountKey=b");
-  EXPECT_EQ(credentials_as_text("azure", R"({"connection_string": "AccountName=a"})").value(), "AccountName=a");
+  EXPECT_EQ(normalize_credentials("azure", R"({"connection_string": "AccountName=a"})").value(), "AccountName=a");
 }
 
 TEST(Credentials, AreUnchangedInOtherForms) {
-  EXPECT_EQ(credentials_as_text("s3", "a b").value(), "a b");
-  EXPECT_EQ(credentials_as_text("gcs", R"({"private_key": "a"})").value(), R"({"private_key": "a"})");
+  EXPECT_EQ(normalize_credentials("s3", "a b").value(), "a b");
+  EXPECT_EQ(normalize_credentials("gcs", R"({"private_key": "a"})").value(), R"({"private_key": "a"})");
 }
 
 TEST(Credentials, WithAnUnknownNameAreRefusedWithoutShowingAValue) {
-  const auto text = credentials_as_text("s3", R"({"access_key_id": "a", "secret": "doNotShow"})");
+  const auto text = normalize_credentials("s3", R"({"access_key_id": "a", "secret": "doNotShow"})");
   ASSERT_FALSE(text);
   EXPECT_THAT(text.error().message,
               testing::AllOf(testing::HasSubstr("secret_access_key"), testing::Not(testing::HasSubstr("doNotShow"))));

@@ -16,9 +16,9 @@ namespace cc::backup {
 namespace {
 
 struct Field {
-  Phrase name;
-  unsigned least, max;
-  std::vector<std::string_view> names;  // names of the numbers from `least` on
+  LocalizedMessage name;
+  unsigned min, max;
+  std::vector<std::string_view> names;  // names of the numbers from `min` on
 };
 
 const std::array<Field, 5>& fields() {
@@ -32,7 +32,7 @@ const std::array<Field, 5>& fields() {
   return all;
 }
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kShort = {{{"@hourly", "0 * * * *"},
+constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kAliases = {{{"@hourly", "0 * * * *"},
                                                                                   {"@daily", "0 0 * * *"},
                                                                                   {"@midnight", "0 0 * * *"},
                                                                                   {"@weekly", "0 0 * * 0"},
@@ -40,32 +40,32 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kShort = 
                                                                                   {"@yearly", "0 0 1 1 *"},
                                                                                   {"@annually", "0 0 1 1 *"}}};
 
-std::optional<unsigned> value_of(const Field& field, std::string_view text) {
+std::optional<unsigned> parse_cron_value(const Field& field, std::string_view text) {
   std::string lower(text);
   std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   if (const auto named = std::ranges::find(field.names, lower); named != field.names.end()) {
-    return field.least + static_cast<unsigned>(named - field.names.begin());
+    return field.min + static_cast<unsigned>(named - field.names.begin());
   }
   const auto number = parse_uint(text, "");
-  if (!number || *number < field.least || *number > field.max) return std::nullopt;
+  if (!number || *number < field.min || *number > field.max) return std::nullopt;
   return static_cast<unsigned>(*number);
 }
 
 // "*", "5", "mon", "1-5", each with "/step"; adds the matching values. Returns false for any other text.
-bool add_part(const Field& field, std::string_view text, std::vector<unsigned>& values) {
+bool parse_cron_range(const Field& field, std::string_view text, std::vector<unsigned>& values) {
   unsigned step = 1;
   const std::size_t slash = text.find('/');
   if (slash != std::string_view::npos) {
-    const auto given = parse_uint(text.substr(slash + 1), "");
-    if (!given || *given == 0 || *given > field.max) return false;
-    step = static_cast<unsigned>(*given);
+    const auto parsed = parse_uint(text.substr(slash + 1), "");
+    if (!parsed || *parsed == 0 || *parsed > field.max) return false;
+    step = static_cast<unsigned>(*parsed);
     text = text.substr(0, slash);
   }
-  unsigned first = field.least, last = field.max;
+  unsigned first = field.min, last = field.max;
   if (text != "*") {
     const std::size_t dash = text.find('-');
-    const auto from = value_of(field, text.substr(0, dash));
-    const auto to = dash == std::string_view::npos ? from : value_of(field, text.substr(dash + 1));
+    const auto from = parse_cron_value(field, text.substr(0, dash));
+    const auto to = dash == std::string_view::npos ? from : parse_cron_value(field, text.substr(dash + 1));
     if (!from || !to || *from > *to) return false;
     first = *from;
     last = dash == std::string_view::npos && slash != std::string_view::npos ? field.max : *to;  // "5/10": from 5
@@ -75,23 +75,23 @@ bool add_part(const Field& field, std::string_view text, std::vector<unsigned>& 
   return true;
 }
 
-Result<std::vector<unsigned>> values_of(const Field& field, std::string_view text) {
+Result<std::vector<unsigned>> parse_cron_field(const Field& field, std::string_view text) {
   std::vector<unsigned> values;
   for (const std::string_view part : split(text, ',')) {
-    if (add_part(field, part, values)) continue;
-    return fail(errors::CronFieldInvalid{.text = part, .field = field.name, .least = field.least, .max = field.max});
+    if (parse_cron_range(field, part, values)) continue;
+    return fail(errors::CronFieldInvalid{.text = part, .field = field.name, .least = field.min, .max = field.max});
   }
   return values;
 }
 
-Wall wall_of(absl::Time time) {
-  return Wall(std::chrono::milliseconds(absl::ToUnixMillis(time)));
+Timestamp to_timestamp(absl::Time time) {
+  return Timestamp(std::chrono::milliseconds(absl::ToUnixMillis(time)));
 }
 
 }  // namespace
 
-Result<Cron> Cron::parse(std::string_view text) {
-  Cron cron;
+Result<CronSchedule> CronSchedule::parse(std::string_view text) {
+  CronSchedule cron;
   cron.text_ = std::string(trim(text));
   std::string_view rest = cron.text_;
   for (const std::string_view prefix : {"CRON_TZ=", "TZ="}) {
@@ -103,16 +103,16 @@ Result<Cron> Cron::parse(std::string_view text) {
       return fail(errors::CronZoneUnknown{.zone = cron.zone_});
     }
   }
-  const auto named = std::ranges::find(kShort, rest, &std::pair<std::string_view, std::string_view>::first);
-  if (named != kShort.end()) rest = named->second;
-  std::vector<std::string_view> given;
+  const auto named = std::ranges::find(kAliases, rest, &std::pair<std::string_view, std::string_view>::first);
+  if (named != kAliases.end()) rest = named->second;
+  std::vector<std::string_view> parsed;
   for (const std::string_view part : split(rest, ' '))
-    if (!part.empty()) given.push_back(part);
-  if (given.size() != fields().size()) {
-    return fail(errors::CronFieldCount{.text = text, .count = given.size()});
+    if (!part.empty()) parsed.push_back(part);
+  if (parsed.size() != fields().size()) {
+    return fail(errors::CronFieldCount{.text = text, .count = parsed.size()});
   }
   const auto read = [&](std::size_t field, auto& into) -> Result<> {
-    TRY(const auto values, values_of(fields().at(field), given[field]));
+    TRY(const auto values, parse_cron_field(fields().at(field), parsed[field]));
     for (const unsigned value : values)
       into.set(value % into.size());  // 7 is Sunday, like 0
     return {};
@@ -122,44 +122,44 @@ Result<Cron> Cron::parse(std::string_view text) {
   TRYV(read(2, cron.days_));
   TRYV(read(3, cron.months_));
   TRYV(read(4, cron.weekdays_));
-  cron.every_hour_ = given[1].starts_with('*');
-  cron.any_day_ = given[2].starts_with('*');
-  cron.any_weekday_ = given[4].starts_with('*');
+  cron.every_hour_ = parsed[1].starts_with('*');
+  cron.any_day_ = parsed[2].starts_with('*');
+  cron.any_weekday_ = parsed[4].starts_with('*');
   return cron;
 }
 
-bool Cron::matches(std::chrono::sys_days day) const {
+bool CronSchedule::matches(std::chrono::sys_days day) const {
   const std::chrono::year_month_day date(day);
   if (!months_.test(static_cast<unsigned>(date.month()))) return false;
-  const bool of_month = days_.test(static_cast<unsigned>(date.day()));
-  const bool of_week = weekdays_.test(std::chrono::weekday(day).c_encoding());
-  return any_day_ || any_weekday_ ? of_month && of_week : of_month || of_week;
+  const bool day_matches = days_.test(static_cast<unsigned>(date.day()));
+  const bool weekday_matches = weekdays_.test(std::chrono::weekday(day).c_encoding());
+  return any_day_ || any_weekday_ ? day_matches && weekday_matches : day_matches || weekday_matches;
 }
 
-std::chrono::minutes Cron::longest_interval() const {
+std::chrono::minutes CronSchedule::max_interval() const {
   using std::chrono::minutes;
-  minutes longest{0};
+  minutes max_gap{0};
   std::optional<minutes> first, last;  // of a day
   for (std::size_t minute = 0; minute < std::size_t{24} * 60; ++minute) {
     if (!hours_.test(minute / 60) || !minutes_.test(minute % 60)) continue;
     const minutes time(minute);
-    longest = std::max(longest, time - last.value_or(time));
+    max_gap = std::max(max_gap, time - last.value_or(time));
     first = first.value_or(time);
     last = time;
   }
-  if (!first || !last) return longest;
+  if (!first || !last) return max_gap;
   // Dates and weekdays repeat every 28 years. Twice that contains each interval.
   constexpr int kDays = 2 * 28 * 366;
   std::optional<std::chrono::days> before;
   for (std::chrono::days day{0}; day.count() < kDays; ++day) {
     if (!matches(std::chrono::sys_days(day))) continue;
-    if (before) longest = std::max<minutes>(longest, day - *before + *first - *last);
+    if (before) max_gap = std::max<minutes>(max_gap, day - *before + *first - *last);
     before = day;
   }
-  return before ? longest : minutes(0);
+  return before ? max_gap : minutes(0);
 }
 
-Result<Wall> Cron::next(Wall after) const {
+Result<Timestamp> CronSchedule::next(Timestamp after) const {
   absl::TimeZone zone = absl::LocalTimeZone();
   if (!zone_.empty()) absl::LoadTimeZone(zone_, &zone);
   const absl::Time since = absl::FromUnixMillis(after.time_since_epoch().count());
@@ -185,14 +185,14 @@ Result<Wall> Cron::next(Wall after) const {
       }
       if (earliest && at.kind == absl::TimeZone::TimeInfo::UNIQUE) break;  // all later candidates are later
     }
-    if (earliest) return wall_of(*earliest);
+    if (earliest) return to_timestamp(*earliest);
   }
   return fail(errors::CronNeverDue{.text = text_});
 }
 
-Result<> check_cron(std::string_view text) {
-  TRY(const Cron cron, Cron::parse(text));
-  TRYV(cron.next(Wall()));
+Result<> validate_cron(std::string_view text) {
+  TRY(const CronSchedule cron, CronSchedule::parse(text));
+  TRYV(cron.next(Timestamp()));
   return {};
 }
 

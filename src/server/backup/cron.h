@@ -12,21 +12,21 @@
 
 namespace cc::backup {
 
-class Cron {
+class CronSchedule {
  public:
   // Parses five fields: minute, hour, day of the month, month, day of the week (0 and 7 are Sunday). Each is "*", or
   // numbers, names (jan, mon), ranges and steps, separated by commas. If neither of the two day fields begins with
   // "*", one of them must match; otherwise both. Also parses @hourly, @daily, @midnight, @weekly, @monthly, @yearly
   // and @annually. invalid_argument with the invalid part.
-  static Result<Cron> parse(std::string_view text);
+  static Result<CronSchedule> parse(std::string_view text);
 
   // The first matching time after `after`. Daylight saving time: times in the skipped hour are moved to its end.
   // Times in the repeated hour match only the first time, but with "*" as the hour both times. invalid_argument if
   // there is no such time within the next forty years ("0 0 31 2 *").
-  Result<Wall> next(Wall after) const;
+  Result<Timestamp> next(Timestamp after) const;
 
   // The longest time between two matching times, without the effects of daylight saving time. Zero if there is none.
-  std::chrono::minutes longest_interval() const;
+  std::chrono::minutes max_interval() const;
 
  private:
   bool matches(std::chrono::sys_days day) const;
@@ -42,6 +42,6 @@ class Cron {
 };
 
 // Refuses an invalid schedule, and one without a next time.
-Result<> check_cron(std::string_view text);
+Result<> validate_cron(std::string_view text);
 
 }  // namespace cc::backup

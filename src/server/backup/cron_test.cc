@@ -15,8 +15,8 @@ using testing::HasSubstr;
 // The next times, in UTC, without seconds.
 std::vector<std::string> times(std::string_view cron, std::string_view after, int count = 3) {
   std::vector<std::string> out;
-  const Cron parsed = Cron::parse(cron).value();
-  Wall at = parse_time(after).value();
+  const CronSchedule parsed = CronSchedule::parse(cron).value();
+  Timestamp at = parse_time(after).value();
   while (count-- > 0) {
     at = parsed.next(at).value();
     const std::string text = format_time(at);
@@ -34,7 +34,7 @@ std::string in_berlin(std::string_view cron) {
 }
 
 TEST(Cron, KnowsItsLongestInterval) {
-  const auto minutes = [](std::string_view cron) { return Cron::parse(cron).value().longest_interval().count(); };
+  const auto minutes = [](std::string_view cron) { return CronSchedule::parse(cron).value().max_interval().count(); };
   EXPECT_EQ(minutes("* * * * *"), 1);
   EXPECT_EQ(minutes("TZ=Europe/Berlin 0 3 * * *"), 24 * 60);
   EXPECT_EQ(minutes("0 1,22 * * *"), 21 * 60);
@@ -48,29 +48,29 @@ TEST(Cron, ParsesNumbersNamesRangesStepsListsAndShortcuts) {
   for (const char* fine :
        {"0 3 * * *", "*/15 * * * *", "0 0 1,15 * *", "30 2 * jan-MAR mon-fri", "0-30/10 8-18 * * 1-5", "59 23 31 12 7",
         " 0  3 * * sun ", "@daily", "TZ=Asia/Shanghai 0 3 * * *", "CRON_TZ=UTC @weekly", "0 0 29 2 *"}) {
-    EXPECT_TRUE(check_cron(fine)) << fine;
+    EXPECT_TRUE(validate_cron(fine)) << fine;
   }
 }
 
 TEST(Cron, NamesTheInvalidPart) {
-  const auto error_of = [](std::string_view text) {
-    const auto checked = check_cron(text);
+  const auto parse_error = [](std::string_view text) {
+    const auto checked = validate_cron(text);
     return checked ? std::string("accepted") : checked.error().message;
   };
-  EXPECT_THAT(error_of("nonsense"), HasSubstr("five"));
-  EXPECT_THAT(error_of(""), HasSubstr("five"));
-  EXPECT_THAT(error_of("@sometimes"), HasSubstr("five"));
-  EXPECT_THAT(error_of("0 3 * * * *"), HasSubstr("five"));
-  EXPECT_THAT(error_of("60 3 * * *"), HasReason("cron_minute"));
-  EXPECT_THAT(error_of("0 24 * * *"), HasSubstr("hour"));
-  EXPECT_THAT(error_of("0 3 0 * *"), HasReason("cron_day"));
-  EXPECT_THAT(error_of("0 3 * 13 *"), HasReason("cron_month"));
-  EXPECT_THAT(error_of("0 3 * * fry"), HasSubstr("week"));
-  EXPECT_THAT(error_of("*/0 3 * * *"), HasReason("cron_minute"));
-  EXPECT_THAT(error_of("30-10 3 * * *"), HasReason("cron_minute"));
-  EXPECT_THAT(error_of("1,,2 3 * * *"), HasReason("cron_minute"));
-  EXPECT_THAT(error_of("TZ=Mars/Olympus 0 3 * * *"), HasSubstr("Mars/Olympus"));
-  EXPECT_THAT(error_of("0 0 31 2 *"), HasReason("cron_never_due"));
+  EXPECT_THAT(parse_error("nonsense"), HasSubstr("five"));
+  EXPECT_THAT(parse_error(""), HasSubstr("five"));
+  EXPECT_THAT(parse_error("@sometimes"), HasSubstr("five"));
+  EXPECT_THAT(parse_error("0 3 * * * *"), HasSubstr("five"));
+  EXPECT_THAT(parse_error("60 3 * * *"), HasReason("cron_minute"));
+  EXPECT_THAT(parse_error("0 24 * * *"), HasSubstr("hour"));
+  EXPECT_THAT(parse_error("0 3 0 * *"), HasReason("cron_day"));
+  EXPECT_THAT(parse_error("0 3 * 13 *"), HasReason("cron_month"));
+  EXPECT_THAT(parse_error("0 3 * * fry"), HasSubstr("week"));
+  EXPECT_THAT(parse_error("*/0 3 * * *"), HasReason("cron_minute"));
+  EXPECT_THAT(parse_error("30-10 3 * * *"), HasReason("cron_minute"));
+  EXPECT_THAT(parse_error("1,,2 3 * * *"), HasReason("cron_minute"));
+  EXPECT_THAT(parse_error("TZ=Mars/Olympus 0 3 * * *"), HasSubstr("Mars/Olympus"));
+  EXPECT_THAT(parse_error("0 0 31 2 *"), HasReason("cron_never_due"));
 }
 
 TEST(Cron, ComputesTheNextTimes) {

@@ -13,62 +13,62 @@
 namespace cc::backup {
 namespace {
 
-constexpr std::chrono::hours kLongAgo{24};
+constexpr std::chrono::hours kTempFileTtl{24};
 
 template <class Reason>
-std::unexpected<Error> failed(const Path& file, const std::error_code& error) {
+std::unexpected<Error> file_error(const Path& file, const std::error_code& error) {
   return fail(error == std::errc::no_such_file_or_directory ? Code::not_found : Code::unavailable,
               Reason{file.string(), error.message()});
 }
 
-class Folder final : public Storage {
+class LocalStorage final : public Storage {
  public:
-  Folder(Path path, std::stop_token stop) : path_(std::move(path)), stop_(std::move(stop)) {}
+  LocalStorage(Path path, std::stop_token stop) : path_(std::move(path)), stop_(std::move(stop)) {}
 
-  std::string where(const std::string& name) const override { return (path_ / name).string(); }
+  std::string location(const std::string& name) const override { return (path_ / name).string(); }
 
-  Result<std::vector<StoredFile>> list() override {
-    std::vector<StoredFile> all;
+  Result<std::vector<FileInfo>> list() override {
+    std::vector<FileInfo> files;
     std::error_code error;
-    for (std::filesystem::directory_iterator at(path_, error), end; !error && at != end; at.increment(error)) {
-      std::error_code gone;
-      const std::uint64_t bytes = at->file_size(gone);
-      std::string name = at->path().filename().string();
-      if (!gone && !name.ends_with(kUnfinished)) all.push_back({.name = std::move(name), .bytes = bytes});
+    for (std::filesystem::directory_iterator it(path_, error), end; !error && it != end; it.increment(error)) {
+      std::error_code entry_error;
+      const std::uint64_t bytes = it->file_size(entry_error);
+      std::string name = it->path().filename().string();
+      if (!entry_error && !name.ends_with(kTempSuffix)) files.push_back({.name = std::move(name), .bytes = bytes});
     }
-    if (error && error != std::errc::no_such_file_or_directory) return failed<errors::BackupFileNotRead>(path_, error);
-    return all;
+    if (error && error != std::errc::no_such_file_or_directory) return file_error<errors::BackupFileNotRead>(path_, error);
+    return files;
   }
 
   Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) override {
-    TRYV(check_stop(stop_));
+    TRYV(check_not_stopped(stop_));
     const Path file = path_ / name;
     const int fd = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
-    if (fd < 0) return failed<errors::BackupFileNotOpened>(file, {errno, std::generic_category()});
+    if (fd < 0) return file_error<errors::BackupFileNotOpened>(file, {errno, std::generic_category()});
     std::string out(size, '\0');
-    std::size_t got = 0;
-    ssize_t more = 1;
-    while (got < size && more > 0) {
-      more = ::pread(fd, out.data() + got, size - got, static_cast<off_t>(offset + got));
-      if (more > 0) got += static_cast<std::size_t>(more);
+    std::size_t total = 0;
+    ssize_t count = 1;
+    while (total < size && count > 0) {
+      count = ::pread(fd, out.data() + total, size - total, static_cast<off_t>(offset + total));
+      if (count > 0) total += static_cast<std::size_t>(count);
     }
     const std::error_code error(errno, std::generic_category());
     ::close(fd);
-    if (more < 0) return failed<errors::BackupFileNotRead>(file, error);
-    out.resize(got);
+    if (count < 0) return file_error<errors::BackupFileNotRead>(file, error);
+    out.resize(total);
     return out;
   }
 
-  Result<> put(const std::string& name, const Path& from, const Progress& progress) override {
+  Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) override {
     TRYV(make_directories(path_, 0700));
     std::error_code error;
-    const std::uint64_t bytes = std::filesystem::file_size(from, error);
-    std::filesystem::rename(from, path_ / name, error);
+    const std::uint64_t bytes = std::filesystem::file_size(source_file, error);
+    std::filesystem::rename(source_file, path_ / name, error);
     if (error) {  // `to` is on another disk
-      const Path beside = path_ / (name + std::string(kUnfinished));
-      std::filesystem::remove(beside, error);
-      TRYV(copy_file(from, beside, 0600, stop_));
-      TRYV(move_file(beside, path_ / name));
+      const Path temp_file = path_ / (name + std::string(kTempSuffix));
+      std::filesystem::remove(temp_file, error);
+      TRYV(copy_file(source_file, temp_file, 0600, stop_));
+      TRYV(move_file(temp_file, path_ / name));
     }
     if (progress) progress(bytes, bytes);
     return sync_directory(path_);
@@ -81,17 +81,17 @@ class Folder final : public Storage {
   Result<> remove(const std::string& name) override {
     std::error_code error;
     std::filesystem::remove(path_ / name, error);
-    if (error) return failed<errors::FileRemoveFailed>(path_ / name, error);
+    if (error) return file_error<errors::FileRemoveFailed>(path_ / name, error);
     return {};
   }
 
-  Result<> tidy() override {
+  Result<> clean_up() override {
     std::error_code error;
     const auto now = std::filesystem::file_time_type::clock::now();
-    for (std::filesystem::directory_iterator at(path_, error), end; !error && at != end; at.increment(error)) {
-      std::error_code gone;
-      if (at->path().extension() == kUnfinished && at->last_write_time(gone) + kLongAgo < now && !gone)
-        std::filesystem::remove(at->path(), gone);
+    for (std::filesystem::directory_iterator it(path_, error), end; !error && it != end; it.increment(error)) {
+      std::error_code entry_error;
+      if (it->path().extension() == kTempSuffix && it->last_write_time(entry_error) + kTempFileTtl < now && !entry_error)
+        std::filesystem::remove(it->path(), entry_error);
     }
     return {};
   }
@@ -103,12 +103,12 @@ class Folder final : public Storage {
 
 }  // namespace
 
-std::shared_ptr<Storage> folder(const Path& path, const std::stop_token& stop) {
-  return std::make_shared<Folder>(path, stop);
+std::shared_ptr<Storage> make_local_storage(const Path& path, const std::stop_token& stop) {
+  return std::make_shared<LocalStorage>(path, stop);
 }
 
-File file_at(const Path& path) {
-  return {.storage = folder(path.has_parent_path() ? path.parent_path() : Path(".")), .name = path.filename().string()};
+FileRef make_local_file(const Path& path) {
+  return {.storage = make_local_storage(path.has_parent_path() ? path.parent_path() : Path(".")), .name = path.filename().string()};
 }
 
 }  // namespace cc::backup

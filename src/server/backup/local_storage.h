@@ -10,12 +10,12 @@
 
 namespace cc::backup {
 
-inline constexpr std::string_view kUnfinished = ".unfinished";  // suffix of a file while it is written
+inline constexpr std::string_view kTempSuffix = ".unfinished";  // suffix of a file while it is written
 
 // The folder is created when the first file is stored. A stored file is renamed if possible, and otherwise copied.
 // `stop`: see open_storage().
-std::shared_ptr<Storage> folder(const Path& path, const std::stop_token& stop = {});
+std::shared_ptr<Storage> make_local_storage(const Path& path, const std::stop_token& stop = {});
 
-File file_at(const Path& path);
+FileRef make_local_file(const Path& path);
 
 }  // namespace cc::backup

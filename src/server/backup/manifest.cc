@@ -15,138 +15,138 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::string_view kOwnSum = ",\"manifest_sha256\":\"";
+constexpr std::string_view kChecksumField = ",\"manifest_sha256\":\"";
 
-json::object json_of(const History& history) {
+json::object to_manifest_json(const ArchiveSummary& history) {
   json::object out{{"hosts", history.hosts}, {"port", history.port}, {"database", history.database}};
   if (!history.error.empty()) {
     out["trouble"] = history.error;
     return out;
   }
   out["revision"] = history.revision;
-  out["last_release"] = history.last_release;
-  out["last_audit"] = history.last_audit;
-  if (!history.included()) return out;
+  out["last_release"] = history.last_release_id;
+  out["last_audit"] = history.last_audit_id;
+  if (!history.has_dump()) return out;
   out["dump_bytes"] = history.dump_bytes;
   out["dump_sha256"] = history.dump_sha256;
   return out;
 }
 
-json::array json_of(const std::vector<state::Timeline::Earlier>& timelines) {
+json::array to_manifest_json(const std::vector<state::Timeline::Ancestor>& timelines) {
   json::array out;
-  for (const auto& each : timelines)
-    out.push_back(json::object{{"timeline", each.id}, {"ended", format_time(each.ended)}});
+  for (const auto& entry : timelines)
+    out.push_back(json::object{{"timeline", entry.id}, {"ended", format_time(entry.ended_at)}});
   return out;
 }
 
-std::uint64_t number_in(const json::object& object, std::string_view name) {
+std::uint64_t get_uint(const json::object& object, std::string_view name) {
   return object.at(name).to_number<std::uint64_t>();
 }
-std::string text_in(const json::object& object, std::string_view name) {
+std::string get_string(const json::object& object, std::string_view name) {
   return std::string(object.at(name).as_string());
 }
 
-History history_of(const json::object& object) {
-  History out{.hosts = text_in(object, "hosts"),
-              .database = text_in(object, "database"),
+ArchiveSummary parse_archive_summary(const json::object& object) {
+  ArchiveSummary out{.hosts = get_string(object, "hosts"),
+              .database = get_string(object, "database"),
               .port = object.at("port").to_number<std::uint16_t>()};
   if (object.contains("trouble")) {
-    out.error = text_in(object, "trouble");
+    out.error = get_string(object, "trouble");
     return out;
   }
-  out.revision = number_in(object, "revision");
-  out.last_release = number_in(object, "last_release");
-  out.last_audit = number_in(object, "last_audit");
+  out.revision = get_uint(object, "revision");
+  out.last_release_id = get_uint(object, "last_release");
+  out.last_audit_id = get_uint(object, "last_audit");
   if (!object.contains("dump_sha256")) return out;
-  out.dump_bytes = number_in(object, "dump_bytes");
-  out.dump_sha256 = text_in(object, "dump_sha256");
+  out.dump_bytes = get_uint(object, "dump_bytes");
+  out.dump_sha256 = get_string(object, "dump_sha256");
   return out;
 }
 
-Result<Manifest> read(const json::object& object) {
+Result<Manifest> parse_manifest(const json::object& object) {
   Manifest manifest{.format = object.at("format").to_number<std::int64_t>(),
-                    .product = text_in(object, "product"),
-                    .state_bytes = number_in(object, "state_bytes"),
-                    .state_sha256 = text_in(object, "state_sha256")};
+                    .product_version = get_string(object, "product"),
+                    .state_bytes = get_uint(object, "state_bytes"),
+                    .state_sha256 = get_string(object, "state_sha256")};
   if (const json::value& node = object.at("node_id"); node != to_json(NodeId())) {
     TRY(manifest.node_id,
         NodeId::parse(node.is_string() ? std::string(node.as_string()) : json::serialize(node), "node_id"));
   }
-  TRY(manifest.time, parse_time(text_in(object, "time")));
-  state::StateSummary& contents = manifest.contents;
-  contents.schema = object.at("schema").to_number<std::int64_t>();
-  contents.position.cluster_id = text_in(object, "cluster_id");
-  contents.position.revision = number_in(object, "revision");
-  contents.timeline.id = text_in(object, "timeline");
-  for (const json::value& each : object.at("earlier_timelines").as_array()) {
-    TRY(const Wall ended, parse_time(text_in(each.as_object(), "ended")));
-    contents.timeline.earlier.push_back({.id = text_in(each.as_object(), "timeline"), .ended = ended});
+  TRY(manifest.time, parse_time(get_string(object, "time")));
+  state::StateSummary& summary = manifest.summary;
+  summary.schema_version = object.at("schema").to_number<std::int64_t>();
+  summary.position.cluster_id = get_string(object, "cluster_id");
+  summary.position.revision = get_uint(object, "revision");
+  summary.timeline.id = get_string(object, "timeline");
+  for (const json::value& entry : object.at("earlier_timelines").as_array()) {
+    TRY(const Timestamp ended, parse_time(get_string(entry.as_object(), "ended")));
+    summary.timeline.ancestors.push_back({.id = get_string(entry.as_object(), "timeline"), .ended_at = ended});
   }
-  contents.configs = number_in(object, "configs");
-  contents.releases = number_in(object, "releases");
-  contents.environments = number_in(object, "environments");
-  contents.applications = number_in(object, "applications");
-  contents.drafts = number_in(object, "drafts");
-  contents.users = number_in(object, "users");
-  contents.audit_records = number_in(object, "audit_records");
-  if (const json::value* archive = object.if_contains("archive")) manifest.history = history_of(archive->as_object());
+  summary.configs = get_uint(object, "configs");
+  summary.releases = get_uint(object, "releases");
+  summary.environments = get_uint(object, "environments");
+  summary.applications = get_uint(object, "applications");
+  summary.drafts = get_uint(object, "drafts");
+  summary.users = get_uint(object, "users");
+  summary.audit_records = get_uint(object, "audit_records");
+  if (const json::value* archive = object.if_contains("archive")) manifest.archive = parse_archive_summary(archive->as_object());
   return manifest;
 }
 
 // Checks the format before anything else: a newer manifest may have members that this version does not know.
-Result<> must_be_known(const json::object& object) {
+Result<> check_format_supported(const json::object& object) {
   const auto format = object.at("format").to_number<std::int64_t>();
   const auto schema = object.at("schema").to_number<std::int64_t>();
-  if (format <= kFormat && schema <= state::newest_schema_version()) return {};
+  if (format <= kFormatVersion && schema <= state::latest_schema_version()) return {};
   return fail(errors::BackupTooNew{.version = std::string(object.at("product").as_string()),
                                    .format = format,
                                    .schema = schema,
-                                   .newest_format = kFormat,
-                                   .newest_schema = state::newest_schema_version()});
+                                   .newest_format = kFormatVersion,
+                                   .newest_schema = state::latest_schema_version()});
 }
 
 }  // namespace
 
 std::string Manifest::encode() const {
   json::object object{{"format", format},
-                      {"product", product},
+                      {"product", product_version},
                       {"time", format_time(time)},
                       {"node_id", to_json(node_id)},
-                      {"cluster_id", contents.position.cluster_id},
-                      {"timeline", contents.timeline.id},
-                      {"earlier_timelines", json_of(contents.timeline.earlier)},
-                      {"revision", contents.position.revision},
-                      {"schema", contents.schema},
-                      {"configs", contents.configs},
-                      {"releases", contents.releases},
-                      {"environments", contents.environments},
-                      {"applications", contents.applications},
-                      {"drafts", contents.drafts},
-                      {"users", contents.users},
-                      {"audit_records", contents.audit_records},
+                      {"cluster_id", summary.position.cluster_id},
+                      {"timeline", summary.timeline.id},
+                      {"earlier_timelines", to_manifest_json(summary.timeline.ancestors)},
+                      {"revision", summary.position.revision},
+                      {"schema", summary.schema_version},
+                      {"configs", summary.configs},
+                      {"releases", summary.releases},
+                      {"environments", summary.environments},
+                      {"applications", summary.applications},
+                      {"drafts", summary.drafts},
+                      {"users", summary.users},
+                      {"audit_records", summary.audit_records},
                       {"state_bytes", state_bytes},
                       {"state_sha256", state_sha256}};
-  if (history) object["archive"] = json_of(*history);
+  if (archive) object["archive"] = to_manifest_json(*archive);
   std::string text = json::serialize(object);
   text.pop_back();
-  const std::string sum = sha256_hex(text);
-  return fmt::format("{}{}{}\"}}\n", text, kOwnSum, sum);
+  const std::string checksum = sha256_hex(text);
+  return fmt::format("{}{}{}\"}}\n", text, kChecksumField, checksum);
 }
 
 Result<Manifest> Manifest::decode(std::string_view text) {
-  const auto damaged = [](const Phrase& how) { return fail(errors::BackupManifestDamaged{.how = how}); };
-  const auto at = text.rfind(kOwnSum);
-  if (at == std::string_view::npos) return damaged(errors::DamageNoChecksum{});
-  if (text.substr(at + kOwnSum.size()) != sha256_hex(text.substr(0, at)) + "\"}\n")
-    return damaged(errors::DamageChecksum{});
+  const auto corrupt = [](const LocalizedMessage& detail) { return fail(errors::BackupManifestDamaged{.how = detail}); };
+  const auto at = text.rfind(kChecksumField);
+  if (at == std::string_view::npos) return corrupt(errors::DamageNoChecksum{});
+  if (text.substr(at + kChecksumField.size()) != sha256_hex(text.substr(0, at)) + "\"}\n")
+    return corrupt(errors::DamageChecksum{});
   boost::system::error_code error;
   const json::value value = json::parse(text, error);
-  if (error || !value.is_object()) return damaged(errors::DamageNotJson{});
+  if (error || !value.is_object()) return corrupt(errors::DamageNotJson{});
   try {
-    TRYV(must_be_known(value.get_object()));
-    return read(value.get_object());
+    TRYV(check_format_supported(value.get_object()));
+    return parse_manifest(value.get_object());
   } catch (const std::exception&) {
-    return damaged(errors::DamageMember{});
+    return corrupt(errors::DamageMember{});
   }
 }
 
@@ -155,7 +155,7 @@ std::string Manifest::name() const {
   for (const char c : format_time(time))
     if (c != '-' && c != ':') out += c;
   if (const auto dot = out.find('.'); dot != std::string::npos) out = out.substr(0, dot) + "Z";
-  return fmt::format("{}-r{}", out, contents.position.revision);
+  return fmt::format("{}-r{}", out, summary.position.revision);
 }
 
 }  // namespace cc::backup

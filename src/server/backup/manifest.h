@@ -16,29 +16,29 @@ namespace cc::backup {
 
 // The format of the file: manifest.json, state.db, and archive.dump if the history is included. A reader refuses a
 // newer format.
-inline constexpr std::int64_t kFormat = 3;
+inline constexpr std::int64_t kFormatVersion = 3;
 
 // The archive in PostgreSQL, if one was configured.
-struct History {
+struct ArchiveSummary {
   std::string hosts, database;  // as in the settings of the node
   std::uint16_t port = 0;
   std::string error;                               // why its position could not be read; then the position is unknown
   Revision revision = 0;                           // the archive was complete up to this revision
-  std::uint64_t last_release = 0, last_audit = 0;  // the numbers of the newest rows
+  std::uint64_t last_release_id = 0, last_audit_id = 0;  // the numbers of the newest rows
   std::uint64_t dump_bytes = 0;
   std::string dump_sha256;  // hex, of archive.dump; empty if the backup refers to the history without including it
-  bool included() const { return !dump_sha256.empty(); }
+  bool has_dump() const { return !dump_sha256.empty(); }
 };
 
 struct Manifest {
-  std::int64_t format = kFormat;
-  std::string product;  // version of the program that created it
-  Wall time{};          // time of creation
+  std::int64_t format = kFormatVersion;
+  std::string product_version;  // version of the program that created it
+  Timestamp time{};          // time of creation
   NodeId node_id;
-  state::StateSummary contents;  // without the position in the log
+  state::StateSummary summary;  // without the position in the log
   std::uint64_t state_bytes = 0;
   std::string state_sha256;  // hex, of state.db
-  std::optional<History> history;
+  std::optional<ArchiveSummary> archive;
 
   // Readable JSON. The last member, "manifest_sha256", is the checksum of everything before it.
   std::string encode() const;

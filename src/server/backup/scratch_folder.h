@@ -10,27 +10,27 @@
 
 namespace cc::backup {
 
-// Calls `take` for each folder that no running process uses, and locks the folder meanwhile.
-void for_each_abandoned(const Path& in, const std::function<void(const Path&)>& take);
+// Calls `callback` for each folder that no running process uses, and locks the folder meanwhile.
+void for_each_abandoned_directory(const Path& parent, const std::function<void(const Path&)>& callback);
 
 // Movable.
-class ScratchFolder {
+class ScratchDirectory {
  public:
-  static Result<ScratchFolder> make(const Path& in);
-  ~ScratchFolder();
-  ScratchFolder(ScratchFolder&& other) noexcept
-      : path_(std::exchange(other.path_, {})), lock_(std::exchange(other.lock_, -1)) {}
-  ScratchFolder& operator=(ScratchFolder&&) = delete;
+  static Result<ScratchDirectory> create(const Path& parent);
+  ~ScratchDirectory();
+  ScratchDirectory(ScratchDirectory&& other) noexcept
+      : path_(std::exchange(other.path_, {})), lock_fd_(std::exchange(other.lock_fd_, -1)) {}
+  ScratchDirectory& operator=(ScratchDirectory&&) = delete;
 
   const Path& path() const { return path_; }
-  Path state() const { return path_ / "state.db"; }
-  Path dump() const { return path_ / "archive.dump"; }
-  Path packed() const { return path_ / "packed"; }
+  Path state_file() const { return path_ / "state.db"; }
+  Path dump_file() const { return path_ / "archive.dump"; }
+  Path backup_file() const { return path_ / "packed"; }
 
  private:
-  ScratchFolder(Path path, int lock) : path_(std::move(path)), lock_(lock) {}
+  ScratchDirectory(Path path, int lock_fd) : path_(std::move(path)), lock_fd_(lock_fd) {}
   Path path_;
-  int lock_;  // lock of the folder, which shows that it is in use
+  int lock_fd_;  // lock of the folder, which shows that it is in use
 };
 
 }  // namespace cc::backup

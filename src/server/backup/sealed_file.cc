@@ -19,213 +19,213 @@ using State = crypto_secretstream_xchacha20poly1305_state;
 using StreamKey = std::array<unsigned char, crypto_secretstream_xchacha20poly1305_KEYBYTES>;
 
 constexpr std::string_view kMagic = "CCSEAL01";
-constexpr std::size_t kKeyId = 16;
-constexpr std::size_t kHeader = crypto_secretstream_xchacha20poly1305_HEADERBYTES;
-constexpr std::size_t kSeal = crypto_secretstream_xchacha20poly1305_ABYTES;
-constexpr std::size_t kPiece = 256u << 10;
+constexpr std::size_t kKeyIdBytes = 16;
+constexpr std::size_t kHeaderBytes = crypto_secretstream_xchacha20poly1305_HEADERBYTES;
+constexpr std::size_t kTagBytes = crypto_secretstream_xchacha20poly1305_ABYTES;
+constexpr std::size_t kChunkBytes = 256u << 10;
 
-constexpr std::string_view kZstd("\x28\xb5\x2f\xfd", 4);
+constexpr std::string_view kZstdMagic("\x28\xb5\x2f\xfd", 4);
 // The header of a skippable zstd frame of 32 bytes.
-constexpr std::string_view kSumFrame("\x5c\x2a\x4d\x18\x20\0\0\0", 8);
-constexpr std::size_t kSum = 32;
-constexpr std::size_t kTrailer = kSumFrame.size() + kSum;
+constexpr std::string_view kChecksumFrame("\x5c\x2a\x4d\x18\x20\0\0\0", 8);
+constexpr std::size_t kChecksumBytes = 32;
+constexpr std::size_t kTrailerBytes = kChecksumFrame.size() + kChecksumBytes;
 
 // Bytes per read. Starts small, since often only the beginning is needed.
-constexpr std::size_t kFirst = 512u << 10, kMaxAtOnce = 8u << 20;
+constexpr std::size_t kInitialReadBytes = 512u << 10, kMaxReadBytes = 8u << 20;
 
-unsigned char* bytes_of(std::string& text) {
+unsigned char* as_uchars(std::string& text) {
   return reinterpret_cast<unsigned char*>(text.data());
 }
 
 // The key for backups is derived from the encryption key, which is also used for other data.
-StreamKey stream_key(std::string_view key) {
-  const std::string made = hmac_sha256(key, "config-center backup");
+StreamKey derive_stream_key(std::string_view encryption_key) {
+  const std::string derived = hmac_sha256(encryption_key, "config-center backup");
   StreamKey out{};
-  std::ranges::copy(made, out.begin());
+  std::ranges::copy(derived, out.begin());
   return out;
 }
 
 // Distinguishes a wrong key from damage.
-std::string key_id(std::string_view key) {
-  return hmac_sha256(key, "config-center backup key id").substr(0, kKeyId);
+std::string derive_key_id(std::string_view encryption_key) {
+  return hmac_sha256(encryption_key, "config-center backup key id").substr(0, kKeyIdBytes);
 }
 
 }  // namespace
 
 // --- writing ---
 
-struct Writer::Impl {
-  Impl(NewFile to, bool seal) : file(std::move(to)), sealed(seal) {}
+struct EncryptedFileWriter::Impl {
+  Impl(FileWriter to, bool encrypt) : file(std::move(to)), encrypted(encrypt) {}
   ~Impl() { sodium_memzero(&state, sizeof(state)); }
 
-  Result<> seal_piece(unsigned char tag) {
-    std::string out(sizeof(std::uint32_t) + piece.size() + kSeal, '\0');
-    put_little_endian(out.data(), static_cast<std::uint32_t>(piece.size() + kSeal));
-    crypto_secretstream_xchacha20poly1305_push(&state, bytes_of(out) + sizeof(std::uint32_t), nullptr, bytes_of(piece),
-                                               piece.size(), nullptr, 0, tag);
-    piece.clear();
+  Result<> encrypt_chunk(unsigned char tag) {
+    std::string out(sizeof(std::uint32_t) + chunk.size() + kTagBytes, '\0');
+    put_little_endian(out.data(), static_cast<std::uint32_t>(chunk.size() + kTagBytes));
+    crypto_secretstream_xchacha20poly1305_push(&state, as_uchars(out) + sizeof(std::uint32_t), nullptr, as_uchars(chunk),
+                                               chunk.size(), nullptr, 0, tag);
+    chunk.clear();
     return file.write(out);
   }
 
-  NewFile file;
-  const bool sealed;
+  FileWriter file;
+  const bool encrypted;
   State state{};
-  std::string piece;  // encrypted backups: not written yet
-  Sha256 sum;         // unencrypted backups: the checksum so far
+  std::string chunk;  // encrypted backups: not written yet
+  Sha256 checksum;         // unencrypted backups: the checksum so far
 };
 
-Writer::Writer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-Writer::~Writer() = default;
-Writer::Writer(Writer&&) noexcept = default;
+EncryptedFileWriter::EncryptedFileWriter(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+EncryptedFileWriter::~EncryptedFileWriter() = default;
+EncryptedFileWriter::EncryptedFileWriter(EncryptedFileWriter&&) noexcept = default;
 
-Result<Writer> Writer::create(const Path& file, std::string_view key) {
-  TRY(NewFile made, NewFile::create(file, 0600));
-  auto impl = std::make_unique<Impl>(std::move(made), !key.empty());
-  if (impl->sealed) {
+Result<EncryptedFileWriter> EncryptedFileWriter::create(const Path& file, std::string_view encryption_key) {
+  TRY(FileWriter new_file, FileWriter::create(file, 0600));
+  auto impl = std::make_unique<Impl>(std::move(new_file), !encryption_key.empty());
+  if (impl->encrypted) {
     if (sodium_init() < 0) return fail(Code::internal, "cannot initialise libsodium on this machine");
-    const StreamKey stream = stream_key(key);
-    std::string header(kHeader, '\0');
-    crypto_secretstream_xchacha20poly1305_init_push(&impl->state, bytes_of(header), stream.data());
-    TRYV(impl->file.write(fmt::format("{}{}{}", kMagic, key_id(key), header)));
+    const StreamKey stream = derive_stream_key(encryption_key);
+    std::string header(kHeaderBytes, '\0');
+    crypto_secretstream_xchacha20poly1305_init_push(&impl->state, as_uchars(header), stream.data());
+    TRYV(impl->file.write(fmt::format("{}{}{}", kMagic, derive_key_id(encryption_key), header)));
   }
-  return Writer(std::move(impl));
+  return EncryptedFileWriter(std::move(impl));
 }
 
-Result<> Writer::write(std::string_view bytes) {
-  if (!impl_->sealed) {
-    impl_->sum.add(bytes);
+Result<> EncryptedFileWriter::write(std::string_view bytes) {
+  if (!impl_->encrypted) {
+    impl_->checksum.update(bytes);
     return impl_->file.write(bytes);
   }
   while (!bytes.empty()) {
-    const std::size_t taken = std::min(bytes.size(), kPiece - impl_->piece.size());
-    impl_->piece += bytes.substr(0, taken);
-    bytes.remove_prefix(taken);
-    if (impl_->piece.size() == kPiece) TRYV(impl_->seal_piece(0));
+    const std::size_t consumed = std::min(bytes.size(), kChunkBytes - impl_->chunk.size());
+    impl_->chunk += bytes.substr(0, consumed);
+    bytes.remove_prefix(consumed);
+    if (impl_->chunk.size() == kChunkBytes) TRYV(impl_->encrypt_chunk(0));
   }
   return {};
 }
 
-Result<> Writer::finish() {
-  if (impl_->sealed) {
-    TRYV(impl_->seal_piece(crypto_secretstream_xchacha20poly1305_TAG_FINAL));
+Result<> EncryptedFileWriter::finish() {
+  if (impl_->encrypted) {
+    TRYV(impl_->encrypt_chunk(crypto_secretstream_xchacha20poly1305_TAG_FINAL));
   } else {
-    TRYV(impl_->file.write(kSumFrame));
-    TRYV(impl_->file.write(impl_->sum.finish()));
+    TRYV(impl_->file.write(kChecksumFrame));
+    TRYV(impl_->file.write(impl_->checksum.finish()));
   }
   return impl_->file.finish();
 }
 
 // --- reading ---
 
-struct Reader::Impl {
-  explicit Impl(File from) : file(std::move(from)) {}
+struct EncryptedFileReader::Impl {
+  explicit Impl(FileRef from) : file(std::move(from)) {}
   ~Impl() { sodium_memzero(&state, sizeof(state)); }
 
   // Appends up to `size` bytes to `to`; fewer at the end of the file.
   Result<> read(std::string& to, std::size_t size) {
     while (size > 0) {
-      if (taken == fetched.size()) {
-        TRY(fetched, file.storage->get(file.name, offset, at_once));
-        taken = 0;
+      if (consumed == fetched.size()) {
+        TRY(fetched, file.storage->get(file.name, offset, read_bytes));
+        consumed = 0;
         offset += fetched.size();
-        at_once = std::min(2 * at_once, kMaxAtOnce);
+        read_bytes = std::min(2 * read_bytes, kMaxReadBytes);
         if (fetched.empty()) break;
       }
-      const std::size_t more = std::min(size, fetched.size() - taken);
-      to.append(fetched, taken, more);
-      taken += more;
-      size -= more;
+      const std::size_t count = std::min(size, fetched.size() - consumed);
+      to.append(fetched, consumed, count);
+      consumed += count;
+      size -= count;
     }
     return {};
   }
 
-  Result<std::string_view> next_sealed();
+  Result<std::string_view> next_encrypted();
   Result<std::string_view> next_plain();
 
-  const File file;
+  const FileRef file;
   std::string fetched;    // bytes of the file up to `offset`
-  std::size_t taken = 0;  // number of these that were returned
+  std::size_t consumed = 0;  // number of these that were returned
   std::uint64_t offset = 0;
-  std::size_t at_once = kFirst;
-  bool sealed = false;
-  bool ended = false;
+  std::size_t read_bytes = kInitialReadBytes;
+  bool encrypted = false;
+  bool eof = false;
   State state{};
   std::string in, out;
-  Sha256 sum;
+  Sha256 checksum;
 };
 
-Reader::Reader(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-Reader::~Reader() = default;
-Reader::Reader(Reader&&) noexcept = default;
+EncryptedFileReader::EncryptedFileReader(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+EncryptedFileReader::~EncryptedFileReader() = default;
+EncryptedFileReader::EncryptedFileReader(EncryptedFileReader&&) noexcept = default;
 
-Result<Reader> Reader::open(const File& file, std::string_view key) {
-  const std::string where = file.where();
+Result<EncryptedFileReader> EncryptedFileReader::open(const FileRef& file, std::string_view encryption_key) {
+  const std::string location = file.location();
   auto impl = std::make_unique<Impl>(file);
-  std::string& begin = impl->in;
-  TRYV(impl->read(begin, kMagic.size()));
-  if (begin.starts_with(kZstd)) return Reader(std::move(impl));
-  if (begin != kMagic) return fail(errors::NotABackup{.file = where});
-  impl->sealed = true;
-  begin.clear();
-  TRYV(impl->read(begin, kKeyId + kHeader));
-  if (begin.size() < kKeyId + kHeader) return damaged(where, errors::DamageTruncated{});
-  if (key.empty()) return fail(errors::BackupSealed{.backup = where});
-  if (begin.substr(0, kKeyId) != key_id(key)) return fail(errors::BackupSealedWithOtherKey{.backup = where});
+  std::string& header = impl->in;
+  TRYV(impl->read(header, kMagic.size()));
+  if (header.starts_with(kZstdMagic)) return EncryptedFileReader(std::move(impl));
+  if (header != kMagic) return fail(errors::NotABackup{.file = location});
+  impl->encrypted = true;
+  header.clear();
+  TRYV(impl->read(header, kKeyIdBytes + kHeaderBytes));
+  if (header.size() < kKeyIdBytes + kHeaderBytes) return corruption_error(location, errors::DamageTruncated{});
+  if (encryption_key.empty()) return fail(errors::BackupSealed{.backup = location});
+  if (header.substr(0, kKeyIdBytes) != derive_key_id(encryption_key)) return fail(errors::BackupSealedWithOtherKey{.backup = location});
   if (sodium_init() < 0) return fail(Code::internal, "cannot initialise libsodium on this machine");
-  const StreamKey stream = stream_key(key);
-  if (crypto_secretstream_xchacha20poly1305_init_pull(&impl->state, bytes_of(begin) + kKeyId, stream.data()) != 0)
-    return damaged(where, errors::DamageBeginning{});
-  begin.clear();
-  return Reader(std::move(impl));
+  const StreamKey stream = derive_stream_key(encryption_key);
+  if (crypto_secretstream_xchacha20poly1305_init_pull(&impl->state, as_uchars(header) + kKeyIdBytes, stream.data()) != 0)
+    return corruption_error(location, errors::DamageBeginning{});
+  header.clear();
+  return EncryptedFileReader(std::move(impl));
 }
 
-Result<std::string_view> Reader::next() {
-  if (impl_->ended) return std::string_view();
-  return impl_->sealed ? impl_->next_sealed() : impl_->next_plain();
+Result<std::string_view> EncryptedFileReader::read_chunk() {
+  if (impl_->eof) return std::string_view();
+  return impl_->encrypted ? impl_->next_encrypted() : impl_->next_plain();
 }
 
-Result<std::string_view> Reader::Impl::next_sealed() {
+Result<std::string_view> EncryptedFileReader::Impl::next_encrypted() {
   in.clear();
   TRYV(read(in, sizeof(std::uint32_t)));
-  if (in.size() < sizeof(std::uint32_t)) return damaged(file.where(), errors::DamageTruncated{});
+  if (in.size() < sizeof(std::uint32_t)) return corruption_error(file.location(), errors::DamageTruncated{});
   const std::size_t size = get_little_endian<std::uint32_t>(in);
-  if (size < kSeal || size > kPiece + kSeal) return damaged(file.where(), errors::DamagePieceLength{});
+  if (size < kTagBytes || size > kChunkBytes + kTagBytes) return corruption_error(file.location(), errors::DamagePieceLength{});
   in.clear();
   TRYV(read(in, size));
-  if (in.size() < size) return damaged(file.where(), errors::DamageTruncated{});
-  out.resize(size - kSeal);
+  if (in.size() < size) return corruption_error(file.location(), errors::DamageTruncated{});
+  out.resize(size - kTagBytes);
   unsigned char tag = 0;
-  if (crypto_secretstream_xchacha20poly1305_pull(&state, bytes_of(out), nullptr, &tag, bytes_of(in), in.size(), nullptr,
+  if (crypto_secretstream_xchacha20poly1305_pull(&state, as_uchars(out), nullptr, &tag, as_uchars(in), in.size(), nullptr,
                                                  0) != 0) {
-    return damaged(file.where(), errors::DamagePieceChanged{});
+    return corruption_error(file.location(), errors::DamagePieceChanged{});
   }
   if (tag == crypto_secretstream_xchacha20poly1305_TAG_FINAL) {
-    ended = true;
+    eof = true;
     in.clear();
     TRYV(read(in, 1));
-    if (!in.empty()) return damaged(file.where(), errors::DamageTrailingBytes{});
+    if (!in.empty()) return corruption_error(file.location(), errors::DamageTrailingBytes{});
   } else if (out.empty()) {
-    return damaged(file.where(), errors::DamageEmptyPiece{});
+    return corruption_error(file.location(), errors::DamageEmptyPiece{});
   }
   return std::string_view(out);
 }
 
 // The last bytes of the file are the checksum, so this many are held back.
-Result<std::string_view> Reader::Impl::next_plain() {
-  TRYV(read(in, kPiece + kTrailer - in.size()));
-  if (in.size() == kPiece + kTrailer) {
-    out = in.substr(0, kPiece);
-    in.erase(0, kPiece);
-    sum.add(out);
+Result<std::string_view> EncryptedFileReader::Impl::next_plain() {
+  TRYV(read(in, kChunkBytes + kTrailerBytes - in.size()));
+  if (in.size() == kChunkBytes + kTrailerBytes) {
+    out = in.substr(0, kChunkBytes);
+    in.erase(0, kChunkBytes);
+    checksum.update(out);
     return std::string_view(out);
   }
-  ended = true;
-  if (in.size() < kTrailer) return damaged(file.where(), errors::DamageTruncated{});
-  out = in.substr(0, in.size() - kTrailer);
-  sum.add(out);
-  const std::string_view trailer = std::string_view(in).substr(in.size() - kTrailer);
-  if (!trailer.starts_with(kSumFrame) || trailer.substr(kSumFrame.size()) != sum.finish())
-    return damaged(file.where(), errors::DamageChecksum{});
+  eof = true;
+  if (in.size() < kTrailerBytes) return corruption_error(file.location(), errors::DamageTruncated{});
+  out = in.substr(0, in.size() - kTrailerBytes);
+  checksum.update(out);
+  const std::string_view trailer = std::string_view(in).substr(in.size() - kTrailerBytes);
+  if (!trailer.starts_with(kChecksumFrame) || trailer.substr(kChecksumFrame.size()) != checksum.finish())
+    return corruption_error(file.location(), errors::DamageChecksum{});
   return std::string_view(out);
 }
 

@@ -20,39 +20,39 @@
 namespace cc::backup {
 
 // Writes a new file, which appears under its name after finish().
-class Writer {
+class EncryptedFileWriter {
  public:
-  // `key`: security.encryption_key; empty for an unencrypted file.
-  static Result<Writer> create(const Path& file, std::string_view key);
-  ~Writer();
-  Writer(Writer&&) noexcept;
-  Writer& operator=(Writer&&) = delete;
+  // `encryption_key`: security.encryption_key; empty for an unencrypted file.
+  static Result<EncryptedFileWriter> create(const Path& file, std::string_view encryption_key);
+  ~EncryptedFileWriter();
+  EncryptedFileWriter(EncryptedFileWriter&&) noexcept;
+  EncryptedFileWriter& operator=(EncryptedFileWriter&&) = delete;
 
   Result<> write(std::string_view bytes);
   Result<> finish();  // call it once, at the end
 
  private:
   struct Impl;
-  explicit Writer(std::unique_ptr<Impl> impl);
+  explicit EncryptedFileWriter(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;
 };
 
 // Reads a file sequentially, from any storage.
-class Reader {
+class EncryptedFileReader {
  public:
   // corruption if the file is not a backup; invalid_argument if it is encrypted with another key, or if it is
-  // encrypted and `key` is empty.
-  static Result<Reader> open(const File& file, std::string_view key);
-  ~Reader();
-  Reader(Reader&&) noexcept;
-  Reader& operator=(Reader&&) = delete;
+  // encrypted and `encryption_key` is empty.
+  static Result<EncryptedFileReader> open(const FileRef& file, std::string_view encryption_key);
+  ~EncryptedFileReader();
+  EncryptedFileReader(EncryptedFileReader&&) noexcept;
+  EncryptedFileReader& operator=(EncryptedFileReader&&) = delete;
 
   // The next bytes, valid until the next call; empty at the end. corruption if they were changed or truncated.
-  Result<std::string_view> next();
+  Result<std::string_view> read_chunk();
 
  private:
   struct Impl;
-  explicit Reader(std::unique_ptr<Impl> impl);
+  explicit EncryptedFileReader(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;
 };
 

@@ -18,7 +18,7 @@ namespace cc::backup {
 namespace {
 
 // Splits the text at spaces.
-std::vector<std::string> words_of(std::string_view text) {
+std::vector<std::string> split_whitespace(std::string_view text) {
   std::vector<std::string> out;
   std::string word;
   for (const char c : fmt::format("{} ", text)) {
@@ -31,73 +31,73 @@ std::vector<std::string> words_of(std::string_view text) {
   return out;
 }
 
-Result<SigningKey> signing_key(const StorageOptions& options) {
-  const std::vector<std::string> words = words_of(options.credentials);
-  if (words.size() != 2 && words.size() != 3) return fail(errors::S3CredentialsInvalid{});
-  return SigningKey{.id = words[0],
-                    .secret = words[1],
-                    .token = words.size() == 3 ? words[2] : std::string(),
+Result<SigningKey> parse_signing_key(const StorageOptions& options) {
+  const std::vector<std::string> fields = split_whitespace(options.credentials);
+  if (fields.size() != 2 && fields.size() != 3) return fail(errors::S3CredentialsInvalid{});
+  return SigningKey{.id = fields[0],
+                    .secret = fields[1],
+                    .token = fields.size() == 3 ? fields[2] : std::string(),
                     .region = options.region};
 }
 
-Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, S3Options how, const Clock& clock) {
-  TRY(how.bucket, parse_bucket(options.path));
-  how.pod = find_pod_identity(options);
-  how.key.region = options.region;
-  if (!how.pod) {
-    TRY(how.key, signing_key(options));
+Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, S3Options store_options, const Clock& clock) {
+  TRY(store_options.bucket, parse_bucket_path(options.path));
+  store_options.pod_identity = find_pod_identity(options);
+  store_options.key.region = options.region;
+  if (!store_options.pod_identity) {
+    TRY(store_options.key, parse_signing_key(options));
   }
-  const bool given = !options.endpoint.empty();
-  TRY(how.endpoint,
-      parse_endpoint(given ? options.endpoint : fmt::format("https://s3.{}.amazonaws.com", options.region)));
-  if (!how.endpoint.path.empty()) return fail(errors::S3EndpointHasPath{.endpoint = options.endpoint});
-  how.virtual_host = options.addressing == "virtual" || (options.addressing == "automatic" && !given);
-  return s3(std::move(how), clock);
+  const bool has_endpoint = !options.endpoint.empty();
+  TRY(store_options.endpoint,
+      parse_endpoint(has_endpoint ? options.endpoint : fmt::format("https://s3.{}.amazonaws.com", options.region)));
+  if (!store_options.endpoint.path.empty()) return fail(errors::S3EndpointHasPath{.endpoint = options.endpoint});
+  store_options.virtual_host = options.addressing == "virtual" || (options.addressing == "automatic" && !has_endpoint);
+  return make_s3_storage(std::move(store_options), clock);
 }
 
-Result<std::shared_ptr<Storage>> open_azure(const StorageOptions& options, HttpClient::Options web,
+Result<std::shared_ptr<Storage>> open_azure(const StorageOptions& options, HttpClient::Options http,
                                             const Clock& clock) {
-  AzureOptions how{.web = std::move(web), .pod = find_pod_identity(options)};
-  TRY(how.container, parse_bucket(options.path));
-  if (how.pod) {
+  AzureOptions store_options{.http = std::move(http), .pod_identity = find_pod_identity(options)};
+  TRY(store_options.container, parse_bucket_path(options.path));
+  if (store_options.pod_identity) {
     if (options.endpoint.empty()) return fail(errors::AzureIdentityNeedsEndpoint{});
-    TRY(how.account.endpoint, parse_endpoint(options.endpoint));
-    how.account.name = account_name_in(how.account.endpoint);
+    TRY(store_options.account.endpoint, parse_endpoint(options.endpoint));
+    store_options.account.name = extract_account_name(store_options.account.endpoint);
   } else {
-    TRY(how.account, parse_connection_string(options.credentials, options.endpoint));
+    TRY(store_options.account, parse_connection_string(options.credentials, options.endpoint));
   }
-  return azure(std::move(how), clock);
+  return make_azure_storage(std::move(store_options), clock);
 }
 
-Result<std::shared_ptr<Storage>> open_gcs(const StorageOptions& options, HttpClient::Options web, const Clock& clock) {
-  const std::optional<PodIdentity> pod = find_pod_identity(options);
-  if (!pod && !trim(options.credentials).starts_with('{')) {
+Result<std::shared_ptr<Storage>> open_gcs(const StorageOptions& options, HttpClient::Options http, const Clock& clock) {
+  const std::optional<PodIdentity> pod_identity = find_pod_identity(options);
+  if (!pod_identity && !trim(options.credentials).starts_with('{')) {
     StorageOptions as_s3 = options;
     if (as_s3.endpoint.empty()) as_s3.endpoint = kGoogleEndpoint;
     as_s3.region = "auto";
-    return open_s3(as_s3, {.scheme = "gs", .web = std::move(web)}, clock);
+    return open_s3(as_s3, {.scheme = "gs", .http = std::move(http)}, clock);
   }
-  GcsOptions how{.web = std::move(web), .pod = pod};
-  TRY(how.bucket, parse_bucket(options.path));
-  if (!pod) {
-    TRY(how.account, parse_service_account(options.credentials));
+  GcsOptions store_options{.http = std::move(http), .pod_identity = pod_identity};
+  TRY(store_options.bucket, parse_bucket_path(options.path));
+  if (!pod_identity) {
+    TRY(store_options.account, parse_service_account(options.credentials));
   }
-  TRY(how.endpoint, parse_endpoint(options.endpoint.empty() ? kGoogleEndpoint : options.endpoint));
-  return gcs(std::move(how), clock);
+  TRY(store_options.endpoint, parse_endpoint(options.endpoint.empty() ? kGoogleEndpoint : options.endpoint));
+  return make_gcs_storage(std::move(store_options), clock);
 }
 
 }  // namespace
 
-Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& given, const Clock& clock,
+Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& options, const Clock& clock,
                                               const std::stop_token& stop) {
-  StorageOptions options = given;
-  TRY(options.credentials, credentials_as_text(given.type, given.credentials));
-  const HttpClient::Options web{.ca_file = options.ca_file, .timeout = options.timeout, .stop = stop};
-  if (options.type == "s3") return open_s3(options, {.web = web}, clock);
-  if (options.type == "azure") return open_azure(options, web, clock);
-  if (options.type == "gcs") return open_gcs(options, web, clock);
-  if (options.type == "local") return folder(options.path, stop);
-  return fail(errors::StorageTypeUnknown{.type = options.type});
+  StorageOptions normalized = options;
+  TRY(normalized.credentials, normalize_credentials(options.type, options.credentials));
+  const HttpClient::Options http{.ca_file = normalized.ca_file, .timeout = normalized.timeout, .stop = stop};
+  if (normalized.type == "s3") return open_s3(normalized, {.http = http}, clock);
+  if (normalized.type == "azure") return open_azure(normalized, http, clock);
+  if (normalized.type == "gcs") return open_gcs(normalized, http, clock);
+  if (normalized.type == "local") return make_local_storage(normalized.path, stop);
+  return fail(errors::StorageTypeUnknown{.type = normalized.type});
 }
 
 }  // namespace cc::backup

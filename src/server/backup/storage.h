@@ -20,9 +20,9 @@
 namespace cc::backup {
 
 // Called with the number of bytes that are done, and the total number.
-using Progress = std::function<void(std::uint64_t done, std::uint64_t all)>;
+using ProgressCallback = std::function<void(std::uint64_t done, std::uint64_t total)>;
 
-struct StoredFile {
+struct FileInfo {
   std::string name;  // without a slash
   std::uint64_t bytes = 0;
 };
@@ -32,24 +32,24 @@ class Storage {
   virtual ~Storage() = default;
 
   // For messages: "/backups/one.ccbackup", "s3://bucket/prefix/one.ccbackup".
-  virtual std::string where(const std::string& name) const = 0;
+  virtual std::string location(const std::string& name) const = 0;
 
-  virtual Result<std::vector<StoredFile>> list() = 0;
+  virtual Result<std::vector<FileInfo>> list() = 0;
   // Reads up to `size` bytes from `offset`: fewer at the end of the file, none after it. not_found if there is no
   // such file.
   virtual Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) = 0;
-  // Replaces a file of that name. Takes over `from`, which may be moved.
-  virtual Result<> put(const std::string& name, const Path& from, const Progress& progress) = 0;
+  // Replaces a file of that name. Takes over `source_file`, which may be moved.
+  virtual Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) = 0;
   virtual Result<> put_text(const std::string& name, const std::string& text) = 0;
   virtual Result<> remove(const std::string& name) = 0;  // no error if it does not exist
   // Deletes the remains of uploads that were interrupted long ago.
-  virtual Result<> tidy() = 0;
+  virtual Result<> clean_up() = 0;
 };
 
-struct File {
+struct FileRef {
   std::shared_ptr<Storage> storage;
   std::string name;
-  std::string where() const { return storage->where(name); }
+  std::string location() const { return storage->location(name); }
 };
 
 // The settings backup.storage.
@@ -65,7 +65,7 @@ struct StorageOptions {
 };
 // Does not connect yet. invalid_argument if an option is missing or invalid. Reading and writing of backups ends early,
 // with `unavailable`, once `stop` is requested. The clock must outlive the storage.
-Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& given, const Clock& clock,
+Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& options, const Clock& clock,
                                               const std::stop_token& stop = {});
 
 }  // namespace cc::backup

@@ -11,34 +11,34 @@
 namespace cc::identity {
 
 // Checks "10.0.0.0/8", "192.168.1.7" or "fd00::/8". Bits after the prefix must be zero.
-Result<> check_address_range(std::string_view range);
-bool address_in_range(std::string_view address, std::string_view range) noexcept;
+Result<> validate_ip_range(std::string_view range);
+bool is_ip_in_range(std::string_view ip, std::string_view range) noexcept;
 
 // A parsed list of ranges. Thread-safe.
-class AddressRanges {
+class IpRanges {
  public:
-  // "10.0.0.0/8, fd00::/8"; "" is an empty list. Errors as check_address_range().
-  static Result<AddressRanges> parse(std::string_view list);
+  // "10.0.0.0/8, fd00::/8"; "" is an empty list. Errors as validate_ip_range().
+  static Result<IpRanges> parse(std::string_view list);
   bool empty() const noexcept { return ranges_.empty(); }
-  bool contains(std::string_view address) const noexcept;
+  bool contains(std::string_view ip) const noexcept;
 
  private:
   struct Range {
     std::array<unsigned char, 16> base;
-    unsigned prefix;  // bits that count
-    bool v4;
+    unsigned prefix_bits;  // bits that count
+    bool is_v4;
   };
   std::vector<Range> ranges_;
 };
 
 // The network of one client: an IPv4 address, or the /64 of an IPv6 address. For comparison, not for display. Invalid
 // addresses are returned unchanged.
-std::string network_of(std::string_view address);
+std::string client_network(std::string_view ip);
 
 // The network of one provider, from which an attacker may have many addresses: the /16 of an IPv4 address, or the /32
 // of an IPv6 address.
-std::string wide_network_of(std::string_view address);
+std::string isp_network(std::string_view ip);
 
-bool is_address(std::string_view text) noexcept;
+bool is_ip_address(std::string_view text) noexcept;
 
 }  // namespace cc::identity

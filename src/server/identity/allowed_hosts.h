@@ -14,9 +14,9 @@
 namespace cc::identity {
 
 // Whether `host`, the value of a Host header, is safe: an IP address; a name that cannot be registered (without a dot,
-// or below .localhost, .local, .internal or .svc); or one of `names`. ".example.com" includes all names below
+// or below .localhost, .local, .internal or .svc); or one of `allowed_hosts`. ".example.com" includes all names below
 // example.com, "*" any name. "" is safe, too: browsers always send a host.
-bool is_allowed_host(std::string_view host, const std::vector<std::string>& names);
+bool is_allowed_host(std::string_view host, const std::vector<std::string>& allowed_hosts);
 
 // "config.example.com, .example.org". invalid_argument for an invalid name.
 Result<std::vector<std::string>> parse_allowed_hosts(std::string_view list);

@@ -12,32 +12,32 @@ namespace {
 
 // Whether the application belongs to the team of a grant. Most grants have no team and need no
 // lookup.
-bool belongs(const Caller& caller, std::string_view application, std::string_view wanted) {
-  return wanted.empty() || wanted == caller.team_of(application);
+bool matches_team(const Caller& caller, std::string_view application, std::string_view team) {
+  return team.empty() || team == caller.application_team(application);
 }
 
-// Whether a grant for `wanted` ("": any) covers `given` ("": the request concerns no specific one).
-bool holds(std::string_view wanted, std::string_view given) {
-  return wanted.empty() || wanted == given;
+// Whether a grant for `granted` ("": any) covers `requested` ("": the request concerns no specific one).
+bool grant_covers(std::string_view granted, std::string_view requested) {
+  return granted.empty() || granted == requested;
 }
 
-// Whether it covers anything within `given` ("": any).
-bool may_hold(std::string_view wanted, std::string_view given) {
-  return wanted.empty() || given.empty() || wanted == given;
+// Whether it covers anything within `requested` ("": any).
+bool grant_overlaps(std::string_view granted, std::string_view requested) {
+  return granted.empty() || requested.empty() || granted == requested;
 }
 
 // Whether an application can be read without a credential there. "": any.
-bool is_open_somewhere(const Caller& caller, std::string_view environment, std::string_view application) {
-  if (!caller.open_applications) return false;
-  const auto is_open = [&](const OpenApplications::value_type& one) {
-    return environment.empty() || std::ranges::find(one.second, environment) != one.second.end();
+bool is_public_anywhere(const Caller& caller, std::string_view environment, std::string_view application) {
+  if (!caller.public_applications) return false;
+  const auto is_public = [&](const PublicApplications::value_type& entry) {
+    return environment.empty() || std::ranges::find(entry.second, environment) != entry.second.end();
   };
-  if (application.empty()) return std::ranges::any_of(*caller.open_applications, is_open);
-  const auto at = caller.open_applications->find(application);
-  return at != caller.open_applications->end() && is_open(*at);
+  if (application.empty()) return std::ranges::any_of(*caller.public_applications, is_public);
+  const auto it = caller.public_applications->find(application);
+  return it != caller.public_applications->end() && is_public(*it);
 }
 
-ErrorValue phrase(Permission permission) {
+ErrorValue describe_permission(Permission permission) {
   switch (permission) {
     case Permission::read:
       return errors::ActionRead{};
@@ -72,101 +72,101 @@ ErrorValue phrase(Permission permission) {
 }
 
 // The role with the fewest permissions that includes this one.
-Role least_role(Permission permission) {
+Role min_role(Permission permission) {
   for (const Role role : {Role::viewer, Role::developer, Role::publisher, Role::operator_, Role::emergency,
                           Role::secrets, Role::keys, Role::auditor}) {
-    if (allows(role, permission)) return role;
+    if (role_allows(role, permission)) return role;
   }
   return Role::admin;
 }
 
 // Whether the grants that `applies` selects give the permission.
-template <class Applies>
-bool is_given(const Caller& caller, Permission permission, const Applies& applies) {
-  const auto is_granted = [&](Permission wanted) {
+template <class Predicate>
+bool has_grant(const Caller& caller, Permission permission, const Predicate& applies) {
+  const auto is_granted = [&](Permission required) {
     return std::ranges::any_of(caller.grants,
-                               [&](const Grant& grant) { return allows(grant.role, wanted) && applies(grant.scope); });
+                               [&](const Grant& grant) { return role_allows(grant.role, required) && applies(grant.scope); });
   };
   if (permission != Permission::reveal) return is_granted(permission);
-  return is_granted(Permission::read) && (caller.reveals_what_it_reads || is_granted(Permission::reveal));
+  return is_granted(Permission::read) && (caller.can_read_secrets || is_granted(Permission::reveal));
 }
 
 // Whether a grant for a team gives the permission for a config of the application that this team owns. `config`: "" for
 // any.
-bool is_given_as_owner(const Caller& caller, Permission permission, std::string_view environment,
+bool has_owner_grant(const Caller& caller, Permission permission, std::string_view environment,
                        std::string_view application, const std::string& config) {
-  if (!caller.config_teams || application != caller.shared_application || !extends_to_owned_configs(permission))
+  if (!caller.config_teams || application != caller.shared_application || !applies_to_owned_configs(permission))
     return false;
   const auto owns = [&](const std::string& team) {
     if (config.empty())
-      return std::ranges::any_of(*caller.config_teams, [&](const auto& one) { return one.second == team; });
-    const auto at = caller.config_teams->find(config);
-    return at != caller.config_teams->end() && at->second == team;
+      return std::ranges::any_of(*caller.config_teams, [&](const auto& entry) { return entry.second == team; });
+    const auto it = caller.config_teams->find(config);
+    return it != caller.config_teams->end() && it->second == team;
   };
-  return is_given(caller, permission, [&](const Scope& granted) {
-    return !granted.team.empty() && may_hold(granted.environment, environment) && owns(granted.team);
+  return has_grant(caller, permission, [&](const Scope& granted) {
+    return !granted.team.empty() && grant_overlaps(granted.environment, environment) && owns(granted.team);
   });
 }
 
 // Why an access key lacks a permission, and which credential has it.
-Phrase advice_for_key(const Caller& key, Permission permission) {
+LocalizedMessage access_key_hint(const Caller& key, Permission permission) {
   if (!key.grants.empty() && key.grants.front().role != Role::viewer) {
     const Role role = key.grants.front().role;
     const auto others = std::ranges::count(key.grants, role, &Grant::role) - 1;
-    const ErrorValue scope = key.phrase_of(key.grants.front().scope);
+    const ErrorValue scope = key.describe_scope(key.grants.front().scope);
     if (others == 0) return errors::KeyHasRole{.role = to_string(role), .scope = scope};
     return errors::KeyHasRoleInSeveral{.role = to_string(role), .scope = scope, .count = others};
   }
-  if (permission == Permission::reveal && !key.reveals_what_it_reads) return errors::KeyWithoutSecrets{};
+  if (permission == Permission::reveal && !key.can_read_secrets) return errors::KeyWithoutSecrets{};
   if (permission == Permission::read || permission == Permission::reveal) {
     return errors::KeyForOtherApplications{};
   }
   return errors::KeyOnlyReads{};
 }
 
-std::vector<std::string> key_ids_of(const Caller& workload) {
-  constexpr std::size_t kNamedKeys = 5;
+std::vector<std::string> list_key_ids(const Caller& workload) {
+  constexpr std::size_t kMaxListedKeys = 5;
   std::vector<std::string> ids;
-  for (const CallerPtr& key : workload.keys) {
-    ids.push_back(ids.size() < kNamedKeys ? key->name.substr(key->name.find(':') + 1) : "…");
-    if (ids.size() > kNamedKeys) break;
+  for (const CallerPtr& key : workload.key_callers) {
+    ids.push_back(ids.size() < kMaxListedKeys ? key->name.substr(key->name.find(':') + 1) : "…");
+    if (ids.size() > kMaxListedKeys) break;
   }
   return ids;
 }
 
-bool is_permission_to_change(Permission permission) {
+bool is_write_permission(Permission permission) {
   return permission != Permission::read && permission != Permission::reveal && permission != Permission::read_draft &&
          permission != Permission::read_audit && permission != Permission::inspect;
 }
 
 // In the order of the keys, each once.
-std::vector<Grant> grants_of_keys(const std::vector<CallerPtr>& keys) {
-  std::vector<Grant> all;
-  std::set<Grant> known;
+std::vector<Grant> merge_grants(const std::vector<CallerPtr>& keys) {
+  std::vector<Grant> grants;
+  std::set<Grant> seen;
   for (const CallerPtr& key : keys) {
     for (const Grant& grant : key->grants) {
-      if (known.insert(grant).second) all.push_back(grant);
+      if (seen.insert(grant).second) grants.push_back(grant);
       // A key that reveals must not reveal what another key reads.
       const Grant secrets{.role = Role::secrets, .scope = grant.scope};
-      if (key->reveals_what_it_reads && known.insert(secrets).second) all.push_back(secrets);
+      if (key->can_read_secrets && seen.insert(secrets).second) grants.push_back(secrets);
     }
   }
-  return all;
+  return grants;
 }
 
 }  // namespace
 
-bool Caller::is(std::string_view actor) const {
-  return name == actor || std::ranges::find(names_of_keys, actor) != names_of_keys.end();
+bool Caller::matches_actor(std::string_view actor) const {
+  return name == actor || std::ranges::find(access_key_names, actor) != access_key_names.end();
 }
 
-std::string_view Caller::team_of(std::string_view application) const {
+std::string_view Caller::application_team(std::string_view application) const {
   if (!application_teams || application.empty()) return {};
-  const auto at = application_teams->find(std::string(application));
-  return at == application_teams->end() ? std::string_view() : std::string_view(at->second);
+  const auto it = application_teams->find(std::string(application));
+  return it == application_teams->end() ? std::string_view() : std::string_view(it->second);
 }
 
-std::string_view Caller::only_application() const {
+std::string_view Caller::sole_application() const {
   if (kind != Kind::access_key) return {};
   std::string_view found;
   for (const Grant& grant : grants) {
@@ -179,116 +179,116 @@ std::string_view Caller::only_application() const {
   return found;
 }
 
-bool Caller::may(Permission permission, std::string_view environment, std::string_view application) const {
-  if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
+bool Caller::has_permission(Permission permission, std::string_view environment, std::string_view application) const {
+  if (kind == Kind::system || (allow_anonymous_read && permission == Permission::read)) return true;
   if (permission == Permission::read && !environment.empty() && !application.empty() &&
-      is_open_somewhere(*this, environment, application))
+      is_public_anywhere(*this, environment, application))
     return true;
-  return is_given(*this, permission, [&](const Scope& granted) {
-    return holds(granted.environment, environment) && holds(granted.application, application) &&
-           belongs(*this, application, granted.team);
+  return has_grant(*this, permission, [&](const Scope& granted) {
+    return grant_covers(granted.environment, environment) && grant_covers(granted.application, application) &&
+           matches_team(*this, application, granted.team);
   });
 }
 
-bool Caller::may(Permission permission, const ConfigKey& key) const {
-  if (may(permission, key.environment, key.application)) return true;
-  return !key.environment.empty() && !key.name.empty() &&
-         is_given_as_owner(*this, permission, key.environment, key.application, key.name);
+bool Caller::has_permission(Permission permission, const ConfigAddress& address) const {
+  if (has_permission(permission, address.environment, address.application)) return true;
+  return !address.environment.empty() && !address.name.empty() &&
+         has_owner_grant(*this, permission, address.environment, address.application, address.name);
 }
 
-bool Caller::may_somewhere(Permission permission, std::string_view environment, std::string_view application) const {
-  if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
-  if (permission == Permission::read && is_open_somewhere(*this, environment, application)) return true;
-  if (is_given_as_owner(*this, permission, environment, application, {})) return true;
-  return is_given(*this, permission, [&](const Scope& granted) {
-    return may_hold(granted.environment, environment) && may_hold(granted.application, application) &&
-           (application.empty() || belongs(*this, application, granted.team));
+bool Caller::has_permission_anywhere(Permission permission, std::string_view environment, std::string_view application) const {
+  if (kind == Kind::system || (allow_anonymous_read && permission == Permission::read)) return true;
+  if (permission == Permission::read && is_public_anywhere(*this, environment, application)) return true;
+  if (has_owner_grant(*this, permission, environment, application, {})) return true;
+  return has_grant(*this, permission, [&](const Scope& granted) {
+    return grant_overlaps(granted.environment, environment) && grant_overlaps(granted.application, application) &&
+           (application.empty() || matches_team(*this, application, granted.team));
   });
 }
 
-bool Caller::may_throughout(Permission permission, const Scope& scope) const {
+bool Caller::has_permission_in_entire_scope(Permission permission, const Scope& scope) const {
   if (kind == Kind::system) return true;
-  const std::string_view team = scope.team.empty() ? team_of(scope.application) : scope.team;
-  return is_given(*this, permission, [&](const Scope& granted) {
-    return holds(granted.environment, scope.environment) && holds(granted.application, scope.application) &&
-           holds(granted.team, team);
+  const std::string_view team = scope.team.empty() ? application_team(scope.application) : scope.team;
+  return has_grant(*this, permission, [&](const Scope& granted) {
+    return grant_covers(granted.environment, scope.environment) && grant_covers(granted.application, scope.application) &&
+           grant_covers(granted.team, team);
   });
 }
 
-bool Caller::may_in_part_of(Permission permission, const Scope& scope) const {
+bool Caller::has_permission_anywhere_in_scope(Permission permission, const Scope& scope) const {
   if (kind == Kind::system) return true;
-  if (scope.team.empty()) return may_somewhere(permission, scope.environment, scope.application);
-  return is_given(*this, permission, [&](const Scope& granted) {
-    if (!may_hold(granted.environment, scope.environment)) return false;
-    return granted.application.empty() ? holds(granted.team, scope.team) : team_of(granted.application) == scope.team;
+  if (scope.team.empty()) return has_permission_anywhere(permission, scope.environment, scope.application);
+  return has_grant(*this, permission, [&](const Scope& granted) {
+    if (!grant_overlaps(granted.environment, scope.environment)) return false;
+    return granted.application.empty() ? grant_covers(granted.team, scope.team) : application_team(granted.application) == scope.team;
   });
 }
 
-ErrorValue Caller::phrase_of(const Scope& scope) const {
-  if (scope.application.empty() || scope.application != shared_application) return scope_phrase(scope);
+ErrorValue Caller::describe_scope(const Scope& scope) const {
+  if (scope.application.empty() || scope.application != shared_application) return localize_scope(scope);
   if (scope.environment.empty()) return errors::SharedApplication{};
   return errors::SharedApplicationIn{.environment = scope.environment};
 }
 
-Result<> Caller::require(Permission permission, std::string_view environment, std::string_view application) const {
-  if (may(permission, environment, application)) return {};
+Result<> Caller::require_permission(Permission permission, std::string_view environment, std::string_view application) const {
+  if (has_permission(permission, environment, application)) return {};
   const Scope scope{.environment = std::string(environment), .application = std::string(application), .team = {}};
-  const bool everywhere = scope == Scope{};
-  const ErrorValue action = phrase(permission), where = phrase_of(scope);
+  const bool is_global = scope == Scope{};
+  const ErrorValue action = describe_permission(permission), scope_text = describe_scope(scope);
   if (kind == Kind::anonymous) {
     return fail(errors::LoginRequired{.action = action});
   }
-  if (!keys.empty()) {
-    const ErrorValue wanted = everywhere ? action : errors::ActionInScope{.action = action, .scope = where};
-    const Caller* whole = this;
-    while (whole->wider)
-      whole = whole->wider.get();
-    if (whole->may(permission, environment, application))
-      return fail(errors::WorkloadChangeNeedsOneKey{.name = key_ids_of(*this).front(), .action = wanted});
-    return fail(errors::WorkloadKeysLackPermission{.action = wanted, .names = key_ids_of(*whole)});
+  if (!key_callers.empty()) {
+    const ErrorValue scoped_action = is_global ? action : errors::ActionInScope{.action = action, .scope = scope_text};
+    const Caller* original = this;
+    while (original->narrowed_from)
+      original = original->narrowed_from.get();
+    if (original->has_permission(permission, environment, application))
+      return fail(errors::WorkloadChangeNeedsOneKey{.name = list_key_ids(*this).front(), .action = scoped_action});
+    return fail(errors::WorkloadKeysLackPermission{.action = scoped_action, .names = list_key_ids(*original)});
   }
   if (kind == Kind::access_key) {
     return fail(errors::AccessKeyLacksPermission{
         .name = std::string_view(name).substr(name.find(':') + 1),
-        .action = everywhere ? action : errors::ActionInScope{.action = action, .scope = where},
-        .why = advice_for_key(*this, permission)});
+        .action = is_global ? action : errors::ActionInScope{.action = action, .scope = scope_text},
+        .why = access_key_hint(*this, permission)});
   }
-  const std::string_view role = to_string(least_role(permission));
-  if (everywhere) return fail(errors::UserLacksPermission{.name = name, .action = action, .role = role});
-  return fail(errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = where, .role = role});
+  const std::string_view role = to_string(min_role(permission));
+  if (is_global) return fail(errors::UserLacksPermission{.name = name, .action = action, .role = role});
+  return fail(errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = scope_text, .role = role});
 }
 
-Caller join_keys(std::vector<CallerPtr> keys) {
-  Caller joined = *keys.front();
-  if (keys.size() == 1) return joined;
-  joined.grants = grants_of_keys(keys);
-  joined.reveals_what_it_reads = false;
+Caller merge_key_callers(std::vector<CallerPtr> key_callers) {
+  Caller merged = *key_callers.front();
+  if (key_callers.size() == 1) return merged;
+  merged.grants = merge_grants(key_callers);
+  merged.can_read_secrets = false;
   std::set<Owner> owners;
-  for (const CallerPtr& key : keys) {
+  for (const CallerPtr& key : key_callers) {
     owners.insert(key->owner({}));
-    if (key->expires != Wall{} && (joined.expires == Wall{} || key->expires < joined.expires))
-      joined.expires = key->expires;
+    if (key->expires_at != Timestamp{} && (merged.expires_at == Timestamp{} || key->expires_at < merged.expires_at))
+      merged.expires_at = key->expires_at;
   }
-  joined.key_owner = Owner::of_all(owners);
-  joined.keys = std::move(keys);
-  return joined;
+  merged.key_owner = Owner::combine(owners);
+  merged.key_callers = std::move(key_callers);
+  return merged;
 }
 
-void narrow_to_keys_that_allow(CallerPtr& caller, Permission permission, std::string_view environment,
+void narrow_to_authorized_keys(CallerPtr& caller, Permission permission, std::string_view environment,
                                std::string_view application) {
-  if (caller->keys.size() < 2 || !is_permission_to_change(permission)) return;
-  const auto lacks = [&](const CallerPtr& key) { return !key->may(permission, environment, application); };
-  if (std::ranges::none_of(caller->keys, lacks) || std::ranges::all_of(caller->keys, lacks)) return;
-  Caller narrow = *caller;
-  std::erase_if(narrow.keys, lacks);
-  narrow.name = narrow.keys.front()->name;
-  narrow.grants = grants_of_keys(narrow.keys);
+  if (caller->key_callers.size() < 2 || !is_write_permission(permission)) return;
+  const auto is_denied = [&](const CallerPtr& key) { return !key->has_permission(permission, environment, application); };
+  if (std::ranges::none_of(caller->key_callers, is_denied) || std::ranges::all_of(caller->key_callers, is_denied)) return;
+  Caller narrowed = *caller;
+  std::erase_if(narrowed.key_callers, is_denied);
+  narrowed.name = narrowed.key_callers.front()->name;
+  narrowed.grants = merge_grants(narrowed.key_callers);
   for (const Grant& grant : caller->grants) {
-    if (grant.role == Role::secrets) narrow.grants.push_back(grant);
-    if (allows(grant.role, Permission::read)) narrow.grants.push_back({.role = Role::viewer, .scope = grant.scope});
+    if (grant.role == Role::secrets) narrowed.grants.push_back(grant);
+    if (role_allows(grant.role, Permission::read)) narrowed.grants.push_back({.role = Role::viewer, .scope = grant.scope});
   }
-  narrow.wider = caller;
-  caller = std::make_shared<const Caller>(std::move(narrow));
+  narrowed.narrowed_from = caller;
+  caller = std::make_shared<const Caller>(std::move(narrowed));
 }
 
 }  // namespace cc::identity

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kDeviceBytes = 16;
 
-std::string signature_of_device(std::string_view device, std::string_view user, std::string_view secret) {
+std::string sign_device(std::string_view device, std::string_view user, std::string_view secret) {
   return to_base64url(hmac_sha256(secret, fmt::format("device\n{}\n{}", device, user)));
 }
 
@@ -17,14 +17,14 @@ std::string signature_of_device(std::string_view device, std::string_view user, 
 
 std::string make_device_token(std::string_view user, std::string_view secret) {
   const std::string device = to_base64url(random_bytes(kDeviceBytes));
-  return device + "." + signature_of_device(device, user, secret);
+  return device + "." + sign_device(device, user, secret);
 }
 
-std::optional<std::string> device_of(std::string_view mark, std::string_view user, std::string_view secret) {
-  const std::size_t dot = mark.find('.');
+std::optional<std::string> verify_device_token(std::string_view token, std::string_view user, std::string_view secret) {
+  const std::size_t dot = token.find('.');
   if (secret.empty() || dot == std::string_view::npos) return std::nullopt;
-  const std::string_view device = mark.substr(0, dot);
-  if (!equal_in_constant_time(mark.substr(dot + 1), signature_of_device(device, user, secret))) return std::nullopt;
+  const std::string_view device = token.substr(0, dot);
+  if (!constant_time_equals(token.substr(dot + 1), sign_device(device, user, secret))) return std::nullopt;
   return fmt::format("device {}", device);
 }
 

@@ -12,6 +12,6 @@ namespace cc::identity {
 std::string make_device_token(std::string_view user, std::string_view secret);
 // The identity of the device, used instead of the address; nothing if the token is invalid or belongs to another
 // user.
-std::optional<std::string> device_of(std::string_view mark, std::string_view user, std::string_view secret);
+std::optional<std::string> verify_device_token(std::string_view token, std::string_view user, std::string_view secret);
 
 }  // namespace cc::identity

@@ -11,17 +11,17 @@
 
 namespace cc::identity {
 
-struct ExpectedIdToken {
+struct IdTokenExpectations {
   std::string issuer;     // from the settings
   std::string client_id;  // the id of this installation at the provider
   std::string nonce;      // from the login request
-  Wall now{};
+  Timestamp now{};
 };
 
-// Returns the claims of a token signed by the provider (RS256, PS256, ES256 and longer variants). `keys`: the
+// Returns the claims of a token signed by the provider (RS256, PS256, ES256 and longer variants). `jwks`: the
 // provider's JWK set. not_found if it does not contain the token's key: the provider may have a new one.
 // unauthenticated, with the reason, for any other invalid token.
-Result<boost::json::object> verify_id_token(std::string_view token, std::string_view keys,
-                                            const ExpectedIdToken& expected);
+Result<boost::json::object> verify_id_token(std::string_view token, std::string_view jwks,
+                                            const IdTokenExpectations& expected);
 
 }  // namespace cc::identity

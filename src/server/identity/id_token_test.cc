@@ -16,8 +16,8 @@ namespace json = boost::json;
 using namespace std::chrono_literals;
 using testing::HasSubstr;
 
-const Wall kLogin = Wall(1'700'000'000s);
-const ExpectedIdToken kExpected{
+const Timestamp kLogin = Timestamp(1'700'000'000s);
+const IdTokenExpectations kExpected{
     .issuer = "https://login.example.com", .client_id = "config-center", .nonce = "n-1", .now = kLogin};
 
 class SigningKey {
@@ -57,14 +57,14 @@ SigningKey rsa_key(const std::string& id) {
   return {cjose_jwk_create_RSA_random(2048, nullptr, 0, nullptr), id};
 }
 
-std::string set_of(std::initializer_list<const SigningKey*> keys) {
+std::string make_jwks(std::initializer_list<const SigningKey*> keys) {
   json::array all;
   for (const SigningKey* key : keys)
     all.push_back(key->published());
   return json::serialize(json::object{{"keys", all}});
 }
 
-json::object claims_of_login() {
+json::object login_claims() {
   return {{"iss", "https://login.example.com"},
           {"aud", "config-center"},
           {"sub", "42"},
@@ -75,29 +75,29 @@ json::object claims_of_login() {
 
 class IdTokenTest : public testing::Test {
  protected:
-  static std::string refusal(const json::object& wrong) {
-    const auto checked = verify_id_token(key().sign(wrong, "RS256"), set_of({&key()}), kExpected);
+  static std::string rejection(const json::object& overrides) {
+    const auto checked = verify_id_token(key().sign(overrides, "RS256"), make_jwks({&key()}), kExpected);
     return checked ? "accepted" : checked.error().message;
   }
   static const SigningKey& key() {
-    static const SigningKey one = rsa_key("one");
-    return one;
+    static const SigningKey instance = rsa_key("one");
+    return instance;
   }
 };
 
 TEST_F(IdTokenTest, AcceptsTheTokenOfThisLogin) {
   const SigningKey elliptic(cjose_jwk_create_EC_random(CJOSE_JWK_EC_P_256, nullptr), "two");
-  const std::string keys = set_of({&elliptic, &key()});
-  EXPECT_EQ(verify_id_token(key().sign(claims_of_login(), "RS256"), keys, kExpected).value().at("sub"), "42");
-  EXPECT_TRUE(verify_id_token(key().sign(claims_of_login(), "PS256"), keys, kExpected));
-  EXPECT_TRUE(verify_id_token(elliptic.sign(claims_of_login(), "ES256"), keys, kExpected));
+  const std::string keys = make_jwks({&elliptic, &key()});
+  EXPECT_EQ(verify_id_token(key().sign(login_claims(), "RS256"), keys, kExpected).value().at("sub"), "42");
+  EXPECT_TRUE(verify_id_token(key().sign(login_claims(), "PS256"), keys, kExpected));
+  EXPECT_TRUE(verify_id_token(elliptic.sign(login_claims(), "ES256"), keys, kExpected));
 }
 
 TEST_F(IdTokenTest, ChecksEachClaim) {
   const auto with = [](std::string_view name, json::value value) {
-    json::object changed = claims_of_login();
+    json::object changed = login_claims();
     changed[name] = std::move(value);
-    return refusal(changed);
+    return rejection(changed);
   };
   EXPECT_THAT(with("iss", "https://evil.example"), HasSubstr("not from https://login.example.com"));
   EXPECT_THAT(with("aud", "another"), HasReason("id_token_other_audience"));
@@ -113,27 +113,27 @@ TEST_F(IdTokenTest, ChecksEachClaim) {
 
 TEST_F(IdTokenTest, AcceptsOnlyKeysOfTheProvider) {
   const SigningKey forger = rsa_key("one"), newer = rsa_key("three");
-  EXPECT_THAT(verify_id_token(forger.sign(claims_of_login(), "RS256"), set_of({&key()}), kExpected).error(),
+  EXPECT_THAT(verify_id_token(forger.sign(login_claims(), "RS256"), make_jwks({&key()}), kExpected).error(),
               HasReason("id_token_wrong_signature"));
-  EXPECT_EQ(verify_id_token(newer.sign(claims_of_login(), "RS256"), set_of({&key()}), kExpected).error().code,
+  EXPECT_EQ(verify_id_token(newer.sign(login_claims(), "RS256"), make_jwks({&key()}), kExpected).error().code,
             Code::not_found);
 
-  std::string changed = key().sign(claims_of_login(), "RS256");
+  std::string changed = key().sign(login_claims(), "RS256");
   const std::size_t dot = changed.find('.');
-  changed.replace(dot + 1, changed.rfind('.') - dot - 1, to_base64url(json::serialize(claims_of_login()) + " "));
-  EXPECT_EQ(verify_id_token(changed, set_of({&key()}), kExpected).error().code, Code::unauthenticated);
+  changed.replace(dot + 1, changed.rfind('.') - dot - 1, to_base64url(json::serialize(login_claims()) + " "));
+  EXPECT_EQ(verify_id_token(changed, make_jwks({&key()}), kExpected).error().code, Code::unauthenticated);
 }
 
 TEST_F(IdTokenTest, RejectsTokensWithoutAnAsymmetricSignature) {
-  const std::string content = to_base64url(json::serialize(claims_of_login()));
+  const std::string content = to_base64url(json::serialize(login_claims()));
   const std::string none = to_base64url(R"({"alg":"none"})") + "." + content + ".";
-  EXPECT_THAT(verify_id_token(none, set_of({&key()}), kExpected).error().message, HasSubstr("\"none\""));
+  EXPECT_THAT(verify_id_token(none, make_jwks({&key()}), kExpected).error().message, HasSubstr("\"none\""));
   // Uses the public key as if it were a shared secret.
   const std::string shared = to_base64url(R"({"alg":"HS256","kid":"one"})") + "." + content;
-  const std::string forged = shared + "." + to_base64url(hmac_sha256(set_of({&key()}), shared));
-  EXPECT_THAT(verify_id_token(forged, set_of({&key()}), kExpected).error().message, HasSubstr("\"HS256\""));
+  const std::string forged = shared + "." + to_base64url(hmac_sha256(make_jwks({&key()}), shared));
+  EXPECT_THAT(verify_id_token(forged, make_jwks({&key()}), kExpected).error().message, HasSubstr("\"HS256\""));
   for (const char* const garbage : {"", ".", "..", "a.b.c", "e30.e30.e30"})
-    EXPECT_FALSE(verify_id_token(garbage, set_of({&key()}), kExpected)) << garbage;
+    EXPECT_FALSE(verify_id_token(garbage, make_jwks({&key()}), kExpected)) << garbage;
 }
 
 }  // namespace

@@ -12,194 +12,194 @@
 namespace cc::identity {
 namespace {
 
-constexpr std::size_t kOfAccount = 32;  // length of the common prefix of all hashes of an account
+constexpr std::size_t kAccountPrefixLength = 32;  // length of the common prefix of all hashes of an account
 constexpr unsigned kDoublings = 6;      // from the shortest wait to the longest
 
-std::string of_account(std::string_view user) {
+std::string account_key(std::string_view user) {
   return sha256_hex(fmt::format("account {}", user));
 }
-std::string of_account_there(std::string_view user, std::string_view address) {
-  const std::string there = sha256_hex(fmt::format("{}\n{}", network_of(address), user));
-  return of_account(user).substr(0, kOfAccount) + there.substr(0, kOfAccount);
+std::string account_network_key(std::string_view user, std::string_view client_ip) {
+  const std::string login_key = sha256_hex(fmt::format("{}\n{}", client_network(client_ip), user));
+  return account_key(user).substr(0, kAccountPrefixLength) + login_key.substr(0, kAccountPrefixLength);
 }
-std::string of_network(std::string_view address) {
-  return sha256_hex(fmt::format("network {}", network_of(address)));
+std::string network_key(std::string_view client_ip) {
+  return sha256_hex(fmt::format("network {}", client_network(client_ip)));
 }
 
 }  // namespace
 
-Lockout::Entry* Lockout::Entries::find(const std::string& who) {
-  const auto at = by_who_.find(who);
-  return at == by_who_.end() ? nullptr : &*at->second;
+Lockout::Entry* Lockout::LruEntries::find(const std::string& counter_key) {
+  const auto it = index_.find(counter_key);
+  return it == index_.end() ? nullptr : &*it->second;
 }
 
-Lockout::Entry& Lockout::Entries::at(const std::string& who) {
-  const auto at = by_who_.find(who);
-  if (at == by_who_.end()) {
-    entries_.push_front({.who = who});
-    by_who_.emplace(who, entries_.begin());
+Lockout::Entry& Lockout::LruEntries::find_or_insert(const std::string& counter_key) {
+  const auto it = index_.find(counter_key);
+  if (it == index_.end()) {
+    entries_.push_front({.counter_key = counter_key});
+    index_.emplace(counter_key, entries_.begin());
   } else {
-    entries_.splice(entries_.begin(), entries_, at->second);
+    entries_.splice(entries_.begin(), entries_, it->second);
   }
   return entries_.front();
 }
 
-void Lockout::Entries::forget(const std::string& who) {
-  const auto at = by_who_.find(who);
-  if (at == by_who_.end()) return;
-  const auto entry = at->second;
-  by_who_.erase(at);
+void Lockout::LruEntries::erase(const std::string& counter_key) {
+  const auto it = index_.find(counter_key);
+  if (it == index_.end()) return;
+  const auto entry = it->second;
+  index_.erase(it);
   entries_.erase(entry);
 }
 
-void Lockout::Entries::keep(std::size_t limit) {
+void Lockout::LruEntries::trim(std::size_t limit) {
   while (entries_.size() > limit) {
-    by_who_.erase(entries_.back().who);
+    index_.erase(entries_.back().counter_key);
     entries_.pop_back();
   }
 }
 
-void Lockout::observe(Observer observer) {
-  observer_ = std::move(observer);
+void Lockout::set_listener(Listener listener) {
+  listener_ = std::move(listener);
 }
 
-Result<> Lockout::check(std::string_view user, std::string_view address) {
+Result<> Lockout::check(std::string_view user, std::string_view client_ip) {
   const std::lock_guard lock(mutex_);
-  const std::string there = of_account_there(user, address);
-  TRYV(check_one(there));
-  if (logins_.find(there) != nullptr) return {};
-  return check_one(of_network(address));
+  const std::string login_key = account_network_key(user, client_ip);
+  TRYV(check_counter(login_key));
+  if (logins_.find(login_key) != nullptr) return {};
+  return check_counter(network_key(client_ip));
 }
 
-Result<> Lockout::check_one(const std::string& who) {
-  const Entry* entry = counts_.find(who);
+Result<> Lockout::check_counter(const std::string& counter_key) {
+  const Entry* entry = counters_.find(counter_key);
   if (entry == nullptr) return {};
-  const auto left = entry->locked_until - clock_.now();
-  if (left <= Mono::duration::zero()) return {};
-  const auto seconds = std::chrono::ceil<std::chrono::seconds>(left).count();
+  const auto remaining = entry->locked_until - clock_.now();
+  if (remaining <= SteadyTime::duration::zero()) return {};
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(remaining).count();
   return fail(errors::TooManyFailedLogins{.seconds = seconds},
               boost::json::serialize(boost::json::object{{"retry_after_seconds", seconds}}));
 }
 
-void Lockout::failed(std::string_view user, std::string_view address) {
+void Lockout::record_failure(std::string_view user, std::string_view client_ip) {
   const std::lock_guard lock(mutex_);
-  const std::string account = of_account(user), there = of_account_there(user, address);
-  const Entry* everywhere = counts_.find(account);
+  const std::string account = account_key(user), login_key = account_network_key(user, client_ip);
+  const Entry* account_entry = counters_.find(account);
   const bool under_attack =
-      everywhere != nullptr && !is_over(*everywhere) && everywhere->failures >= options_.many_failures;
-  count(account, Kind::account, 0);
-  count(there, Kind::account_there, under_attack && logins_.find(there) == nullptr ? 1 : options_.failures);
-  count(of_network(address), Kind::network, options_.many_failures);
-  counts_.keep(options_.max_remembered);
+      account_entry != nullptr && !is_expired(*account_entry) && account_entry->failures >= options_.max_total_failures;
+  increment(account, Kind::account, 0);
+  increment(login_key, Kind::account_in_network, under_attack && logins_.find(login_key) == nullptr ? 1 : options_.max_failures);
+  increment(network_key(client_ip), Kind::network, options_.max_total_failures);
+  counters_.trim(options_.max_entries);
 }
 
 // The failures of the network are kept: an attacker may have one valid account.
-void Lockout::succeeded(std::string_view user, std::string_view address) {
+void Lockout::record_success(std::string_view user, std::string_view client_ip) {
   const std::lock_guard lock(mutex_);
-  const std::string there = of_account_there(user, address);
-  remember_login(there, address);
-  counts_.forget(there);
-  if (observer_.forgotten) observer_.forgotten(there);
+  const std::string login_key = account_network_key(user, client_ip);
+  record_login(login_key, client_ip);
+  counters_.erase(login_key);
+  if (listener_.on_reset) listener_.on_reset(login_key);
 }
 
-void Lockout::mark_known(std::string_view user, std::string_view address) {
+void Lockout::add_known_login(std::string_view user, std::string_view client_ip) {
   const std::lock_guard lock(mutex_);
-  remember_login(of_account_there(user, address), address);
+  record_login(account_network_key(user, client_ip), client_ip);
 }
 
-void Lockout::remember_login(const std::string& there, std::string_view address) {
-  logins_.at(there);
-  logins_.keep(options_.max_remembered);
-  networks_.at(of_network(address));
-  networks_.keep(options_.max_remembered);
+void Lockout::record_login(const std::string& login_key, std::string_view client_ip) {
+  logins_.find_or_insert(login_key);
+  logins_.trim(options_.max_entries);
+  networks_.find_or_insert(network_key(client_ip));
+  networks_.trim(options_.max_entries);
 }
 
-bool Lockout::is_known(std::string_view user, std::string_view address) {
-  const std::string there = of_account_there(user, address);
+bool Lockout::is_known_login(std::string_view user, std::string_view client_ip) {
+  const std::string login_key = account_network_key(user, client_ip);
   const std::lock_guard lock(mutex_);
-  return logins_.find(there) != nullptr;
+  return logins_.find(login_key) != nullptr;
 }
 
-unsigned Lockout::failures_in_network(std::string_view address) {
-  const std::string network = of_network(address);
+unsigned Lockout::network_failures(std::string_view client_ip) {
+  const std::string network = network_key(client_ip);
   const std::lock_guard lock(mutex_);
-  const Entry* entry = counts_.find(network);
-  return entry == nullptr || is_over(*entry) ? 0 : entry->failures;
+  const Entry* entry = counters_.find(network);
+  return entry == nullptr || is_expired(*entry) ? 0 : entry->failures;
 }
 
-bool Lockout::is_known_network(std::string_view address) {
+bool Lockout::is_known_network(std::string_view client_ip) {
   const std::lock_guard lock(mutex_);
-  return networks_.find(of_network(address)) != nullptr;
+  return networks_.find(network_key(client_ip)) != nullptr;
 }
 
 void Lockout::unlock(std::string_view user) {
   const std::lock_guard lock(mutex_);
-  const std::string account = of_account(user), begin = account.substr(0, kOfAccount);
-  std::vector<std::string> all{account};
-  for (const Entry& entry : counts_.all()) {
-    if (entry.who.starts_with(begin) && entry.who != account) all.push_back(entry.who);
+  const std::string account = account_key(user), prefix = account.substr(0, kAccountPrefixLength);
+  std::vector<std::string> keys{account};
+  for (const Entry& entry : counters_.entries()) {
+    if (entry.counter_key.starts_with(prefix) && entry.counter_key != account) keys.push_back(entry.counter_key);
   }
-  for (const std::string& who : all) {
-    counts_.forget(who);
-    if (observer_.forgotten) observer_.forgotten(who);
+  for (const std::string& counter_key : keys) {
+    counters_.erase(counter_key);
+    if (listener_.on_reset) listener_.on_reset(counter_key);
   }
 }
 
-Lockout::Status Lockout::status_of(std::string_view user) {
+Lockout::Status Lockout::get_status(std::string_view user) {
   const std::lock_guard lock(mutex_);
-  const Entry* entry = counts_.find(of_account(user));
+  const Entry* entry = counters_.find(account_key(user));
   if (entry == nullptr) return {};
-  const auto left = std::chrono::ceil<milliseconds>(entry->locked_until - clock_.now());
-  return {.failures = is_over(*entry) ? 0 : entry->failures, .locked = std::max(left, milliseconds(0))};
+  const auto remaining = std::chrono::ceil<milliseconds>(entry->locked_until - clock_.now());
+  return {.failures = is_expired(*entry) ? 0 : entry->failures, .lock_remaining = std::max(remaining, milliseconds(0))};
 }
 
-void Lockout::count(const std::string& who, Kind kind, unsigned free) {
-  Entry& entry = counts_.at(who);
-  const bool begins = entry.failures == 0 || entry.kind != kind || is_over(entry);
-  if (begins) entry.failures = 0;
+void Lockout::increment(const std::string& counter_key, Kind kind, unsigned allowed_failures) {
+  Entry& entry = counters_.find_or_insert(counter_key);
+  const bool is_new_window = entry.failures == 0 || entry.kind != kind || is_expired(entry);
+  if (is_new_window) entry.failures = 0;
   entry.kind = kind;
-  entry.free = free;
-  if (begins || kind != Kind::network) entry.since = clock_.now();
+  entry.allowed_failures = allowed_failures;
+  if (is_new_window || kind != Kind::network) entry.window_start = clock_.now();
   ++entry.failures;
-  make_wait(entry);
-  if (observer_.failed) observer_.failed(who, keep_for(kind), kind == Kind::network);
+  apply_backoff(entry);
+  if (listener_.on_failure) listener_.on_failure(counter_key, counter_ttl(kind), kind == Kind::network);
 }
 
-void Lockout::make_wait(Entry& entry) {
+void Lockout::apply_backoff(Entry& entry) {
   milliseconds wait{0};
-  if (entry.kind == Kind::account || entry.failures < entry.free) return;
+  if (entry.kind == Kind::account || entry.failures < entry.allowed_failures) return;
   if (entry.kind == Kind::network) {
-    wait = options_.lock / options_.many_failures;
+    wait = options_.max_lock_duration / options_.max_total_failures;
   } else {
-    wait = options_.lock / (1u << (kDoublings - std::min(kDoublings, entry.failures - entry.free)));
+    wait = options_.max_lock_duration / (1u << (kDoublings - std::min(kDoublings, entry.failures - entry.allowed_failures)));
   }
-  const Mono until = clock_.now() + wait;
+  const SteadyTime until = clock_.now() + wait;
   if (until <= entry.locked_until) return;
   entry.locked_until = until;
-  if (observer_.locked) observer_.locked(entry.who, wait);
+  if (listener_.on_lock) listener_.on_lock(entry.counter_key, wait);
   if (entry.kind == Kind::network) return;
   // Also sets the status of the account, which has the same hash prefix.
-  const std::string_view begin = std::string_view(entry.who).substr(0, kOfAccount);
+  const std::string_view prefix = std::string_view(entry.counter_key).substr(0, kAccountPrefixLength);
   const auto account = std::ranges::find_if(
-      counts_.all(), [&](const Entry& each) { return each.kind == Kind::account && each.who.starts_with(begin); });
-  if (account == counts_.all().end()) return;
+      counters_.entries(), [&](const Entry& candidate) { return candidate.kind == Kind::account && candidate.counter_key.starts_with(prefix); });
+  if (account == counters_.entries().end()) return;
   account->locked_until = std::max(account->locked_until, until);
-  if (observer_.locked) observer_.locked(account->who, wait);
+  if (listener_.on_lock) listener_.on_lock(account->counter_key, wait);
 }
 
-void Lockout::set_failures(const std::string& who, std::uint64_t failures) {
+void Lockout::set_failures(const std::string& counter_key, std::uint64_t failures) {
   const std::lock_guard lock(mutex_);
-  Entry* entry = counts_.find(who);
+  Entry* entry = counters_.find(counter_key);
   if (entry == nullptr || failures <= entry->failures) return;
   entry->failures = static_cast<unsigned>(std::min<std::uint64_t>(failures, 1'000'000));
-  make_wait(*entry);
+  apply_backoff(*entry);
 }
 
-void Lockout::lock(const std::string& who, milliseconds left) {
+void Lockout::apply_remote_lock(const std::string& counter_key, milliseconds remaining) {
   const std::lock_guard lock(mutex_);
-  Entry& entry = counts_.at(who);
-  entry.locked_until = std::max(entry.locked_until, clock_.now() + std::min(left, options_.lock));
-  counts_.keep(options_.max_remembered);
+  Entry& entry = counters_.find_or_insert(counter_key);
+  entry.locked_until = std::max(entry.locked_until, clock_.now() + std::min(remaining, options_.max_lock_duration));
+  counters_.trim(options_.max_entries);
 }
 
 }  // namespace cc::identity

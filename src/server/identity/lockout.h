@@ -30,85 +30,85 @@ class Lockout {
   using milliseconds = std::chrono::milliseconds;
 
   struct Options {
-    unsigned failures = 5;        // failures of an account in one network before it must wait there
-    unsigned many_failures = 50;  // failures of an account in all networks, and of a network with all accounts
-    milliseconds lock{std::chrono::minutes(10)};  // the longest wait
-    std::size_t max_remembered = 10'000;          // counters, and the same number of known logins
+    unsigned max_failures = 5;        // failures of an account in one network before it must wait there
+    unsigned max_total_failures = 50;  // failures of an account in all networks, and of a network with all accounts
+    milliseconds max_lock_duration{std::chrono::minutes(10)};  // the longest wait
+    std::size_t max_entries = 10'000;          // counters, and the same number of known logins
   };
   explicit Lockout(const Clock& clock) : Lockout(clock, Options{}) {}
   Lockout(const Clock& clock, Options options) : clock_(clock), options_(options) {}
 
-  // Callbacks for sharing the counters with other nodes. They must not call the Lockout. `who`: a hash, since people
+  // Callbacks for sharing the counters with other nodes. They must not call the Lockout. `counter_key`: a hash, since people
   // sometimes type their password into the field for the user name.
-  struct Observer {
-    // A failed login. The counter expires `keep` after the last failure, or, with `from_first`, after the first one.
-    std::function<void(const std::string& who, milliseconds keep, bool from_first)> failed;
-    std::function<void(const std::string& who)> forgotten;
-    std::function<void(const std::string& who, milliseconds left)> locked;
+  struct Listener {
+    // A failed login. The counter expires `ttl` after the last failure, or, with `fixed_window`, after the first one.
+    std::function<void(const std::string& counter_key, milliseconds ttl, bool fixed_window)> on_failure;
+    std::function<void(const std::string& counter_key)> on_reset;
+    std::function<void(const std::string& counter_key, milliseconds remaining)> on_lock;
   };
-  void observe(Observer observer);  // call it once, before any other function
+  void set_listener(Listener listener);  // call it once, before any other function
 
   // exhausted, with details {"retry_after_seconds": N}, while the user must wait in this network.
-  Result<> check(std::string_view user, std::string_view address);
+  Result<> check(std::string_view user, std::string_view client_ip);
 
-  void failed(std::string_view user, std::string_view address);
-  void succeeded(std::string_view user, std::string_view address);
+  void record_failure(std::string_view user, std::string_view client_ip);
+  void record_success(std::string_view user, std::string_view client_ip);
   // Records that the user has logged in there before, perhaps on another node.
-  void mark_known(std::string_view user, std::string_view address);
-  bool is_known(std::string_view user, std::string_view address);
+  void add_known_login(std::string_view user, std::string_view client_ip);
+  bool is_known_login(std::string_view user, std::string_view client_ip);
   // Recent failures of all accounts.
-  unsigned failures_in_network(std::string_view address);
+  unsigned network_failures(std::string_view client_ip);
   // Whether any user has logged in from this network before, on any node.
-  bool is_known_network(std::string_view address);
+  bool is_known_network(std::string_view client_ip);
   // Resets all failures of the user.
   void unlock(std::string_view user);
 
   struct Status {
     unsigned failures = 0;   // recent failures in all networks, as far as this node knows
-    milliseconds locked{0};  // remaining wait in at least one network
+    milliseconds lock_remaining{0};  // remaining wait in at least one network
   };
-  Status status_of(std::string_view user);
+  Status get_status(std::string_view user);
 
   // Sets a counter that was reported to the observer to the sum of all nodes.
-  void set_failures(const std::string& who, std::uint64_t failures);
+  void set_failures(const std::string& counter_key, std::uint64_t failures);
   // Applies a lock of another node for the remaining time.
-  void lock(const std::string& who, milliseconds left);
+  void apply_remote_lock(const std::string& counter_key, milliseconds remaining);
 
  private:
-  enum class Kind : unsigned char { account_there, account, network };
+  enum class Kind : unsigned char { account_in_network, account, network };
   struct Entry {
-    std::string who;
-    Kind kind = Kind::account_there;
-    unsigned failures = 0, free = 0;  // `free`: failures without a wait
-    Mono since{};                     // time of the last failure; for a network, of the first
-    Mono locked_until{};
+    std::string counter_key;
+    Kind kind = Kind::account_in_network;
+    unsigned failures = 0, allowed_failures = 0;  // `allowed_failures`: failures without a wait
+    SteadyTime window_start{};                     // time of the last failure; for a network, of the first
+    SteadyTime locked_until{};
   };
   // Sorted by last use. Guarded by mutex_.
-  class Entries {
+  class LruEntries {
    public:
-    Entry* find(const std::string& who);
-    Entry& at(const std::string& who);  // adds it if necessary, and makes it the newest
-    void forget(const std::string& who);
-    void keep(std::size_t limit);
-    std::list<Entry>& all() { return entries_; }
+    Entry* find(const std::string& counter_key);
+    Entry& find_or_insert(const std::string& counter_key);  // adds it if necessary, and makes it the newest
+    void erase(const std::string& counter_key);
+    void trim(std::size_t limit);
+    std::list<Entry>& entries() { return entries_; }
 
    private:
     std::list<Entry> entries_;
-    std::unordered_map<std::string, std::list<Entry>::iterator> by_who_;
+    std::unordered_map<std::string, std::list<Entry>::iterator> index_;
   };
 
-  Result<> check_one(const std::string& who);
-  void remember_login(const std::string& there, std::string_view address);
-  void count(const std::string& who, Kind kind, unsigned free);
-  void make_wait(Entry& entry);
-  milliseconds keep_for(Kind kind) const { return kind == Kind::network ? options_.lock : 2 * options_.lock; }
-  bool is_over(const Entry& entry) const { return clock_.now() - entry.since >= keep_for(entry.kind); }
+  Result<> check_counter(const std::string& counter_key);
+  void record_login(const std::string& login_key, std::string_view client_ip);
+  void increment(const std::string& counter_key, Kind kind, unsigned allowed_failures);
+  void apply_backoff(Entry& entry);
+  milliseconds counter_ttl(Kind kind) const { return kind == Kind::network ? options_.max_lock_duration : 2 * options_.max_lock_duration; }
+  bool is_expired(const Entry& entry) const { return clock_.now() - entry.window_start >= counter_ttl(entry.kind); }
 
   const Clock& clock_;
   Options options_;
-  Observer observer_;
+  Listener listener_;
   std::mutex mutex_;
-  Entries counts_, logins_, networks_;  // guarded by mutex_; for logins and networks only the names matter
+  LruEntries counters_, logins_, networks_;  // guarded by mutex_; for logins and networks only the names matter
 };
 
 }  // namespace cc::identity

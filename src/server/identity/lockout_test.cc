@@ -14,13 +14,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Lockout::Options kOptions{.failures = 3, .many_failures = 20, .lock = 64min, .max_remembered = 100};
+constexpr Lockout::Options kOptions{.max_failures = 3, .max_total_failures = 20, .max_lock_duration = 64min, .max_entries = 100};
 
 class LockoutTest : public testing::Test {
  protected:
   void fail_times(int times, const std::string& user, const std::string& address) {
     for (int i = 0; i < times; ++i)
-      lockout.failed(user, address);
+      lockout.record_failure(user, address);
   }
   bool locked(const std::string& user, const std::string& address) { return !lockout.check(user, address); }
   // Seconds until the user may try again there.
@@ -41,7 +41,7 @@ class LockoutTest : public testing::Test {
 TEST_F(LockoutTest, DelaysAUserOnlyAtTheAddressOfTheFailures) {
   fail_times(2, "ann", "192.0.2.1");
   EXPECT_FALSE(locked("ann", "192.0.2.1"));
-  lockout.failed("ann", "192.0.2.1");
+  lockout.record_failure("ann", "192.0.2.1");
   EXPECT_TRUE(locked("ann", "192.0.2.1"));
   EXPECT_FALSE(locked("ann", "192.0.2.2"));
   EXPECT_FALSE(locked("bob", "192.0.2.1"));
@@ -55,7 +55,7 @@ TEST_F(LockoutTest, DoublesTheDelayUpToALimit) {
     EXPECT_TRUE(locked("ann", "192.0.2.1"));
     clock.advance(1ms);
     EXPECT_FALSE(locked("ann", "192.0.2.1"));
-    lockout.failed("ann", "192.0.2.1");
+    lockout.record_failure("ann", "192.0.2.1");
   }
 }
 
@@ -65,7 +65,7 @@ TEST_F(LockoutTest, ReportsTheRemainingTime) {
   const auto refused = lockout.check("ann", "192.0.2.1");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::exhausted);
-  EXPECT_EQ(refused.error().message, message_for(errors::TooManyFailedLogins{.seconds = 59}));
+  EXPECT_EQ(refused.error().message, english_message(errors::TooManyFailedLogins{.seconds = 59}));
 }
 
 TEST_F(LockoutTest, ForgetsFailuresAfterAWhile) {
@@ -78,80 +78,80 @@ TEST_F(LockoutTest, ForgetsFailuresAfterAWhile) {
 TEST_F(LockoutTest, ResetsTheCountAfterALogin) {
   for (int round = 0; round < 5; ++round) {
     fail_times(2, "ann", "192.0.2.1");
-    lockout.succeeded("ann", "192.0.2.1");
+    lockout.record_success("ann", "192.0.2.1");
   }
   EXPECT_FALSE(locked("ann", "192.0.2.1"));
 }
 
 // An attacker who knows the administrator's name and tries passwords from many addresses all day.
 TEST_F(LockoutTest, DoesNotLockUsersAfterGuessesFromManyAddresses) {
-  lockout.succeeded("admin", "192.0.2.1");
+  lockout.record_success("admin", "192.0.2.1");
   for (int i = 0; i < 1'000; ++i)
-    lockout.failed("admin", other(i));
+    lockout.record_failure("admin", other(i));
   EXPECT_FALSE(locked("admin", "192.0.2.1"));
   fail_times(2, "admin", "192.0.2.1");
   EXPECT_FALSE(locked("admin", "192.0.2.1")) << "where the user is known, the first failures are free as ever";
   EXPECT_FALSE(locked("admin", "198.51.100.7")) << "the first try is free everywhere";
-  lockout.failed("admin", "198.51.100.7");
+  lockout.record_failure("admin", "198.51.100.7");
   EXPECT_TRUE(locked("admin", "198.51.100.7")) << "but one wrong password is enough";
-  lockout.failed("ann", "198.51.100.8");
+  lockout.record_failure("ann", "198.51.100.8");
   EXPECT_FALSE(locked("ann", "198.51.100.8"));
 }
 
 // An office behind one address, where an attacker tries the accounts of all users.
 TEST_F(LockoutTest, DelaysOnlyNewDevicesAfterGuessesFromTheSameAddress) {
-  lockout.succeeded("ann", "192.0.2.1");
+  lockout.record_success("ann", "192.0.2.1");
   for (int i = 0; i < 20; ++i)
-    lockout.failed("user" + std::to_string(i), "192.0.2.1");
+    lockout.record_failure("user" + std::to_string(i), "192.0.2.1");
   EXPECT_FALSE(locked("ann", "192.0.2.1"));
   EXPECT_EQ(wait("new", "192.0.2.1"), seconds(64 * 60 / 20));
   EXPECT_FALSE(locked("new", "192.0.2.2"));
   clock.advance(192s);
   EXPECT_FALSE(locked("new", "192.0.2.1"));
-  lockout.failed("another", "192.0.2.1");
+  lockout.record_failure("another", "192.0.2.1");
   EXPECT_TRUE(locked("new", "192.0.2.1"));
   clock.advance(64min);
-  lockout.failed("another", "192.0.2.1");
+  lockout.record_failure("another", "192.0.2.1");
   EXPECT_FALSE(locked("new", "192.0.2.1")) << "the count of a network begins again";
 }
 
 TEST_F(LockoutTest, DoesNotDelayANetworkWithAFewFailuresAtATime) {
   for (int i = 0; i < 40; ++i) {
-    clock.advance(kOptions.lock / 10);
-    lockout.failed("user " + std::to_string(i), "192.0.2.1");
+    clock.advance(kOptions.max_lock_duration / 10);
+    lockout.record_failure("user " + std::to_string(i), "192.0.2.1");
     ASSERT_FALSE(locked("new", "192.0.2.1")) << "after " << i + 1 << " failures";
   }
 }
 
 TEST_F(LockoutTest, TreatsAddressesOfOneNetworkAsOneClient) {
   for (int i = 0; i < 3; ++i)
-    lockout.failed("ann", "2001:db8:1:2::" + std::to_string(i));
+    lockout.record_failure("ann", "2001:db8:1:2::" + std::to_string(i));
   EXPECT_TRUE(locked("ann", "2001:db8:1:2:9:9:9:9"));
   EXPECT_FALSE(locked("ann", "2001:db8:1:3::1"));
   fail_times(2, "bob", "192.0.2.1");
-  lockout.failed("bob", "::ffff:192.0.2.1");
+  lockout.record_failure("bob", "::ffff:192.0.2.1");
   EXPECT_TRUE(locked("bob", "192.0.2.1"));
 }
 
 TEST_F(LockoutTest, KnowsEarlierLoginsOfAUser) {
-  lockout.mark_known("ann", "192.0.2.1");
+  lockout.add_known_login("ann", "192.0.2.1");
   for (int i = 0; i < 20; ++i)
-    lockout.failed("user" + std::to_string(i), "192.0.2.1");
+    lockout.record_failure("user" + std::to_string(i), "192.0.2.1");
   EXPECT_FALSE(locked("ann", "192.0.2.1"));
   EXPECT_TRUE(locked("new", "192.0.2.1"));
 }
 
 TEST_F(LockoutTest, CanBeInspectedAndRemovedByAnAdministrator) {
-  EXPECT_EQ(lockout.status_of("ann").failures, 0u);
+  EXPECT_EQ(lockout.get_status("ann").failures, 0u);
   fail_times(3, "ann", "192.0.2.1");
   fail_times(4, "ann", "192.0.2.2");
-  EXPECT_EQ(lockout.status_of("ann").failures, 7u);
-  EXPECT_EQ(lockout.status_of("ann").locked, 2min);
-  EXPECT_EQ(lockout.status_of("bob").locked, 0min);
+  EXPECT_EQ(lockout.get_status("ann").failures, 7u);
+  EXPECT_EQ(lockout.get_status("ann").lock_remaining, 2min);
+  EXPECT_EQ(lockout.get_status("bob").lock_remaining, 0min);
   fail_times(3, "bob", "192.0.2.1");
   lockout.unlock("ann");
-  EXPECT_EQ(lockout.status_of("ann").failures, 0u);
-  EXPECT_EQ(lockout.status_of("ann").locked, 0min);
+  EXPECT_EQ(lockout.get_status("ann").failures, 0u);
+  EXPECT_EQ(lockout.get_status("ann").lock_remaining, 0min);
   EXPECT_FALSE(locked("ann", "192.0.2.1"));
   EXPECT_FALSE(locked("ann", "192.0.2.2"));
   EXPECT_TRUE(locked("bob", "192.0.2.1"));
@@ -160,78 +160,78 @@ TEST_F(LockoutTest, CanBeInspectedAndRemovedByAnAdministrator) {
 TEST_F(LockoutTest, LimitsItsMemory) {
   fail_times(2, "ann", "192.0.2.1");
   for (int i = 0; i < 1'000; ++i)
-    lockout.failed("user" + std::to_string(i), other(i));
-  lockout.failed("ann", "192.0.2.1");
+    lockout.record_failure("user" + std::to_string(i), other(i));
+  lockout.record_failure("ann", "192.0.2.1");
   EXPECT_FALSE(locked("ann", "192.0.2.1")) << "forgotten: the crowd came between";
   fail_times(3, "bob", "192.0.2.2");
   EXPECT_TRUE(locked("bob", "192.0.2.2"));
 }
 
-class SharedLockout : public LockoutTest {
+class SharedLockoutTest : public LockoutTest {
  protected:
-  SharedLockout() {
-    lockout.observe({.failed = [this](const std::string& who, auto, bool) { failed.push_back(who); },
-                     .forgotten = [this](const std::string& who) { forgotten.insert(who); },
-                     .locked = [this](const std::string& who, auto left) { locks.emplace_back(who, left); }});
+  SharedLockoutTest() {
+    lockout.set_listener({.on_failure = [this](const std::string& who, auto, bool) { failed.push_back(who); },
+                     .on_reset = [this](const std::string& who) { reset_keys.insert(who); },
+                     .on_lock = [this](const std::string& who, auto left) { locks.emplace_back(who, left); }});
   }
-  void tell_other() {
+  void sync_to_other() {
     for (const auto& [who, left] : locks)
-      second.lock(who, left);
+      second.apply_remote_lock(who, left);
   }
 
   std::vector<std::string> failed;
-  std::set<std::string> forgotten;
+  std::set<std::string> reset_keys;
   std::vector<std::pair<std::string, std::chrono::milliseconds>> locks;
   Lockout second{clock, kOptions};
 };
 
-TEST_F(SharedLockout, DelaysAUserOnAllNodes) {
+TEST_F(SharedLockoutTest, DelaysAUserOnAllNodes) {
   fail_times(4, "ann", "192.0.2.1");
-  tell_other();
+  sync_to_other();
   EXPECT_FALSE(second.check("ann", "192.0.2.1"));
   EXPECT_TRUE(second.check("ann", "192.0.2.2"));
   EXPECT_TRUE(second.check("bob", "192.0.2.1"));
-  EXPECT_EQ(second.status_of("ann").locked, 2min);
+  EXPECT_EQ(second.get_status("ann").lock_remaining, 2min);
   clock.advance(2min);
   EXPECT_TRUE(second.check("ann", "192.0.2.1"));
 }
 
-TEST_F(SharedLockout, AddsFailuresOnOtherNodes) {
-  lockout.failed("ann", "192.0.2.1");
+TEST_F(SharedLockoutTest, AddsFailuresOnOtherNodes) {
+  lockout.record_failure("ann", "192.0.2.1");
   for (const std::string& who : std::vector(failed))
     lockout.set_failures(who, 5);
   EXPECT_EQ(wait("ann", "192.0.2.1"), seconds(4 * 60));
-  EXPECT_EQ(lockout.status_of("ann").failures, 5u);
+  EXPECT_EQ(lockout.get_status("ann").failures, 5u);
 }
 
-TEST_F(SharedLockout, KeepsItsOwnFailuresIfOtherNodesKnowFewer) {
+TEST_F(SharedLockoutTest, KeepsItsOwnFailuresIfOtherNodesKnowFewer) {
   fail_times(2, "ann", "192.0.2.1");
   for (const std::string& who : std::vector(failed))
     lockout.set_failures(who, 1);
-  EXPECT_EQ(lockout.status_of("ann").failures, 2u);
-  lockout.failed("ann", "192.0.2.1");
+  EXPECT_EQ(lockout.get_status("ann").failures, 2u);
+  lockout.record_failure("ann", "192.0.2.1");
   EXPECT_TRUE(locked("ann", "192.0.2.1"));
 }
 
-TEST_F(SharedLockout, UnlocksAUserOnAllNodes) {
+TEST_F(SharedLockoutTest, UnlocksAUserOnAllNodes) {
   fail_times(3, "ann", "192.0.2.1");
-  tell_other();
+  sync_to_other();
   lockout.unlock("ann");
   second.unlock("ann");
   EXPECT_TRUE(second.check("ann", "192.0.2.1"));
-  EXPECT_EQ(second.status_of("ann").locked, 0min);
-  EXPECT_EQ(forgotten.size(), 2u) << "of the account, and of the account there";
+  EXPECT_EQ(second.get_status("ann").lock_remaining, 0min);
+  EXPECT_EQ(reset_keys.size(), 2u) << "of the account, and of the account there";
 }
 
-TEST_F(SharedLockout, ForgetsFailuresOnAllNodesAfterALogin) {
-  lockout.failed("ann", "192.0.2.1");
+TEST_F(SharedLockoutTest, ForgetsFailuresOnAllNodesAfterALogin) {
+  lockout.record_failure("ann", "192.0.2.1");
   const std::set<std::string> counted(failed.begin(), failed.end());
-  lockout.succeeded("ann", "192.0.2.1");
-  ASSERT_EQ(forgotten.size(), 1u) << "those of the account there";
-  EXPECT_TRUE(counted.contains(*forgotten.begin()));
+  lockout.record_success("ann", "192.0.2.1");
+  ASSERT_EQ(reset_keys.size(), 1u) << "those of the account there";
+  EXPECT_TRUE(counted.contains(*reset_keys.begin()));
 }
 
-TEST_F(SharedLockout, SendsNoNamesInPlainText) {
+TEST_F(SharedLockoutTest, SendsNoNamesInPlainText) {
   fail_times(3, "ann", "192.0.2.1");
   for (const std::string& who : failed)
     EXPECT_TRUE(who.size() == 64 && who.find_first_not_of("0123456789abcdef") == std::string::npos) << who;

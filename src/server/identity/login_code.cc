@@ -11,7 +11,7 @@
 namespace cc::identity {
 namespace {
 
-std::string signed_login_code(std::string_view content, std::string_view challenge, std::string_view secret) {
+std::string append_code_signature(std::string_view content, std::string_view challenge, std::string_view secret) {
   const std::string signature =
       hmac_sha256(hmac_sha256(secret, "login code"), fmt::format("{}.{}", content, challenge));
   return fmt::format("{}.{}", content, to_base64url(signature));
@@ -31,8 +31,8 @@ bool is_code_challenge(std::string_view text) {
 std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret) {
   // The server is last, because a request chooses it.
   const std::string content =
-      fmt::format("{}\n{}\n{}\n{}", code.epoch, code.issued.time_since_epoch().count(), code.user, code.server);
-  return signed_login_code(to_base64url(content), challenge, secret);
+      fmt::format("{}\n{}\n{}\n{}", code.token_epoch, code.issued_at.time_since_epoch().count(), code.user, code.server_url);
+  return append_code_signature(to_base64url(content), challenge, secret);
 }
 
 std::optional<LoginCode> parse_login_code(std::string_view text) {
@@ -41,20 +41,20 @@ std::optional<LoginCode> parse_login_code(std::string_view text) {
   const std::string content = from_base64url(text.substr(0, dot)).value_or("");
   const std::vector<std::string_view> parts = split(content, '\n');
   if (parts.size() != 4) return std::nullopt;
-  const auto epoch = parse_uint(parts[0], "epoch"), issued = parse_uint(parts[1], "time");
-  if (!epoch || !issued) return std::nullopt;
-  return LoginCode{.server = std::string(parts[3]),
+  const auto epoch = parse_uint(parts[0], "epoch"), issued_at = parse_uint(parts[1], "time");
+  if (!epoch || !issued_at) return std::nullopt;
+  return LoginCode{.server_url = std::string(parts[3]),
                    .user = std::string(parts[2]),
-                   .epoch = *epoch,
-                   .issued = Wall(std::chrono::milliseconds(static_cast<std::int64_t>(*issued)))};
+                   .token_epoch = *epoch,
+                   .issued_at = Timestamp(std::chrono::milliseconds(static_cast<std::int64_t>(*issued_at)))};
 }
 
 std::optional<LoginCode> verify_login_code(std::string_view text, std::string_view verifier, std::string_view secret,
-                                           Wall now) {
-  const std::string expected = signed_login_code(text.substr(0, text.find('.')), code_challenge(verifier), secret);
-  if (secret.empty() || !equal_in_constant_time(text, expected)) return std::nullopt;
+                                           Timestamp now) {
+  const std::string expected = append_code_signature(text.substr(0, text.find('.')), code_challenge(verifier), secret);
+  if (secret.empty() || !constant_time_equals(text, expected)) return std::nullopt;
   auto code = parse_login_code(text);
-  if (code && code->issued + kLoginCodeLifetime <= now) return std::nullopt;
+  if (code && code->issued_at + kLoginCodeLifetime <= now) return std::nullopt;
   return code;
 }
 

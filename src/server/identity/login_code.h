@@ -17,10 +17,10 @@ inline constexpr std::chrono::minutes kLoginCodeLifetime{2};
 inline constexpr std::string_view kLoginCodePath = "/config-center-login";
 
 struct LoginCode {
-  std::string server;  // the address at which the browser has logged in
+  std::string server_url;  // the address at which the browser has logged in
   std::string user;
-  Revision epoch = 0;  // User::token_epoch
-  Wall issued{};
+  Revision token_epoch = 0;  // User::token_epoch
+  Timestamp issued_at{};
 };
 
 // The challenge of a verifier, by the method S256.
@@ -30,7 +30,7 @@ bool is_code_challenge(std::string_view text);
 std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret);
 // nullopt unless it was signed with this secret for the challenge of this verifier, and is valid now.
 std::optional<LoginCode> verify_login_code(std::string_view text, std::string_view verifier, std::string_view secret,
-                                           Wall now);
+                                           Timestamp now);
 // What the code claims, for a client. nullopt if the text is no code.
 std::optional<LoginCode> parse_login_code(std::string_view text);
 

@@ -5,17 +5,17 @@
 namespace cc::identity {
 namespace {
 
-class LoginCodes : public testing::Test {
+class LoginCodeTest : public testing::Test {
  protected:
   std::string sign(const std::string& user, const std::string& server = "https://config.example") const {
-    return sign_login_code({.server = server, .user = user, .epoch = 7, .issued = now}, code_challenge("mine"),
+    return sign_login_code({.server_url = server, .user = user, .token_epoch = 7, .issued_at = now}, code_challenge("mine"),
                            "secret");
   }
-  const Wall now{std::chrono::seconds(1'700'000'000)};
+  const Timestamp now{std::chrono::seconds(1'700'000'000)};
 };
 
 // RFC 7636, appendix B.
-TEST_F(LoginCodes, HaveAPkceChallenge) {
+TEST_F(LoginCodeTest, HaveAPkceChallenge) {
   const std::string challenge = code_challenge("dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk");
   EXPECT_EQ(challenge, "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM");
   EXPECT_TRUE(is_code_challenge(challenge));
@@ -23,24 +23,24 @@ TEST_F(LoginCodes, HaveAPkceChallenge) {
   EXPECT_FALSE(is_code_challenge(challenge + "A"));
 }
 
-TEST_F(LoginCodes, NameTheUserAndTheServer) {
+TEST_F(LoginCodeTest, NameTheUserAndTheServer) {
   const auto code = verify_login_code(sign("li"), "mine", "secret", now);
   ASSERT_TRUE(code);
   EXPECT_EQ(code->user, "li");
-  EXPECT_EQ(code->epoch, 7u);
-  EXPECT_EQ(parse_login_code(sign("li")).value().server, "https://config.example");
+  EXPECT_EQ(code->token_epoch, 7u);
+  EXPECT_EQ(parse_login_code(sign("li")).value().server_url, "https://config.example");
 }
 
-TEST_F(LoginCodes, NeedTheVerifierAndTheSecretAndExpire) {
+TEST_F(LoginCodeTest, NeedTheVerifierAndTheSecretAndExpire) {
   EXPECT_FALSE(verify_login_code(sign("li"), "another", "secret", now));
   EXPECT_FALSE(verify_login_code(sign("li"), "mine", "another", now));
   EXPECT_FALSE(verify_login_code(sign("li"), "mine", "secret", now + kLoginCodeLifetime));
 }
 
-TEST_F(LoginCodes, CannotBeChanged) {
-  const std::string mine = sign("li"), other = sign("admin");
-  const std::string mixed = other.substr(0, other.find('.')) + mine.substr(mine.find('.'));
-  for (const std::string& text : {mixed, mine + "=", std::string(), std::string("."), sign("li", "x\nadmin\ny")})
+TEST_F(LoginCodeTest, CannotBeChanged) {
+  const std::string user_code = sign("li"), other = sign("admin");
+  const std::string mixed = other.substr(0, other.find('.')) + user_code.substr(user_code.find('.'));
+  for (const std::string& text : {mixed, user_code + "=", std::string(), std::string("."), sign("li", "x\nadmin\ny")})
     EXPECT_FALSE(verify_login_code(text, "mine", "secret", now)) << text;
 }
 

@@ -6,23 +6,23 @@
 
 namespace cc::identity {
 
-Owner Owner::of_key(const AccessKey& key) {
-  if (key.delegated) return of_user(key.created_by);
+Owner Owner::from_access_key(const AccessKey& key) {
+  if (key.delegated) return from_user(key.created_by);
   // With the environment: who administers the application only in dev must not use up anything that prod needs.
-  const std::string place = key.environment.empty() ? "" : key.environment + "/";
-  return Owner(key.applications.empty() ? "env/" + key.environment : "app/" + place + key.applications.front());
+  const std::string prefix = key.environment.empty() ? "" : key.environment + "/";
+  return Owner(key.applications.empty() ? "env/" + key.environment : "app/" + prefix + key.applications.front());
 }
 
-Owner Owner::of_address(std::string_view address) {
-  return Owner("net/" + network_of(address));
+Owner Owner::from_ip(std::string_view ip) {
+  return Owner("net/" + client_network(ip));
 }
 
-Owner Owner::of_all(const std::set<Owner>& owners) {
+Owner Owner::combine(const std::set<Owner>& owners) {
   if (owners.size() == 1) return *owners.begin();
-  std::string all;
-  for (const Owner& each : owners)
-    all += each.text() + '\n';
-  return Owner("keys/" + sha256_hex(all).substr(0, 16));
+  std::string ids;
+  for (const Owner& owner : owners)
+    ids += owner.id() + '\n';
+  return Owner("keys/" + sha256_hex(ids).substr(0, 16));
 }
 
 }  // namespace cc::identity

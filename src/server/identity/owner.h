@@ -19,23 +19,23 @@ class Owner {
  public:
   Owner() = default;  // the node itself: work that is done for all callers
 
-  static Owner of_user(std::string_view name) { return Owner(std::string(name)); }
+  static Owner from_user(std::string_view name) { return Owner(std::string(name)); }
   // The creator of a delegated key. Otherwise its first application, or its environment if it is for all applications.
   // An application is another owner in each environment to which a key is limited.
-  static Owner of_key(const AccessKey& key);
-  // For a caller without a login: the network of its address (network_of()).
-  static Owner of_address(std::string_view address);
+  static Owner from_access_key(const AccessKey& key);
+  // For a caller without a login: the network of its address (client_network()).
+  static Owner from_ip(std::string_view ip);
   // For a workload whose access keys have these owners. With several, it is none of them: otherwise the creator of a
   // rule could use up the quotas of all workloads that it matches. requires: not empty
-  static Owner of_all(const std::set<Owner>& owners);
+  static Owner combine(const std::set<Owner>& owners);
 
   // "ann", "app/dev/shop", "env/prod" or "net/10.0.0.7"; a name has no '/'. The same on all nodes.
-  const std::string& text() const { return text_; }
+  const std::string& id() const { return id_; }
   auto operator<=>(const Owner&) const = default;
 
  private:
-  explicit Owner(std::string text) : text_(std::move(text)) {}
-  std::string text_;
+  explicit Owner(std::string id) : id_(std::move(id)) {}
+  std::string id_;
 };
 
 }  // namespace cc::identity

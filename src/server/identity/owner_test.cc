@@ -9,22 +9,22 @@ namespace cc::identity {
 namespace {
 
 TEST(Owner, OfADelegatedKeyIsItsCreator) {
-  EXPECT_EQ(Owner::of_key({.applications = {"shop"}, .created_by = "ann", .delegated = true}), Owner::of_user("ann"));
-  EXPECT_EQ(Owner::of_key({.environment = "dev", .created_by = "ann", .delegated = true}), Owner::of_user("ann"));
+  EXPECT_EQ(Owner::from_access_key({.applications = {"shop"}, .created_by = "ann", .delegated = true}), Owner::from_user("ann"));
+  EXPECT_EQ(Owner::from_access_key({.environment = "dev", .created_by = "ann", .delegated = true}), Owner::from_user("ann"));
 }
 
 TEST(Owner, OfOtherKeysIsTheirApplicationWhoeverCreatedThem) {
-  const Owner shop = Owner::of_key({.id = "ck_1", .applications = {"shop"}, .environment = "dev", .created_by = "ann"});
+  const Owner shop = Owner::from_access_key({.id = "ck_1", .applications = {"shop"}, .environment = "dev", .created_by = "ann"});
   EXPECT_EQ(shop,
-            Owner::of_key({.id = "ck_2", .applications = {"shop", "till"}, .environment = "dev", .created_by = "bob"}));
-  EXPECT_NE(shop, Owner::of_key({.applications = {"bill"}, .environment = "dev", .created_by = "ann"}));
-  EXPECT_NE(shop, Owner::of_user("shop"));
-  EXPECT_NE(shop, Owner::of_key({.environment = "shop"}));
+            Owner::from_access_key({.id = "ck_2", .applications = {"shop", "till"}, .environment = "dev", .created_by = "bob"}));
+  EXPECT_NE(shop, Owner::from_access_key({.applications = {"bill"}, .environment = "dev", .created_by = "ann"}));
+  EXPECT_NE(shop, Owner::from_user("shop"));
+  EXPECT_NE(shop, Owner::from_access_key({.environment = "shop"}));
 }
 
 TEST(Owner, OfAKeyOfOneEnvironmentHasNothingInOthers) {
   const auto in = [](const char* environment) {
-    return Owner::of_key({.applications = {"shop"}, .environment = environment, .created_by = "ann"});
+    return Owner::from_access_key({.applications = {"shop"}, .environment = environment, .created_by = "ann"});
   };
   EXPECT_NE(in("dev"), in("prod"));
   EXPECT_NE(in("dev"), in(""));

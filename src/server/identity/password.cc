@@ -14,24 +14,24 @@
 namespace cc::identity {
 namespace {
 
-constexpr std::size_t kShortest = 8, kLongest = 256;
+constexpr std::size_t kMinPasswordBytes = 8, kMaxPasswordBytes = 256;
 
 // OWASP's minimum for Argon2id: 19 MiB, two passes. With more, a few logins could fill the memory of a small node.
 constexpr unsigned long long kPasses = 2;
-constexpr std::size_t kMemory = 19u << 20;
+constexpr std::size_t kMemoryBytes = 19u << 20;
 
 // The lockout allows a few hundred guesses a day for each address. 2^16 guesses take months.
-constexpr double kFewGuesses = 16;  // bits
-constexpr std::size_t kLookedAt = 64;
+constexpr double kMinEntropyBits = 16;  // bits
+constexpr std::size_t kMaxScoredBytes = 64;
 
-bool is_tried_first(std::string_view password, std::string_view user) {
-  const std::string begin(password.substr(0, kLookedAt)), name(user);
-  std::array<const char*, 6> own_words{
+bool is_weak_password(std::string_view password, std::string_view user) {
+  const std::string prefix(password.substr(0, kMaxScoredBytes)), name(user);
+  std::array<const char*, 6> dictionary{
       "config-center", "configcenter", "nacos", "apollo", name.empty() ? nullptr : name.c_str(), nullptr};
-  return ZxcvbnMatch(begin.c_str(), own_words.data(), nullptr) < kFewGuesses;
+  return ZxcvbnMatch(prefix.c_str(), dictionary.data(), nullptr) < kMinEntropyBits;
 }
 
-bool sodium_ready() {
+bool init_sodium() {
   static const bool ready = sodium_init() >= 0;
   return ready;
 }
@@ -52,52 +52,52 @@ bool verify_bcrypt(const char* hash, std::string_view password) {
   std::ranges::copy(password, text.begin());
   crypt_data memory{};
   const char* const computed = crypt_rn(text.data(), hash, &memory, sizeof memory);
-  return computed != nullptr && equal_in_constant_time(computed, hash);
+  return computed != nullptr && constant_time_equals(computed, hash);
 }
 
 }  // namespace
 
-Result<> check_password(std::string_view password, std::string_view user) {
-  if (password.size() < kShortest || password.size() > kLongest) {
+Result<> validate_password(std::string_view password, std::string_view user) {
+  if (password.size() < kMinPasswordBytes || password.size() > kMaxPasswordBytes) {
     return fail(errors::PasswordLengthInvalid{});
   }
   if (find_invalid_utf8(password) != std::string_view::npos || password.find('\0') != std::string_view::npos)
     return fail(errors::PasswordNotUtf8{});
-  if (is_tried_first(password, user)) {
+  if (is_weak_password(password, user)) {
     return fail(errors::PasswordTooWeak{});
   }
   return {};
 }
 
-double estimated_entropy_bits(std::string_view secret) {
-  constexpr std::size_t kEnough = 100;
-  return ZxcvbnMatch(std::string(secret.substr(0, kEnough)).c_str(), nullptr, nullptr);
+double estimate_entropy_bits(std::string_view secret) {
+  constexpr std::size_t kMaxInputBytes = 100;
+  return ZxcvbnMatch(std::string(secret.substr(0, kMaxInputBytes)).c_str(), nullptr, nullptr);
 }
 
 Result<std::string> hash_password(std::string_view password) {
   std::array<char, crypto_pwhash_STRBYTES> out{};
-  if (!sodium_ready() || crypto_pwhash_str_alg(out.data(), password.data(), password.size(), kPasses, kMemory,
+  if (!init_sodium() || crypto_pwhash_str_alg(out.data(), password.data(), password.size(), kPasses, kMemoryBytes,
                                                crypto_pwhash_ALG_ARGON2ID13) != 0) {
     return fail(errors::PasswordHashOutOfMemory{});
   }
   return std::string(out.data());
 }
 
-Result<> check_imported_hash(std::string_view hash) {
+Result<> validate_imported_hash(std::string_view hash) {
   if (is_bcrypt(hash)) return {};
   return fail(errors::PasswordHashInvalid{});
 }
 
 bool verify_password(std::string_view hash, std::string_view password) noexcept {
   std::array<char, crypto_pwhash_STRBYTES> text{};
-  if (!sodium_ready() || hash.size() >= text.size()) return false;
+  if (!init_sodium() || hash.size() >= text.size()) return false;
   // Takes the same time for an unknown user and for a user without a password.
   const bool has_password = hash.starts_with('$');
-  const std::string_view looked_at = has_password ? hash : kDummyHash;
-  looked_at.copy(text.data(), looked_at.size());
+  const std::string_view effective_hash = has_password ? hash : kDummyHash;
+  effective_hash.copy(text.data(), effective_hash.size());
   if (is_bcrypt(hash)) return verify_bcrypt(text.data(), password);
-  const bool right = crypto_pwhash_str_verify(text.data(), password.data(), password.size()) == 0;
-  return right && has_password;
+  const bool matches = crypto_pwhash_str_verify(text.data(), password.data(), password.size()) == 0;
+  return matches && has_password;
 }
 
 }  // namespace cc::identity

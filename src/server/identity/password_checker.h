@@ -25,34 +25,34 @@ namespace cc::identity {
 
 class PasswordChecker {
  public:
-  static constexpr std::chrono::minutes kRemembered{5};  // from the hash; use does not extend it
-  static constexpr std::size_t kMaxRemembered = 10'000;
+  static constexpr std::chrono::minutes kCacheTtl{5};  // from the hash; use does not extend it
+  static constexpr std::size_t kMaxCacheEntries = 10'000;
 
-  enum class Outcome : unsigned char { wrong, correct, remembered };
-  using Verify = std::function<bool(std::string_view hash, std::string_view password)>;
+  enum class Outcome : unsigned char { incorrect, correct, correct_cached };
+  using VerifyFunction = std::function<bool(std::string_view hash, std::string_view password)>;
 
   // `lockout` and `clock` must outlive it. `verify` must not throw.
-  PasswordChecker(Lockout& lockout, const Clock& clock, Verify verify = verify_password);
+  PasswordChecker(Lockout& lockout, const Clock& clock, VerifyFunction verify = verify_password);
 
   // Blocks for the time of a hash: use a worker thread. The errors of Lockout::check(), also for a remembered password.
-  // `from`: the address or device for which wrong passwords are counted. `hash`: "" if the user cannot log in.
-  Result<Outcome> check(std::string_view user, std::string_view from, std::string_view hash, std::string_view password);
+  // `client`: the address or device for which wrong passwords are counted. `hash`: "" if the user cannot log in.
+  Result<Outcome> check(std::string_view user, std::string_view client, std::string_view hash, std::string_view password);
 
  private:
-  struct Remembered {
+  struct CacheEntry {
     std::set<std::string>::iterator digest;
-    Mono until;
+    SteadyTime expires_at;
   };
-  void forget_old();
+  void evict_expired();
 
   Lockout& lockout_;
   const Clock& clock_;
-  const Verify verify_;
-  const std::string key_;
+  const VerifyFunction verify_;
+  const std::string hmac_key_;
   std::mutex mutex_;
-  std::condition_variable hashed_;
-  std::set<std::string> correct_, being_hashed_;  // digests; guarded by mutex_
-  std::deque<Remembered> by_age_;                 // of correct_, the oldest first; guarded by mutex_
+  std::condition_variable hash_done_;
+  std::set<std::string> verified_, in_flight_;  // digests; guarded by mutex_
+  std::deque<CacheEntry> expiry_queue_;                 // of verified_, the oldest first; guarded by mutex_
 };
 
 }  // namespace cc::identity

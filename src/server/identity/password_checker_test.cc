@@ -35,27 +35,27 @@ TEST_F(PasswordCheckerTest, HashesACorrectPasswordOnceForAllThreadsAndAddresses)
       threads.emplace_back([this, i] { EXPECT_TRUE(check("right", "hash of right", "10.0.0." + std::to_string(i))); });
   }
   EXPECT_EQ(hashes, 1);
-  EXPECT_TRUE(lockout.is_known("ann", "10.0.0.7"));
+  EXPECT_TRUE(lockout.is_known_login("ann", "10.0.0.7"));
 }
 
 TEST_F(PasswordCheckerTest, ForgetsAPasswordAlthoughItIsUsed) {
   EXPECT_EQ(check("right").value(), Outcome::correct);
-  clock.advance(PasswordChecker::kRemembered - std::chrono::seconds(1));
-  EXPECT_EQ(check("right").value(), Outcome::remembered);
+  clock.advance(PasswordChecker::kCacheTtl - std::chrono::seconds(1));
+  EXPECT_EQ(check("right").value(), Outcome::correct_cached);
   clock.advance(std::chrono::seconds(1));
   EXPECT_EQ(check("right").value(), Outcome::correct);
 }
 
 TEST_F(PasswordCheckerTest, RemembersAPasswordOnlyForItsHash) {
   ASSERT_TRUE(check("right"));
-  EXPECT_EQ(check("right", "hash of new").value(), Outcome::wrong);
-  EXPECT_EQ(check("right", "").value(), Outcome::wrong);
+  EXPECT_EQ(check("right", "hash of new").value(), Outcome::incorrect);
+  EXPECT_EQ(check("right", "").value(), Outcome::incorrect);
 }
 
 TEST_F(PasswordCheckerTest, HashesAndCountsEachWrongPasswordAndThenHidesTheRememberedOne) {
   ASSERT_TRUE(check("right"));
   for (int i = 0; i < 5; ++i)
-    EXPECT_EQ(check("wrong").value(), Outcome::wrong);
+    EXPECT_EQ(check("wrong").value(), Outcome::incorrect);
   EXPECT_EQ(hashes, 6);
   EXPECT_EQ(check("right").error().message, check("wrong").error().message);
   EXPECT_EQ(hashes, 6);
@@ -63,7 +63,7 @@ TEST_F(PasswordCheckerTest, HashesAndCountsEachWrongPasswordAndThenHidesTheRemem
 
 TEST_F(PasswordCheckerTest, LimitsItsMemory) {
   ASSERT_TRUE(check("right"));
-  for (std::size_t i = 0; i < PasswordChecker::kMaxRemembered; ++i)
+  for (std::size_t i = 0; i < PasswordChecker::kMaxCacheEntries; ++i)
     ASSERT_TRUE(check(std::to_string(i), "hash of " + std::to_string(i)));
   EXPECT_EQ(check("right").value(), Outcome::correct);
 }

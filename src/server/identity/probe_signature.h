@@ -11,13 +11,13 @@ namespace cc::identity {
 inline constexpr std::string_view kProbeSignatureHeader = "X-Config-Probe-Signature";
 
 // It is never the signed text of a token, which has no blank.
-inline std::string signed_text_of_probe(std::string_view id) {
+inline std::string probe_signing_input(std::string_view id) {
   return "probe " + std::string(id);
 }
 
 // Allows writing and reading the probe `id`, and nothing else.
-inline std::string probe_signature(std::string_view jwt_secret, std::string_view id) {
-  return sign_with_secret(jwt_secret, signed_text_of_probe(id));
+inline std::string sign_probe(std::string_view jwt_secret, std::string_view id) {
+  return sign_with_secret(jwt_secret, probe_signing_input(id));
 }
 
 }  // namespace cc::identity

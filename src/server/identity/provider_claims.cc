@@ -22,41 +22,41 @@ const boost::json::value* find_claim(const boost::json::object& claims, std::str
   return nullptr;
 }
 
-Result<> check_groups_given(const boost::json::object& claims, std::string_view name) {
+Result<> check_groups_claim(const boost::json::object& claims, std::string_view name) {
   // OpenID Connect Core 1.0, section 5.6.2.
-  const boost::json::value* const elsewhere = claims.if_contains("_claim_names");
-  if (claims.contains(name) || elsewhere == nullptr || !elsewhere->is_object() ||
-      !elsewhere->get_object().contains(name))
+  const boost::json::value* const distributed_claims = claims.if_contains("_claim_names");
+  if (claims.contains(name) || distributed_claims == nullptr || !distributed_claims->is_object() ||
+      !distributed_claims->get_object().contains(name))
     return {};
   return fail(errors::SsoTooManyGroups{});
 }
 
-std::vector<std::string> texts_of_claim(const boost::json::object& claims, std::string_view name) {
+std::vector<std::string> get_claim_strings(const boost::json::object& claims, std::string_view name) {
   std::vector<std::string> out;
   const boost::json::value* const value = find_claim(claims, name);
   if (value != nullptr && value->is_string()) out.emplace_back(value->get_string());
   if (value != nullptr && value->is_array()) {
-    for (const boost::json::value& each : value->get_array()) {
-      if (each.is_string()) out.emplace_back(each.get_string());
+    for (const boost::json::value& item : value->get_array()) {
+      if (item.is_string()) out.emplace_back(item.get_string());
     }
   }
   return out;
 }
 
-std::vector<std::string> accepted_values(std::string_view setting) {
+std::vector<std::string> parse_accepted_values(std::string_view setting) {
   std::vector<std::string> values;
-  for (const std::string_view each : split(setting, ',')) {
-    if (!trim(each).empty()) values.emplace_back(trim(each));
+  for (const std::string_view item : split(setting, ',')) {
+    if (!trim(item).empty()) values.emplace_back(trim(item));
   }
   return values;
 }
 
 Result<> check_second_factor(const boost::json::object& claims, std::string_view name,
                              const std::vector<std::string>& accepted) {
-  const std::vector<std::string> given = texts_of_claim(claims, name);
-  if (accepted.empty() || std::ranges::find_first_of(given, accepted) != given.end()) return {};
+  const std::vector<std::string> values = get_claim_strings(claims, name);
+  if (accepted.empty() || std::ranges::find_first_of(values, accepted) != values.end()) return {};
   return fail(errors::SecondFactorMissing{
-      .claim = name, .given = fmt::to_string(fmt::join(given, ", ")), .accepted = accepted});
+      .claim = name, .given = fmt::to_string(fmt::join(values, ", ")), .accepted = accepted});
 }
 
 }  // namespace cc::identity

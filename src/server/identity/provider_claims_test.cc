@@ -21,7 +21,7 @@ TEST(ProviderClaims, AreFoundByNameOrPath) {
 
 TEST(ProviderClaims, MustContainTheGroupsOfTheUser) {
   const auto check = [](const char* claims) {
-    return check_groups_given(boost::json::parse(claims).as_object(), "groups");
+    return check_groups_claim(boost::json::parse(claims).as_object(), "groups");
   };
   EXPECT_TRUE(check(R"({"groups":["shop"]})"));
   EXPECT_TRUE(check(R"({"sub":"li"})")) << "a user without groups";
@@ -33,7 +33,7 @@ TEST(ProviderClaims, MustContainTheGroupsOfTheUser) {
 
 TEST(ProviderClaims, MustHaveOneOfTheValuesOfASecondFactor) {
   const auto check = [](const char* claims, const char* setting) {
-    return check_second_factor(boost::json::parse(claims).as_object(), "amr", accepted_values(setting));
+    return check_second_factor(boost::json::parse(claims).as_object(), "amr", parse_accepted_values(setting));
   };
   EXPECT_TRUE(check("{}", ""));
   EXPECT_TRUE(check(R"({"amr":["pwd","otp"]})", "mfa, otp"));

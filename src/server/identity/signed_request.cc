@@ -19,16 +19,16 @@ std::string sign_target(std::string_view key, std::string_view timestamp, std::s
   return to_base64(std::string_view(reinterpret_cast<const char*>(digest.data()), size));
 }
 
-const AccessKey* find_signer(const SignedRequest& request, std::span<const AccessKey* const> keys, Wall now) {
-  const auto sent = parse_uint(request.timestamp, "Timestamp");
-  constexpr std::uint64_t kLatest = 1ull << 53;
-  if (!sent || *sent > kLatest) return nullptr;
-  const auto age = now.time_since_epoch() - std::chrono::milliseconds(*sent);
-  if (age > kSignatureTime || age < -kSignatureTime) return nullptr;
+const AccessKey* find_signing_key(const SignedRequest& request, std::span<const AccessKey* const> keys, Timestamp now) {
+  const auto sent_ms = parse_uint(request.timestamp, "Timestamp");
+  constexpr std::uint64_t kMaxTimestampMs = 1ull << 53;
+  if (!sent_ms || *sent_ms > kMaxTimestampMs) return nullptr;
+  const auto age = now.time_since_epoch() - std::chrono::milliseconds(*sent_ms);
+  if (age > kMaxSignatureSkew || age < -kMaxSignatureSkew) return nullptr;
   for (const AccessKey* key : keys) {
-    if (key->text.empty()) continue;
+    if (key->token.empty()) continue;
     for (const std::string& target : request.targets) {
-      if (equal_in_constant_time(sign_target(key->text, request.timestamp, target), request.signature)) return key;
+      if (constant_time_equals(sign_target(key->token, request.timestamp, target), request.signature)) return key;
     }
   }
   return nullptr;

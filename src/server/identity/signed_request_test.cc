@@ -10,16 +10,16 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::string_view kTimestamp = "1700000000000";
-const Wall kSigned = Wall(1'700'000'000'000ms);
+const Timestamp kSigned = Timestamp(1'700'000'000'000ms);
 
 class SignedRequestTest : public testing::Test {
  protected:
-  const AccessKey* signer(const std::string& signature, Wall now = kSigned, std::string_view timestamp = kTimestamp) {
-    return find_signer({.timestamp = timestamp, .signature = signature, .targets = targets}, keys, now);
+  const AccessKey* signer(const std::string& signature, Timestamp now = kSigned, std::string_view timestamp = kTimestamp) {
+    return find_signing_key({.timestamp = timestamp, .signature = signature, .targets = targets}, keys, now);
   }
 
-  NewAccessKey made = make_access_key();
-  AccessKey key{.id = made.id, .secret_hash = made.secret_hash, .text = made.text};
+  GeneratedAccessKey generated = generate_access_key();
+  AccessKey key{.id = generated.id, .secret_hash = generated.secret_hash, .token = generated.plaintext};
   std::vector<const AccessKey*> keys{&key};
   std::vector<std::string> targets{"/apollo/prod/configs/shop/default/application",
                                    "/configs/shop/default/application"};
@@ -33,26 +33,26 @@ TEST_F(SignedRequestTest, SignsLikeApollo) {
 
 TEST_F(SignedRequestTest, AcceptsASignatureOfAnyOfTheTargets) {
   for (const std::string& target : targets)
-    EXPECT_EQ(signer(sign_target(made.text, kTimestamp, target)), &key);
-  EXPECT_EQ(signer(sign_target(made.text, kTimestamp, "/other")), nullptr);
+    EXPECT_EQ(signer(sign_target(generated.plaintext, kTimestamp, target)), &key);
+  EXPECT_EQ(signer(sign_target(generated.plaintext, kTimestamp, "/other")), nullptr);
   EXPECT_EQ(signer(sign_target("another key", kTimestamp, targets[0])), nullptr);
   EXPECT_EQ(signer(""), nullptr);
 }
 
 TEST_F(SignedRequestTest, ExpiresAfterAMinute) {
-  const std::string signature = sign_target(made.text, kTimestamp, targets[0]);
+  const std::string signature = sign_target(generated.plaintext, kTimestamp, targets[0]);
   EXPECT_EQ(signer(signature, kSigned + 60s), &key);
   EXPECT_EQ(signer(signature, kSigned - 60s), &key);
   EXPECT_EQ(signer(signature, kSigned + 61s), nullptr);
   EXPECT_EQ(signer(signature, kSigned - 61s), nullptr);
   for (const std::string_view broken : {"", "x", "-1", "18446744073709551615"})
-    EXPECT_EQ(signer(sign_target(made.text, broken, targets[0]), kSigned, broken), nullptr) << broken;
+    EXPECT_EQ(signer(sign_target(generated.plaintext, broken, targets[0]), kSigned, broken), nullptr) << broken;
 }
 
 TEST_F(SignedRequestTest, RejectsAKeyThatCannotBeDecrypted) {
-  key.text.clear();
+  key.token.clear();
   EXPECT_EQ(signer(sign_target("", kTimestamp, targets[0])), nullptr);
-  EXPECT_EQ(signer(sign_target(made.text, kTimestamp, targets[0])), nullptr);
+  EXPECT_EQ(signer(sign_target(generated.plaintext, kTimestamp, targets[0])), nullptr);
 }
 
 }  // namespace

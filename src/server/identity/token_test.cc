@@ -14,10 +14,10 @@ using namespace std::chrono_literals;
 
 constexpr std::string_view kSecret = "a secret of at least thirty-two bytes";
 
-const Wall kNow = Wall(1'767'225'600'678ms);
+const Timestamp kNow = Timestamp(1'767'225'600'678ms);
 
 Claims claims() {
-  return {.user = "张伟", .token_id = "t-1", .epoch = 17, .issued = kNow, .expires = kNow + 24h};
+  return {.user = "张伟", .token_id = "t-1", .token_epoch = 17, .issued_at = kNow, .expires_at = kNow + 24h};
 }
 
 std::string signed_token(std::string_view header, std::string_view body, std::string_view secret = kSecret) {
@@ -25,41 +25,41 @@ std::string signed_token(std::string_view header, std::string_view body, std::st
   return part + "." + sign_with_secret(secret, part);
 }
 
-Result<Claims> verified(std::string_view token, std::string_view secret, Wall now) {
-  return verify_token(token, std::vector{public_key_of_secret(secret)}, 24h, now);
+Result<Claims> verified(std::string_view token, std::string_view secret, Timestamp now) {
+  return verify_token(token, std::vector{derive_public_key(secret)}, 24h, now);
 }
 
-bool refused(std::string_view token, std::string_view secret = kSecret, Wall now = kNow) {
+bool refused(std::string_view token, std::string_view secret = kSecret, Timestamp now = kNow) {
   const auto result = verified(token, secret, now);
   if (result) return false;
   EXPECT_EQ(result.error().code, Code::unauthenticated);
-  EXPECT_EQ(result.error().message, message_for(errors::TokenInvalid{}));
+  EXPECT_EQ(result.error().message, english_message(errors::TokenInvalid{}));
   return true;
 }
 
 const std::string kHeader =
-    R"({"alg":"EdDSA","typ":"JWT","kid":")" + public_key_of_secret(kSecret).substr(0, 8) + "\"}";
+    R"({"alg":"EdDSA","typ":"JWT","kid":")" + derive_public_key(kSecret).substr(0, 8) + "\"}";
 constexpr std::string_view kBody = R"({"sub":"zhang","jti":"t-1","epoch":17,"iat":1767225600,"exp":1767312000})";
 
 TEST(Token, ContainsItsClaimsWithMilliseconds) {
   const Claims read = verified(issue_token(claims(), kSecret), kSecret, kNow).value();
   EXPECT_EQ(read.user, "张伟");
   EXPECT_EQ(read.token_id, "t-1");
-  EXPECT_EQ(read.epoch, 17u);
-  EXPECT_EQ(read.issued, kNow);
-  EXPECT_EQ(read.expires, kNow + 24h);
+  EXPECT_EQ(read.token_epoch, 17u);
+  EXPECT_EQ(read.issued_at, kNow);
+  EXPECT_EQ(read.expires_at, kNow + 24h);
 }
 
 TEST(Token, RoundTripsLargeEpochs) {
   Claims large = claims();
-  large.epoch = (Revision{1} << 62) + 1;
-  EXPECT_EQ(verified(issue_token(large, kSecret), kSecret, kNow).value().epoch, large.epoch);
+  large.token_epoch = (Revision{1} << 62) + 1;
+  EXPECT_EQ(verified(issue_token(large, kSecret), kSecret, kNow).value().token_epoch, large.token_epoch);
 }
 
 TEST(Token, AcceptsTokensOfOtherJwtLibraries) {
   const Claims read = verified(signed_token(kHeader, kBody), kSecret, kNow).value();
   EXPECT_EQ(read.user, "zhang");
-  EXPECT_EQ(read.issued, Wall(1'767'225'600s));
+  EXPECT_EQ(read.issued_at, Timestamp(1'767'225'600s));
 }
 
 TEST(Token, ExpiresAtItsTime) {
@@ -80,7 +80,7 @@ TEST(Token, RejectsAnotherSecret) {
 }
 
 TEST(Token, CannotBeSignedWithThePublicKey) {
-  const std::string key = public_key_of_secret(kSecret);
+  const std::string key = derive_public_key(kSecret);
   EXPECT_TRUE(refused(signed_token(kHeader, kBody, key)));
   const std::string part = to_base64url(R"({"alg":"HS256","typ":"JWT"})") + "." + to_base64url(kBody);
   EXPECT_TRUE(refused(part + "." + to_base64url(hmac_sha256(key, part))));
@@ -88,12 +88,12 @@ TEST(Token, CannotBeSignedWithThePublicKey) {
 
 TEST(Token, CountsOnlyAsLongAsTheSettingsAllow) {
   Claims forged = claims();
-  forged.expires = forged.renewable_until = kNow + 87'600h;
+  forged.expires_at = forged.renewable_until = kNow + 87'600h;
   const Claims read = verified(issue_token(forged, kSecret), kSecret, kNow).value();
-  EXPECT_EQ(read.expires, kNow + 24h);
+  EXPECT_EQ(read.expires_at, kNow + 24h);
   EXPECT_EQ(read.renewable_until, kNow + 7 * 24h);
   EXPECT_TRUE(refused(issue_token(forged, kSecret), kSecret, kNow + 24h));
-  forged.issued = kNow + 25h;
+  forged.issued_at = kNow + 25h;
   EXPECT_TRUE(refused(issue_token(forged, kSecret)));
 }
 
@@ -145,26 +145,26 @@ TEST(Token, RejectsOtherText) {
 }
 
 TEST(AccessKey, ShowsItsIdAndIsHashedCompletely) {
-  const NewAccessKey key = make_access_key();
+  const GeneratedAccessKey key = generate_access_key();
   EXPECT_TRUE(key.id.starts_with("ck_"));
-  EXPECT_TRUE(key.text.starts_with(key.id + "_"));
-  EXPECT_GE(key.text.size() - key.id.size(), 64u);
-  EXPECT_EQ(key.secret_hash, hash_access_key(key.text));
+  EXPECT_TRUE(key.plaintext.starts_with(key.id + "_"));
+  EXPECT_GE(key.plaintext.size() - key.id.size(), 64u);
+  EXPECT_EQ(key.secret_hash, hash_access_key(key.plaintext));
   EXPECT_EQ(key.secret_hash.size(), 64u);
-  const NewAccessKey other = make_access_key();
+  const GeneratedAccessKey other = generate_access_key();
   EXPECT_NE(key.id, other.id);
-  EXPECT_NE(key.text, other.text);
+  EXPECT_NE(key.plaintext, other.plaintext);
 }
 
 TEST(Proof, MatchesWhatTheClientComputesFromItsToken) {
   const std::string token =
-      issue_token({.user = "ann", .token_id = "1", .expires = Wall(std::chrono::hours(1))}, "secret");
-  const std::string unsigned_part(claims_of(token));
-  EXPECT_EQ(prove_secret(unsigned_part, "secret", "a").value(), expected_proof(token, "a"));
-  EXPECT_NE(prove_secret(unsigned_part, "secret", "b").value(), expected_proof(token, "a"));
-  EXPECT_NE(prove_secret(unsigned_part, "another", "a").value(), expected_proof(token, "a"));
+      issue_token({.user = "ann", .token_id = "1", .expires_at = Timestamp(std::chrono::hours(1))}, "secret");
+  const std::string unsigned_part(strip_signature(token));
+  EXPECT_EQ(compute_secret_proof(unsigned_part, "secret", "a").value(), expected_secret_proof(token, "a"));
+  EXPECT_NE(compute_secret_proof(unsigned_part, "secret", "b").value(), expected_secret_proof(token, "a"));
+  EXPECT_NE(compute_secret_proof(unsigned_part, "another", "a").value(), expected_secret_proof(token, "a"));
   for (const char* none : {"", ".", "access key\nadmin\n1", "a.b"})
-    EXPECT_FALSE(prove_secret(none, "secret", "a")) << "nothing else is signed";
+    EXPECT_FALSE(compute_secret_proof(none, "secret", "a")) << "nothing else is signed";
 }
 
 }  // namespace

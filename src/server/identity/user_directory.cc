@@ -16,22 +16,22 @@
 namespace cc::identity {
 namespace {
 
-constexpr std::size_t kLongestAuthorization = 8192;
+constexpr std::size_t kMaxAuthorizationBytes = 8192;
 
-std::unexpected<Error> not_authenticated() {
+std::unexpected<Error> unauthenticated_error() {
   return fail(errors::CredentialNotAccepted{});
 }
 
-bool is_valid(const AccessKey& key, Wall now) {
-  return !key.revoked && !key.paused && (!key.expires || *key.expires > now);
+bool is_valid(const AccessKey& key, Timestamp now) {
+  return !key.revoked && !key.paused && (!key.expires_at || *key.expires_at > now);
 }
 
-bool is_usable_from(const AccessKey& key, std::string_view address, Wall now) {
-  const auto contains = [&](const std::string& range) { return address_in_range(address, range); };
-  return is_valid(key, now) && (key.addresses.empty() || std::ranges::any_of(key.addresses, contains));
+bool is_usable_from(const AccessKey& key, std::string_view client_ip, Timestamp now) {
+  const auto contains = [&](const std::string& range) { return is_ip_in_range(client_ip, range); };
+  return is_valid(key, now) && (key.allowed_ips.empty() || std::ranges::any_of(key.allowed_ips, contains));
 }
 
-void add_shared_application(std::vector<Grant>& grants, const Policy& policy, const std::string& environment) {
+void add_shared_application(std::vector<Grant>& grants, const AuthPolicy& policy, const std::string& environment) {
   if (policy.shared_application.empty()) return;
   Grant shared{.role = Role::viewer,
                .scope = {.environment = environment, .application = policy.shared_application, .team = {}}};
@@ -39,13 +39,13 @@ void add_shared_application(std::vector<Grant>& grants, const Policy& policy, co
 }
 
 // Where the user has the role keys, and reads something. "": in all.
-std::set<std::string> environments_of_delegated_keys(const std::vector<Grant>& grants) {
+std::set<std::string> delegated_key_environments(const std::vector<Grant>& grants) {
   std::set<std::string> with_keys, with_both;
   for (const Grant& grant : grants) {
     if (grant.role == Role::keys) with_keys.insert(grant.scope.environment);
   }
   for (const Grant& grant : grants) {
-    if (!allows(grant.role, Permission::read)) continue;
+    if (!role_allows(grant.role, Permission::read)) continue;
     const std::string& environment = grant.scope.environment;
     if (environment.empty()) return with_keys;
     if (with_keys.contains("") || with_keys.contains(environment)) with_both.insert(environment);
@@ -55,62 +55,62 @@ std::set<std::string> environments_of_delegated_keys(const std::vector<Grant>& g
 
 bool is_bearer(std::string_view scheme) {
   constexpr std::string_view kBearer = "bearer ";
-  return scheme.size() > kBearer.size() && equal_ignoring_case(scheme.substr(0, kBearer.size()), kBearer);
+  return scheme.size() > kBearer.size() && equals_ignore_case(scheme.substr(0, kBearer.size()), kBearer);
 }
 
 std::string lower_case_name(std::string_view name) {
   std::string lowered(name);
-  std::ranges::transform(lowered, lowered.begin(), lower);
+  std::ranges::transform(lowered, lowered.begin(), to_ascii_lower);
   return lowered;
 }
 
-std::vector<const AccessKey*> addresses_of(const AccessKeys& keys) {
-  std::vector<const AccessKey*> all;
-  all.reserve(keys.size());
+std::vector<const AccessKey*> to_key_pointers(const AccessKeys& keys) {
+  std::vector<const AccessKey*> result;
+  result.reserve(keys.size());
   for (const AccessKey& key : keys)
-    all.push_back(&key);
-  return all;
+    result.push_back(&key);
+  return result;
 }
 
 }  // namespace
 
-UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory* before)
-    : organization_(new Organization{.application_teams = std::move(content.application_teams),
-                                     .rules = std::move(content.rules),
-                                     .config_teams = std::move(content.config_teams),
-                                     .open_applications = std::move(content.open_applications),
-                                     .teams = std::move(content.teams)}),
-      users_(std::move(content.users)),
-      keys_(std::move(content.keys)),
-      revoked_tokens_(std::make_shared<const RevokedTokens>(std::move(content.revoked_tokens))),
+UserDirectory::UserDirectory(Data data, AuthPolicy policy, const UserDirectory* previous)
+    : organization_(new Organization{.application_teams = std::move(data.application_teams),
+                                     .rules = std::move(data.rules),
+                                     .config_teams = std::move(data.config_teams),
+                                     .public_applications = std::move(data.public_applications),
+                                     .teams = std::move(data.teams)}),
+      users_(std::move(data.users)),
+      keys_(std::move(data.keys)),
+      revoked_tokens_(std::make_shared<const RevokedTokens>(std::move(data.revoked_tokens))),
       workload_rules_(std::make_shared<const WorkloadRules>(
-          addresses_of(keys_), before != nullptr ? before->workload_rules_.get() : nullptr)),
+          to_key_pointers(keys_), previous != nullptr ? previous->workload_rules_.get() : nullptr)),
       workload_keys_(keys_),
       policy_(std::move(policy)) {
-  index_keys({}, addresses_of(keys_));
-  add_applications(std::move(content.applications));
+  index_keys({}, to_key_pointers(keys_));
+  add_applications(std::move(data.applications));
   anonymous_ = std::make_shared<const Caller>(Caller{.name = "anonymous",
                                                      .application_teams = organization_->application_teams,
-                                                     .anonymous_may_read = policy_.anonymous_may_read,
+                                                     .allow_anonymous_read = policy_.allow_anonymous_read,
                                                      .shared_application = policy_.shared_application,
-                                                     .open_applications = organization_->open_applications});
+                                                     .public_applications = organization_->public_applications});
 }
 
-UserDirectory UserDirectory::updated(Update update) const {
+UserDirectory UserDirectory::with_update(Update update) const {
   UserDirectory next = *this;
-  ++next.updates_;
-  next.updated_users_ = {update.user_names.begin(), update.user_names.end()};
-  next.updated_keys_ = {update.key_ids.begin(), update.key_ids.end()};
-  next.users_ = users_.replacing(update.user_names, std::move(update.users));
-  next.keys_ = keys_.replacing(update.key_ids, std::move(update.keys));
+  ++next.update_count_;
+  next.updated_users_ = {update.changed_user_names.begin(), update.changed_user_names.end()};
+  next.updated_keys_ = {update.changed_key_ids.begin(), update.changed_key_ids.end()};
+  next.users_ = users_.with_changes(update.changed_user_names, std::move(update.users));
+  next.keys_ = keys_.with_changes(update.changed_key_ids, std::move(update.keys));
   std::vector<const AccessKey*> removed, added;
   for (const std::string& id : next.updated_keys_) {
     if (const AccessKey* const key = keys_.find(id)) removed.push_back(key);
     if (const AccessKey* const key = next.keys_.find(id)) added.push_back(key);
   }
-  const auto has_rule = [](const AccessKey* key) { return is_stored_workload_rule(key->secret_hash); };
+  const auto has_rule = [](const AccessKey* key) { return is_encoded_workload_rule(key->secret_hash); };
   if (std::ranges::any_of(removed, has_rule) || std::ranges::any_of(added, has_rule)) {
-    next.workload_rules_ = std::make_shared<const WorkloadRules>(addresses_of(next.keys_), workload_rules_.get());
+    next.workload_rules_ = std::make_shared<const WorkloadRules>(to_key_pointers(next.keys_), workload_rules_.get());
     next.workload_keys_ = next.keys_;
   }
   next.index_keys(std::move(removed), added);
@@ -120,14 +120,14 @@ UserDirectory UserDirectory::updated(Update update) const {
   return next;
 }
 
-bool UserDirectory::keeps(const Caller& caller, const UserDirectory& before) const {
-  if (before.organization_ != organization_ || before.updates_ + 1 != updates_) return false;
+bool UserDirectory::is_caller_unchanged(const Caller& caller, const UserDirectory& previous) const {
+  if (previous.organization_ != organization_ || previous.update_count_ + 1 != update_count_) return false;
   if (caller.kind == Caller::Kind::anonymous) return true;
   if (caller.kind == Caller::Kind::user)
-    return before.revoked_tokens_ == revoked_tokens_ && !updated_users_.contains(caller.name);
+    return previous.revoked_tokens_ == revoked_tokens_ && !updated_users_.contains(caller.name);
   // A new key can also stand for a workload. With a user, its delegated keys are updated.
-  if (!caller.names_of_keys.empty()) return before.workload_rules_ == workload_rules_;
-  return !updated_keys_.contains(key_of_actor(caller.name).id);
+  if (!caller.access_key_names.empty()) return previous.workload_rules_ == workload_rules_;
+  return !updated_keys_.contains(parse_key_actor(caller.name).id);
 }
 
 void UserDirectory::index_keys(std::vector<const AccessKey*> removed, std::span<const AccessKey* const> added) {
@@ -142,72 +142,72 @@ void UserDirectory::index_keys(std::vector<const AccessKey*> removed, std::span<
   const auto order = [](const KeyIndex::value_type& a, const KeyIndex::value_type& b) {
     return a.first != b.first ? a.first < b.first : a.second->id < b.second->id;
   };
-  for (const auto& [index, more] :
+  for (const auto& [index, new_entries] :
        {std::pair(&keys_by_hash_, &by_hash), std::pair(&keys_by_application_, &by_application)}) {
     std::erase_if(*index, [&](const auto& entry) { return std::ranges::binary_search(removed, entry.second); });
-    std::ranges::sort(*more, order);  // so a whole directory is only appended
-    for (const auto& entry : *more)
+    std::ranges::sort(*new_entries, order);  // so a whole directory is only appended
+    for (const auto& entry : *new_entries)
       index->insert(std::ranges::upper_bound(*index, entry, order), entry);
   }
 }
 
 void UserDirectory::add_applications(std::vector<std::string> names) {
   if (names.empty()) return;
-  Names all = *applications_;
+  NameIndex result = *applications_;
   for (std::string& name : names) {
-    Names::value_type entry(lower_case_name(name), "");
+    NameIndex::value_type entry(lower_case_name(name), "");
     entry.second = std::move(name);
-    const auto at = std::ranges::lower_bound(all, entry);
-    if (at == all.end() || *at != entry) all.insert(at, std::move(entry));
+    const auto it = std::ranges::lower_bound(result, entry);
+    if (it == result.end() || *it != entry) result.insert(it, std::move(entry));
   }
-  applications_ = std::make_shared<const Names>(std::move(all));
+  applications_ = std::make_shared<const NameIndex>(std::move(result));
 }
 
-Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view address,
-                                              Wall now) const {
-  TRY(const Credential credential, read(authorization, address, now));
-  return find_caller(credential, address, now);
+Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view client_ip,
+                                              Timestamp now) const {
+  TRY(const Credential credential, parse_credential(authorization, client_ip, now));
+  return resolve_caller(credential, client_ip, now);
 }
 
-Result<Credential> UserDirectory::read(std::string_view authorization, std::string_view address, Wall now) const {
+Result<Credential> UserDirectory::parse_credential(std::string_view authorization, std::string_view client_ip, Timestamp now) const {
   if (authorization.empty()) return Credential{};
-  if (authorization.size() > kLongestAuthorization || !is_bearer(authorization)) return not_authenticated();
-  std::string_view shown = authorization.substr(authorization.find(' ') + 1);
-  while (shown.starts_with(' '))
-    shown.remove_prefix(1);
-  if (shown.starts_with("ck_")) return Credential{.token = {}, .key_hash = hash_access_key(shown)};
-  auto claims = verify_token(shown, policy_.token_keys, policy_.token_lifetime, now);
+  if (authorization.size() > kMaxAuthorizationBytes || !is_bearer(authorization)) return unauthenticated_error();
+  std::string_view bearer = authorization.substr(authorization.find(' ') + 1);
+  while (bearer.starts_with(' '))
+    bearer.remove_prefix(1);
+  if (bearer.starts_with("ck_")) return Credential{.token = {}, .key_hash = hash_access_key(bearer)};
+  auto claims = verify_token(bearer, policy_.token_public_keys, policy_.token_lifetime, now);
   if (claims) return Credential{.token = *std::move(claims), .key_hash = {}};
-  if (policy_.workloads == nullptr) return not_authenticated();
-  TRY(WorkloadPtr workload, policy_.workloads->verify(shown, address, now));
-  if (!workload) return not_authenticated();
+  if (policy_.workload_verifier == nullptr) return unauthenticated_error();
+  TRY(WorkloadPtr workload, policy_.workload_verifier->verify(bearer, client_ip, now));
+  if (!workload) return unauthenticated_error();
   return Credential{.token = {}, .key_hash = {}, .workload = std::move(workload)};
 }
 
-Result<CallerPtr> UserDirectory::find_caller(const Credential& credential, std::string_view address, Wall now,
-                                             const RevokedTokens& revoked_since) const {
-  if (credential.workload) return caller_of_workload(*credential.workload, address, now);
+Result<CallerPtr> UserDirectory::resolve_caller(const Credential& credential, std::string_view client_ip, Timestamp now,
+                                             const RevokedTokens& recently_revoked) const {
+  if (credential.workload) return resolve_workload(*credential.workload, client_ip, now);
   if (!credential.token && credential.key_hash.empty()) return anonymous_;
-  CallerPtr caller = credential.token ? caller_of_token(*credential.token, now, revoked_since)
-                                      : caller_of_key(credential.key_hash, address, now);
-  if (!caller) return not_authenticated();
+  CallerPtr caller = credential.token ? resolve_token(*credential.token, now, recently_revoked)
+                                      : resolve_access_key(credential.key_hash, client_ip, now);
+  if (!caller) return unauthenticated_error();
   return caller;
 }
 
-CallerPtr UserDirectory::caller_of_key(const std::string& hash, std::string_view address, Wall now) const {
-  const auto at = std::ranges::lower_bound(keys_by_hash_, hash, {}, &KeyIndex::value_type::first);
-  if (at == keys_by_hash_.end() || at->first != hash) return nullptr;
-  const AccessKey& key = *at->second;
-  return is_usable_from(key, address, now) ? std::make_shared<const Caller>(caller_of(key)) : nullptr;
+CallerPtr UserDirectory::resolve_access_key(const std::string& hash, std::string_view client_ip, Timestamp now) const {
+  const auto it = std::ranges::lower_bound(keys_by_hash_, hash, {}, &KeyIndex::value_type::first);
+  if (it == keys_by_hash_.end() || it->first != hash) return nullptr;
+  const AccessKey& key = *it->second;
+  return is_usable_from(key, client_ip, now) ? std::make_shared<const Caller>(make_caller(key)) : nullptr;
 }
 
-Result<CallerPtr> UserDirectory::caller_of_workload(const Workload& workload, std::string_view address,
-                                                    Wall now) const {
-  TRYV(workload.check_valid(now));
-  const auto is_usable = [&](std::size_t index) { return is_usable_from(workload_keys_.at(index), address, now); };
-  TRY(const std::vector<std::size_t> found, workload_rules_->find_keys(workload, is_usable));
+Result<CallerPtr> UserDirectory::resolve_workload(const Workload& workload, std::string_view client_ip,
+                                                    Timestamp now) const {
+  TRYV(workload.validate(now));
+  const auto is_usable = [&](std::size_t index) { return is_usable_from(workload_keys_.at(index), client_ip, now); };
+  TRY(const std::vector<std::size_t> found, workload_rules_->find_matching_keys(workload, is_usable));
   // Anybody who creates keys can make them match, so the cost of a check is limited for each creator.
-  constexpr std::size_t kMaxScopesOfCreator = 1000;
+  constexpr std::size_t kMaxScopesPerCreator = 1000;
   std::map<std::string_view, std::size_t> scopes;
   std::set<std::pair<bool, std::vector<Grant>>> rights;
   std::vector<CallerPtr> keys;
@@ -215,86 +215,86 @@ Result<CallerPtr> UserDirectory::caller_of_workload(const Workload& workload, st
   for (const std::size_t index : found) {
     const AccessKey& key = workload_keys_.at(index);
     std::size_t& used = scopes[key.created_by];
-    if (used >= kMaxScopesOfCreator) continue;
+    if (used >= kMaxScopesPerCreator) continue;
     used += std::max<std::size_t>(key.applications.size(), 1);
-    Caller one = caller_of(key);
-    names.push_back(one.name);
-    if (rights.emplace(one.reveals_what_it_reads, one.grants).second)
-      keys.push_back(std::make_shared<const Caller>(std::move(one)));
+    Caller key_caller = make_caller(key);
+    names.push_back(key_caller.name);
+    if (rights.emplace(key_caller.can_read_secrets, key_caller.grants).second)
+      keys.push_back(std::make_shared<const Caller>(std::move(key_caller)));
   }
-  Caller caller = join_keys(std::move(keys));
-  caller.names_of_keys = std::move(names);
-  if (caller.expires == Wall{} || workload.expires < caller.expires) caller.expires = workload.expires;
+  Caller caller = merge_key_callers(std::move(keys));
+  caller.access_key_names = std::move(names);
+  if (caller.expires_at == Timestamp{} || workload.expires_at < caller.expires_at) caller.expires_at = workload.expires_at;
   caller.workload = workload.description;
-  caller.source = workload.source;
+  caller.workload_source = workload.source;
   return std::make_shared<const Caller>(std::move(caller));
 }
 
-Caller UserDirectory::caller_of(const AccessKey& key) const {
+Caller UserDirectory::make_caller(const AccessKey& key) const {
   std::vector<Grant> grants;
-  for (Scope& scope : scopes_of_key(key.environment, key.applications))
+  for (Scope& scope : access_key_scopes(key.environment, key.applications))
     grants.push_back({.role = key.role, .scope = std::move(scope)});
   add_shared_application(grants, policy_, key.environment);
-  const bool secrets = key.role == Role::viewer && key.secrets;
+  const bool secrets = key.role == Role::viewer && key.can_read_secrets;
   // Its creator need not be allowed to see the secrets of the shared application.
   if (const User* const user = secrets && key.delegated ? find_user(key.created_by) : nullptr) {
-    const Caller creator = caller_of(*user);
+    const Caller creator = make_caller(*user);
     for (const Grant& grant : std::vector(grants)) {
-      if (creator.may_throughout(Permission::reveal, grant.scope))
+      if (creator.has_permission_in_entire_scope(Permission::reveal, grant.scope))
         grants.push_back({.role = Role::secrets, .scope = grant.scope});
     }
   }
   return {.kind = Caller::Kind::access_key,
-          .name = actor_of_key(key.id, key.name),
+          .name = format_key_actor(key.id, key.name),
           .grants = std::move(grants),
           .token_id = {},
-          .expires = key.expires.value_or(Wall{}),
+          .expires_at = key.expires_at.value_or(Timestamp{}),
           .application_teams = organization_->application_teams,
-          .anonymous_may_read = policy_.anonymous_may_read,
-          .reveals_what_it_reads = secrets && !key.delegated,
+          .allow_anonymous_read = policy_.allow_anonymous_read,
+          .can_read_secrets = secrets && !key.delegated,
           .shared_application = policy_.shared_application,
-          .key_owner = Owner::of_key(key),
-          .open_applications = organization_->open_applications};
+          .key_owner = Owner::from_access_key(key),
+          .public_applications = organization_->public_applications};
 }
 
-CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const {
-  if (claims.expires <= now || revoked_tokens_->contains(claims.token_id) || revoked_since.contains(claims.token_id))
+CallerPtr UserDirectory::resolve_token(const Claims& claims, Timestamp now, const RevokedTokens& recently_revoked) const {
+  if (claims.expires_at <= now || revoked_tokens_->contains(claims.token_id) || recently_revoked.contains(claims.token_id))
     return nullptr;
   // The keys of an observer change while it runs.
-  if (std::ranges::count(policy_.token_keys, claims.public_key) == 0) return nullptr;
+  if (std::ranges::count(policy_.token_public_keys, claims.public_key) == 0) return nullptr;
   // Without the id of the token, it cannot be renewed.
-  if (claims.user == kHolderOfSecret) {
+  if (claims.user == kSecretHolderSubject) {
     return std::make_shared<const Caller>(Caller{.kind = Caller::Kind::user,
                                                  .name = claims.user,
                                                  .grants = {{.role = Role::operator_, .scope = {}}},
-                                                 .expires = claims.expires,
+                                                 .expires_at = claims.expires_at,
                                                  .application_teams = organization_->application_teams});
   }
   const User* user = find_user(claims.user);
   // Tokens are compared by epoch, not by time, since clocks differ between nodes. A user who was deleted and created
   // again has a new epoch.
-  if (user == nullptr || user->disabled || claims.epoch != user->token_epoch) return nullptr;
-  Caller caller = caller_of(*user);
+  if (user == nullptr || user->disabled || claims.token_epoch != user->token_epoch) return nullptr;
+  Caller caller = make_caller(*user);
   caller.token_id = claims.token_id;
-  caller.expires = claims.expires;
+  caller.expires_at = claims.expires_at;
   caller.renewable_until = claims.renewable_until;
-  caller.token_key = claims.public_key;
+  caller.token_public_key = claims.public_key;
   return std::make_shared<const Caller>(std::move(caller));
 }
 
-Caller UserDirectory::caller_of(const User& user) const {
+Caller UserDirectory::make_caller(const User& user) const {
   std::vector<Grant> grants = memberships().effective_grants(user);
   // Each key reads the shared application, and a key must not read more than its creator.
-  for (const std::string& environment : environments_of_delegated_keys(grants))
+  for (const std::string& environment : delegated_key_environments(grants))
     add_shared_application(grants, policy_, environment);
   // The members of a team see what its applications get, and whoever has a role for it sees the configs that it owns.
   const auto owns_config = [&](const std::string& team) {
     return organization_->config_teams &&
-           std::ranges::any_of(*organization_->config_teams, [&](const auto& one) { return one.second == team; });
+           std::ranges::any_of(*organization_->config_teams, [&](const auto& entry) { return entry.second == team; });
   };
-  for (const HeldGrant& held : memberships().held_by(user)) {
+  for (const GrantWithSource& held : memberships().grants_with_sources(user)) {
     const std::string& team = held.grant.scope.team;
-    if (!team.empty() && allows(held.grant.role, Permission::read) && (team == held.team || owns_config(team)))
+    if (!team.empty() && role_allows(held.grant.role, Permission::read) && (team == held.team || owns_config(team)))
       add_shared_application(grants, policy_, held.grant.scope.environment);
   }
   return {.kind = Caller::Kind::user,
@@ -302,66 +302,66 @@ Caller UserDirectory::caller_of(const User& user) const {
           .grants = std::move(grants),
           .token_id = {},
           .application_teams = organization_->application_teams,
-          .anonymous_may_read = policy_.anonymous_may_read,
+          .allow_anonymous_read = policy_.allow_anonymous_read,
           .shared_application = policy_.shared_application,
           .config_teams = organization_->config_teams,
-          .open_applications = organization_->open_applications};
+          .public_applications = organization_->public_applications};
 }
 
-CallerPtr UserDirectory::caller_if_valid(const AccessKey& key, Wall now) const {
-  return is_valid(key, now) ? std::make_shared<const Caller>(caller_of(key)) : nullptr;
+CallerPtr UserDirectory::make_caller_if_valid(const AccessKey& key, Timestamp now) const {
+  return is_valid(key, now) ? std::make_shared<const Caller>(make_caller(key)) : nullptr;
 }
 
-CallerPtr UserDirectory::find_by_name(std::string_view name, Wall now) const {
-  if (const std::string_view id = key_of_actor(name).id; !id.empty()) {
+CallerPtr UserDirectory::find_caller_by_name(std::string_view name, Timestamp now) const {
+  if (const std::string_view id = parse_key_actor(name).id; !id.empty()) {
     const AccessKey* const key = keys_.find(id);
-    return key == nullptr ? nullptr : caller_if_valid(*key, now);
+    return key == nullptr ? nullptr : make_caller_if_valid(*key, now);
   }
   const User* const user = find_user(name);
   if (user == nullptr || user->disabled) return nullptr;
-  return std::make_shared<const Caller>(caller_of(*user));
+  return std::make_shared<const Caller>(make_caller(*user));
 }
 
-std::vector<const AccessKey*> UserDirectory::valid_keys(std::string_view environment, std::string_view application,
-                                                        Wall now) const {
+std::vector<const AccessKey*> UserDirectory::find_signing_keys(std::string_view environment, std::string_view application,
+                                                        Timestamp now) const {
   std::vector<const AccessKey*> valid;
   for (const auto& entry :
        std::ranges::equal_range(keys_by_application_, application, {}, &KeyIndex::value_type::first)) {
     const AccessKey& key = *entry.second;
-    const bool can_sign = key.role == Role::viewer && is_valid(key, now) && !is_stored_workload_rule(key.secret_hash);
+    const bool can_sign = key.role == Role::viewer && is_valid(key, now) && !is_encoded_workload_rule(key.secret_hash);
     if (can_sign && (key.environment.empty() || key.environment == environment)) valid.push_back(&key);
   }
   return valid;
 }
 
-bool UserDirectory::is_open(std::string_view environment, std::string_view application) const {
-  if (!organization_->open_applications) return false;
-  const auto at = organization_->open_applications->find(application);
-  return at != organization_->open_applications->end() &&
-         std::ranges::find(at->second, environment) != at->second.end();
+bool UserDirectory::allows_anonymous_read(std::string_view environment, std::string_view application) const {
+  if (!organization_->public_applications) return false;
+  const auto it = organization_->public_applications->find(application);
+  return it != organization_->public_applications->end() &&
+         std::ranges::find(it->second, environment) != it->second.end();
 }
 
-std::string_view UserDirectory::application_named(std::string_view name) const {
-  const auto alike = std::ranges::equal_range(*applications_, lower_case_name(name), {}, &Names::value_type::first);
-  if (alike.empty()) return {};
-  const auto same = std::ranges::find(alike, name, &Names::value_type::second);
-  return same != alike.end() ? same->second : alike.front().second;
+std::string_view UserDirectory::canonical_application_name(std::string_view name) const {
+  const auto matches = std::ranges::equal_range(*applications_, lower_case_name(name), {}, &NameIndex::value_type::first);
+  if (matches.empty()) return {};
+  const auto exact = std::ranges::find(matches, name, &NameIndex::value_type::second);
+  return exact != matches.end() ? exact->second : matches.front().second;
 }
 
 const Team* UserDirectory::find_team(std::string_view name) const {
-  const auto at = std::ranges::lower_bound(teams(), name, std::less<>(), &Team::name);
-  return at == teams().end() || at->name != name ? nullptr : &*at;
+  const auto it = std::ranges::lower_bound(teams(), name, std::less<>(), &Team::name);
+  return it == teams().end() || it->name != name ? nullptr : &*it;
 }
 
-bool UserDirectory::needs_steps(const std::string& environment, const std::string& application,
+bool UserDirectory::requires_rollout(const std::string& environment, const std::string& application,
                                 const std::string& config) const {
-  const auto required = organization_->rules.with_steps.find(environment);
-  if (required == organization_->rules.with_steps.end()) return false;
+  const auto required = organization_->rules.rollout_teams.find(environment);
+  if (required == organization_->rules.rollout_teams.end()) return false;
   const auto owner = organization_->application_teams->find(application);
   const ConfigTeams* const shared =
       application == policy_.shared_application ? organization_->config_teams.get() : nullptr;
   return std::ranges::any_of(required->second, [&](const std::string& team) {
-    if (shared != nullptr && team_with_rules_for(*shared, config) == team) return true;
+    if (shared != nullptr && find_governing_team(*shared, config) == team) return true;
     return team.empty() || (owner != organization_->application_teams->end() && owner->second == team);
   });
 }

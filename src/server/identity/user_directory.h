@@ -30,18 +30,18 @@ struct Workload;
 class WorkloadRules;
 class WorkloadVerifier;
 
-using Users = SharedList<User, &User::name>;
-using AccessKeys = SharedList<AccessKey, &AccessKey::id>;
-using RevokedTokens = std::unordered_map<std::string, Wall>;  // token id → its expiry
+using Users = SharedSortedList<User, &User::name>;
+using AccessKeys = SharedSortedList<AccessKey, &AccessKey::id>;
+using RevokedTokens = std::unordered_map<std::string, Timestamp>;  // token id → its expiry
 
 // Settings for checking contents: server/service/checks/lint_and_schema_policy.h.
 struct ContentRules {
-  using Lists = std::unordered_map<std::string, std::vector<std::string>>;
-  Lists readers;           // by application: "spring-boot@3.5"
-  Lists refused_warnings;  // by environment: codes, or "all"
+  using StringListMap = std::unordered_map<std::string, std::vector<std::string>>;
+  StringListMap parsers;           // by application: "spring-boot@3.5"
+  StringListMap refused_warnings;  // by environment: codes, or "all"
   // By environment: the teams whose applications need steps there, or "" for all applications. Only says for which
   // changes the state needs facts about instances: it decides itself.
-  Lists with_steps;
+  StringListMap rollout_teams;
 };
 
 // A parsed credential with a verified signature. It stays valid when the directory changes; the caller must be looked
@@ -53,19 +53,19 @@ struct Credential {
 };
 
 // Settings of a node for authentication and access.
-struct Policy {
+struct AuthPolicy {
   // The public keys of the secrets whose tokens are accepted. None: those of the state, for an observer.
-  std::vector<std::string> token_keys{};
+  std::vector<std::string> token_public_keys{};
   std::chrono::milliseconds token_lifetime = std::chrono::hours(24);  // the setting security.jwt_expiration
-  bool anonymous_may_read = false;
+  bool allow_anonymous_read = false;
   std::vector<std::string> allowed_hosts{};  // host names for anonymous reads, see is_allowed_host()
   std::string shared_application{};          // readable with every access key; empty if there is none
-  WorkloadVerifier* workloads = nullptr;     // must outlive its use; null: their tokens are not accepted
+  WorkloadVerifier* workload_verifier = nullptr;     // must outlive its use; null: their tokens are not accepted
 };
 
 class UserDirectory {
  public:
-  struct Content {
+  struct Data {
     std::vector<User> users;
     std::vector<AccessKey> keys;
     RevokedTokens revoked_tokens;
@@ -74,67 +74,67 @@ class UserDirectory {
     std::vector<Team> teams{};                                    // ordered by name
     std::shared_ptr<const ConfigTeams> config_teams{};            // of the shared application; null if it has none
     std::vector<std::string> applications{};                      // without those that a publish has created since
-    std::shared_ptr<const OpenApplications> open_applications{};  // null: none
+    std::shared_ptr<const PublicApplications> public_applications{};  // null: none
   };
-  // `before`: the directory that it replaces, whose parsed rules of workloads it shares.
-  UserDirectory(Content content, Policy policy, const UserDirectory* before = nullptr);
+  // `previous`: the directory that it replaces, whose parsed rules of workloads it shares.
+  UserDirectory(Data data, AuthPolicy policy, const UserDirectory* previous = nullptr);
 
   struct Update {
     // Of the users and keys that have changed. Those that `users` and `keys` lack were deleted.
-    std::vector<std::string> user_names{}, key_ids{};
+    std::vector<std::string> changed_user_names{}, changed_key_ids{};
     std::vector<User> users{};
     std::vector<AccessKey> keys{};
     std::optional<RevokedTokens> revoked_tokens{};  // all of them, if they have changed
     std::vector<std::string> new_applications{};    // without a team or any other property
   };
-  UserDirectory updated(Update update) const;
-  // Whether `caller`, which `before` has found, is certainly the same here. Much cheaper than to find it again.
-  bool keeps(const Caller& caller, const UserDirectory& before) const;
+  UserDirectory with_update(Update update) const;
+  // Whether `caller`, which `previous` has found, is certainly the same here. Much cheaper than to find it again.
+  bool is_caller_unchanged(const Caller& caller, const UserDirectory& previous) const;
 
   // `authorization`: value of the Authorization header ("Bearer <jwt or access key>") or "" (anonymous). Errors are
   // unauthenticated, here and below, and do not reveal which part was wrong; for tokens of workloads, see
-  // WorkloadVerifier::verify() and WorkloadRules::find_keys().
-  Result<Credential> read(std::string_view authorization, std::string_view address, Wall now) const;
-  // `address`: the client's, for keys that are limited to addresses. `revoked_since`: tokens that were revoked after
+  // WorkloadVerifier::verify() and WorkloadRules::find_matching_keys().
+  Result<Credential> parse_credential(std::string_view authorization, std::string_view client_ip, Timestamp now) const;
+  // `client_ip`: the client's, for keys that are limited to addresses. `recently_revoked`: tokens that were revoked after
   // this directory was created.
-  Result<CallerPtr> find_caller(const Credential& credential, std::string_view address, Wall now,
-                                const RevokedTokens& revoked_since = {}) const;
-  Result<CallerPtr> authenticate(std::string_view authorization, std::string_view address, Wall now) const;
+  Result<CallerPtr> resolve_caller(const Credential& credential, std::string_view client_ip, Timestamp now,
+                                const RevokedTokens& recently_revoked = {}) const;
+  Result<CallerPtr> authenticate(std::string_view authorization, std::string_view client_ip, Timestamp now) const;
 
   // Finds a user or access key by its name in audit records, with its current permissions. For scheduled jobs. Null
   // if it was deleted, disabled or revoked, or has expired.
-  CallerPtr find_by_name(std::string_view name, Wall now) const;
-  CallerPtr caller_if_valid(const AccessKey& key, Wall now) const;  // the same for one of keys()
+  CallerPtr find_caller_by_name(std::string_view name, Timestamp now) const;
+  CallerPtr make_caller_if_valid(const AccessKey& key, Timestamp now) const;  // the same for one of keys()
 
   // What the user may do while it is enabled. It need not be one of users().
-  Caller caller_of(const User& user) const;
+  Caller make_caller(const User& user) const;
 
   const User* find_user(std::string_view name) const;
-  // `name`, if Content::applications has it; otherwise the first that differs only in upper and lower case, or "".
-  std::string_view application_named(std::string_view name) const;
+  // `name`, if Data::applications has it; otherwise the first that differs only in upper and lower case, or "".
+  std::string_view canonical_application_name(std::string_view name) const;
   const Team* find_team(std::string_view name) const;
   const std::vector<Team>& teams() const { return organization_->teams; }  // by name
-  const Memberships& memberships() const { return organization_->memberships; }
+  const MembershipIndex& memberships() const { return organization_->memberships; }
   // The valid access keys of an application for the environment, without those of pipelines and workloads. Their
   // address ranges are not checked. With the application "": the keys for all applications, which are not among those
   // of any other.
-  std::vector<const AccessKey*> valid_keys(std::string_view environment, std::string_view application, Wall now) const;
+  std::vector<const AccessKey*> find_signing_keys(std::string_view environment, std::string_view application, Timestamp now) const;
   const Users& users() const { return users_; }
-  const AccessKeys& keys() const { return keys_; }
+  const AccessKeys& access_keys() const { return keys_; }
   const std::shared_ptr<const ApplicationTeams>& application_teams() const { return organization_->application_teams; }
-  const Caller& anonymous() const { return *anonymous_; }
+  const Caller& anonymous_caller() const { return *anonymous_; }
   // By Application::anonymous_read, whatever the setting of the node is.
-  bool is_open(std::string_view environment, std::string_view application) const;
+  bool allows_anonymous_read(std::string_view environment, std::string_view application) const;
   const ContentRules& content_rules() const { return organization_->rules; }
-  // By ContentRules::with_steps. `config`: its name.
-  bool needs_steps(const std::string& environment, const std::string& application, const std::string& config) const;
-  const Policy& policy() const { return policy_; }
+  // By ContentRules::rollout_teams. `config`: its name.
+  bool requires_rollout(const std::string& environment, const std::string& application, const std::string& config) const;
+  const AuthPolicy& policy() const { return policy_; }
 
  private:
-  CallerPtr caller_of_key(const std::string& hash, std::string_view address, Wall now) const;
-  Result<CallerPtr> caller_of_workload(const Workload& workload, std::string_view address, Wall now) const;
-  Caller caller_of(const AccessKey& key) const;
-  CallerPtr caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const;
+  CallerPtr resolve_access_key(const std::string& hash, std::string_view client_ip, Timestamp now) const;
+  Result<CallerPtr> resolve_workload(const Workload& workload, std::string_view client_ip, Timestamp now) const;
+  Caller make_caller(const AccessKey& key) const;
+  CallerPtr resolve_token(const Claims& claims, Timestamp now, const RevokedTokens& recently_revoked) const;
 
   void index_keys(std::vector<const AccessKey*> removed, std::span<const AccessKey* const> added);
   void add_applications(std::vector<std::string> names);
@@ -144,25 +144,25 @@ class UserDirectory {
     std::shared_ptr<const ApplicationTeams> application_teams;
     ContentRules rules;
     std::shared_ptr<const ConfigTeams> config_teams;
-    std::shared_ptr<const OpenApplications> open_applications;
+    std::shared_ptr<const PublicApplications> public_applications;
     std::vector<Team> teams;
-    Memberships memberships{teams};  // points into `teams`
+    MembershipIndex memberships{teams};  // points into `teams`
   };
   using KeyIndex = std::vector<std::pair<std::string_view, const AccessKey*>>;  // sorted by text, then by id
-  using Names = std::vector<std::pair<std::string, std::string>>;               // in lower case, and as it is; sorted
+  using NameIndex = std::vector<std::pair<std::string, std::string>>;               // in lower case, and as it is; sorted
 
   std::shared_ptr<const Organization> organization_;
   Users users_;
   AccessKeys keys_;
   KeyIndex keys_by_hash_, keys_by_application_;
   std::shared_ptr<const RevokedTokens> revoked_tokens_;
-  std::shared_ptr<const Names> applications_ = std::make_shared<const Names>();
+  std::shared_ptr<const NameIndex> applications_ = std::make_shared<const NameIndex>();
   std::shared_ptr<const WorkloadRules> workload_rules_;
   AccessKeys workload_keys_;   // keys_, when workload_rules_ were made: these have indexes into it
-  std::uint64_t updates_ = 0;  // since organization_ was made
+  std::uint64_t update_count_ = 0;  // since organization_ was made
   std::set<std::string, std::less<>> updated_users_, updated_keys_;  // by the last Update
   CallerPtr anonymous_;
-  Policy policy_;
+  AuthPolicy policy_;
 };
 using UserDirectoryPtr = std::shared_ptr<const UserDirectory>;
 

@@ -17,41 +17,41 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::string_view kDirectorySecret = "a secret of at least thirty-two bytes";
-const Wall kAsked = Wall(1'767'225'600'678ms);
+const Timestamp kRequestTime = Timestamp(1'767'225'600'678ms);
 
 class DirectoryTest : public testing::Test {
  protected:
   UserDirectory directory(bool anonymous_may_read = false) const {
     return {content,
-            {.token_keys = {public_key_of_secret(kDirectorySecret)},
-             .anonymous_may_read = anonymous_may_read,
+            {.token_public_keys = {derive_public_key(kDirectorySecret)},
+             .allow_anonymous_read = anonymous_may_read,
              .shared_application = "common"}};
   }
 
   static std::string token(std::string user, Revision epoch = 3, std::string id = "t-1") {
     return "Bearer " + issue_token({.user = std::move(user),
                                     .token_id = std::move(id),
-                                    .epoch = epoch,
-                                    .issued = kAsked,
-                                    .expires = kAsked + 1h},
+                                    .token_epoch = epoch,
+                                    .issued_at = kRequestTime,
+                                    .expires_at = kRequestTime + 1h},
                                    kDirectorySecret);
   }
   AccessKey& add_key() {
-    AccessKey& made = content.keys.emplace_back();
-    made.id = key.id;
-    made.secret_hash = key.secret_hash;
-    made.applications = {"shop"};
-    return made;
+    AccessKey& added = content.keys.emplace_back();
+    added.id = key.id;
+    added.secret_hash = key.secret_hash;
+    added.applications = {"shop"};
+    return added;
   }
   void expect_refused(const std::string& authorization, std::string_view address = "10.0.0.1",
-                      Wall now = kAsked) const {
+                      Timestamp now = kRequestTime) const {
     const auto result = directory().authenticate(authorization, address, now);
     ASSERT_FALSE(result) << authorization;
     EXPECT_EQ(result.error().code, Code::unauthenticated);
-    EXPECT_EQ(result.error().message, message_for(errors::CredentialNotAccepted{}));
+    EXPECT_EQ(result.error().message, english_message(errors::CredentialNotAccepted{}));
   }
 
-  UserDirectory::Content content{
+  UserDirectory::Data content{
       .users = {{.name = "ann",
                  .grants = {{.role = Role::publisher, .scope = {.environment = "prod"}}},
                  .token_epoch = 3},
@@ -59,25 +59,25 @@ class DirectoryTest : public testing::Test {
       .keys = {},
       .revoked_tokens = {},
       .application_teams = std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}})};
-  const NewAccessKey key = make_access_key();
+  const GeneratedAccessKey key = generate_access_key();
 };
 
 TEST_F(DirectoryTest, ResolvesATokenToItsUserWithCurrentGrants) {
-  const CallerPtr ann = directory().authenticate(token("ann"), "10.0.0.1", kAsked).value();
+  const CallerPtr ann = directory().authenticate(token("ann"), "10.0.0.1", kRequestTime).value();
   EXPECT_EQ(ann->kind, Caller::Kind::user);
   EXPECT_EQ(ann->name, "ann");
   EXPECT_EQ(ann->token_id, "t-1");
-  EXPECT_EQ(ann->expires, kAsked + 1h);
-  EXPECT_TRUE(ann->may(Permission::publish, "prod", "shop"));
+  EXPECT_EQ(ann->expires_at, kRequestTime + 1h);
+  EXPECT_TRUE(ann->has_permission(Permission::publish, "prod", "shop"));
   content.users[0].grants.clear();
   EXPECT_FALSE(
-      directory().authenticate(token("ann"), "10.0.0.1", kAsked).value()->may(Permission::publish, "prod", "shop"));
+      directory().authenticate(token("ann"), "10.0.0.1", kRequestTime).value()->has_permission(Permission::publish, "prod", "shop"));
 }
 
 TEST_F(DirectoryTest, AcceptsTheBearerSchemeInAnyCase) {
   const std::string bare = token("ann").substr(7);
-  EXPECT_TRUE(directory().authenticate("bearer " + bare, "", kAsked));
-  EXPECT_TRUE(directory().authenticate("BEARER  " + bare, "", kAsked));
+  EXPECT_TRUE(directory().authenticate("bearer " + bare, "", kRequestTime));
+  EXPECT_TRUE(directory().authenticate("BEARER  " + bare, "", kRequestTime));
   expect_refused(bare);
   expect_refused("Basic " + bare);
   expect_refused("Bearer");
@@ -86,98 +86,98 @@ TEST_F(DirectoryTest, AcceptsTheBearerSchemeInAnyCase) {
 }
 
 TEST_F(DirectoryTest, RejectsARevokedTokenButNotOthersOfTheUser) {
-  content.revoked_tokens.emplace("t-1", kAsked + 1h);
+  content.revoked_tokens.emplace("t-1", kRequestTime + 1h);
   expect_refused(token("ann"));
-  EXPECT_TRUE(directory().authenticate(token("ann", 3, "t-2"), "", kAsked));
+  EXPECT_TRUE(directory().authenticate(token("ann", 3, "t-2"), "", kRequestTime));
   const UserDirectory found = directory();
   EXPECT_FALSE(
-      found.find_caller(found.read(token("ann", 3, "t-2"), "", kAsked).value(), "", kAsked, {{"t-2", kAsked + 1h}}))
+      found.resolve_caller(found.parse_credential(token("ann", 3, "t-2"), "", kRequestTime).value(), "", kRequestTime, {{"t-2", kRequestTime + 1h}}))
       << "revoked since";
 }
 
 TEST_F(DirectoryTest, RejectsTokensAfterExpiryDeletionOfTheUserOrANewEpoch) {
-  expect_refused(token("ann"), "10.0.0.1", kAsked + 1h);
+  expect_refused(token("ann"), "10.0.0.1", kRequestTime + 1h);
   expect_refused(token("nobody"));
   expect_refused(token("bob"));
   content.users[0].token_epoch = 9;  // a new password, for instance
   expect_refused(token("ann", 3));
   expect_refused(token("ann", 10));
-  EXPECT_TRUE(directory().authenticate(token("ann", 9), "", kAsked));
+  EXPECT_TRUE(directory().authenticate(token("ann", 9), "", kRequestTime));
 }
 
 TEST_F(DirectoryTest, ChecksVerifiedTokensWithTheCurrentDirectoryAndTime) {
   add_key();
-  const Credential of_token = directory().read(token("ann"), "", kAsked).value();
-  const Credential of_key = directory().read("Bearer " + key.text, "", kAsked).value();
-  EXPECT_TRUE(directory().find_caller(of_token, "", kAsked));
-  EXPECT_FALSE(directory().find_caller(of_token, "", kAsked + 1h)) << "expired";
-  content.keys[0].addresses = {"10.0.0.0/8"};
-  EXPECT_TRUE(directory().find_caller(of_key, "10.0.0.1", kAsked));
-  EXPECT_FALSE(directory().find_caller(of_key, "192.168.0.1", kAsked));
+  const Credential token_credential = directory().parse_credential(token("ann"), "", kRequestTime).value();
+  const Credential key_credential = directory().parse_credential("Bearer " + key.plaintext, "", kRequestTime).value();
+  EXPECT_TRUE(directory().resolve_caller(token_credential, "", kRequestTime));
+  EXPECT_FALSE(directory().resolve_caller(token_credential, "", kRequestTime + 1h)) << "expired";
+  content.keys[0].allowed_ips = {"10.0.0.0/8"};
+  EXPECT_TRUE(directory().resolve_caller(key_credential, "10.0.0.1", kRequestTime));
+  EXPECT_FALSE(directory().resolve_caller(key_credential, "192.168.0.1", kRequestTime));
   content.users[0].token_epoch = 9;
   content.keys[0].revoked = true;
-  EXPECT_FALSE(directory().find_caller(of_token, "", kAsked));
-  EXPECT_FALSE(directory().find_caller(of_key, "10.0.0.1", kAsked));
-  EXPECT_FALSE(directory().read("Bearer x.y.z", "", kAsked));
+  EXPECT_FALSE(directory().resolve_caller(token_credential, "", kRequestTime));
+  EXPECT_FALSE(directory().resolve_caller(key_credential, "10.0.0.1", kRequestTime));
+  EXPECT_FALSE(directory().parse_credential("Bearer x.y.z", "", kRequestTime));
 }
 
 TEST_F(DirectoryTest, LetsAnAccessKeyReadOnlyItsApplication) {
   add_key();
-  const CallerPtr caller = directory().authenticate("Bearer " + key.text, "10.0.0.1", kAsked).value();
+  const CallerPtr caller = directory().authenticate("Bearer " + key.plaintext, "10.0.0.1", kRequestTime).value();
   EXPECT_EQ(caller->kind, Caller::Kind::access_key);
   EXPECT_EQ(caller->name, "key:" + key.id);
-  EXPECT_EQ(caller->expires, Wall{});
-  EXPECT_TRUE(caller->may(Permission::read, "prod", "shop"));
-  EXPECT_TRUE(caller->may(Permission::read, "dev", "shop"));
-  EXPECT_FALSE(caller->may(Permission::read, "prod", "ledger"));
-  EXPECT_FALSE(caller->may(Permission::read));
-  EXPECT_FALSE(caller->may(Permission::publish, "prod", "shop"));
+  EXPECT_EQ(caller->expires_at, Timestamp{});
+  EXPECT_TRUE(caller->has_permission(Permission::read, "prod", "shop"));
+  EXPECT_TRUE(caller->has_permission(Permission::read, "dev", "shop"));
+  EXPECT_FALSE(caller->has_permission(Permission::read, "prod", "ledger"));
+  EXPECT_FALSE(caller->has_permission(Permission::read));
+  EXPECT_FALSE(caller->has_permission(Permission::publish, "prod", "shop"));
 }
 
 TEST_F(DirectoryTest, LetsAnAccessKeyReadOnlyItsEnvironment) {
   add_key().environment = "prod";
-  const CallerPtr caller = directory().authenticate("Bearer " + key.text, "10.0.0.1", kAsked).value();
-  EXPECT_TRUE(caller->may(Permission::read, "prod", "shop"));
-  EXPECT_FALSE(caller->may(Permission::read, "dev", "shop"));
+  const CallerPtr caller = directory().authenticate("Bearer " + key.plaintext, "10.0.0.1", kRequestTime).value();
+  EXPECT_TRUE(caller->has_permission(Permission::read, "prod", "shop"));
+  EXPECT_FALSE(caller->has_permission(Permission::read, "dev", "shop"));
 }
 
 TEST_F(DirectoryTest, AcceptsAnAccessKeyOnlyFromItsAddresses) {
-  add_key().addresses = {"10.0.0.0/8", "::1"};
-  EXPECT_TRUE(directory().authenticate("Bearer " + key.text, "10.1.2.3", kAsked));
-  EXPECT_TRUE(directory().authenticate("Bearer " + key.text, "::1", kAsked));
-  expect_refused("Bearer " + key.text, "192.168.0.1");
-  expect_refused("Bearer " + key.text, "");
+  add_key().allowed_ips = {"10.0.0.0/8", "::1"};
+  EXPECT_TRUE(directory().authenticate("Bearer " + key.plaintext, "10.1.2.3", kRequestTime));
+  EXPECT_TRUE(directory().authenticate("Bearer " + key.plaintext, "::1", kRequestTime));
+  expect_refused("Bearer " + key.plaintext, "192.168.0.1");
+  expect_refused("Bearer " + key.plaintext, "");
 }
 
 TEST_F(DirectoryTest, RejectsExpiredAndRevokedAccessKeys) {
-  add_key().expires = kAsked + 1h;
-  EXPECT_EQ(directory().authenticate("Bearer " + key.text, "", kAsked).value()->expires, kAsked + 1h);
-  expect_refused("Bearer " + key.text, "", kAsked + 1h);
+  add_key().expires_at = kRequestTime + 1h;
+  EXPECT_EQ(directory().authenticate("Bearer " + key.plaintext, "", kRequestTime).value()->expires_at, kRequestTime + 1h);
+  expect_refused("Bearer " + key.plaintext, "", kRequestTime + 1h);
   content.keys[0].revoked = true;
-  expect_refused("Bearer " + key.text);
+  expect_refused("Bearer " + key.plaintext);
 }
 
 TEST_F(DirectoryTest, RejectsUnknownAccessKeys) {
   add_key();
   expect_refused("Bearer ck_");
   expect_refused("Bearer " + key.id);
-  expect_refused("Bearer " + key.text + "0");
-  expect_refused("Bearer " + make_access_key().text);
+  expect_refused("Bearer " + key.plaintext + "0");
+  expect_refused("Bearer " + generate_access_key().plaintext);
 }
 
 TEST_F(DirectoryTest, AllowsAnonymousReadsOnlyIfConfigured) {
-  const CallerPtr off = directory().authenticate("", "10.0.0.1", kAsked).value();
+  const CallerPtr off = directory().authenticate("", "10.0.0.1", kRequestTime).value();
   EXPECT_EQ(off->kind, Caller::Kind::anonymous);
   EXPECT_EQ(off->name, "anonymous");
-  EXPECT_FALSE(off->may(Permission::read, "prod", "shop"));
-  EXPECT_EQ(off->require(Permission::read, "prod", "shop").error().code, Code::unauthenticated);
+  EXPECT_FALSE(off->has_permission(Permission::read, "prod", "shop"));
+  EXPECT_EQ(off->require_permission(Permission::read, "prod", "shop").error().code, Code::unauthenticated);
 
   const UserDirectory open = directory(true);
-  const CallerPtr on = open.authenticate("", "10.0.0.1", kAsked).value();
-  EXPECT_TRUE(on->may(Permission::read, "prod", "shop"));
-  EXPECT_TRUE(on->may_somewhere(Permission::read));
-  EXPECT_FALSE(on->may(Permission::publish, "prod", "shop"));
-  EXPECT_TRUE(open.authenticate(token("ann"), "", kAsked).value()->may(Permission::read, "dev", "shop"))
+  const CallerPtr on = open.authenticate("", "10.0.0.1", kRequestTime).value();
+  EXPECT_TRUE(on->has_permission(Permission::read, "prod", "shop"));
+  EXPECT_TRUE(on->has_permission_anywhere(Permission::read));
+  EXPECT_FALSE(on->has_permission(Permission::publish, "prod", "shop"));
+  EXPECT_TRUE(open.authenticate(token("ann"), "", kRequestTime).value()->has_permission(Permission::read, "dev", "shop"))
       << "who is logged in may not do less than who is not";
 }
 
@@ -190,50 +190,50 @@ TEST_F(DirectoryTest, FindsUsersByName) {
 TEST_F(DirectoryTest, ResolvesTheCallerOfAScheduledActionWithCurrentRights) {
   content.users = {{.name = "ann", .grants = {{.role = Role::publisher}}}};
   add_key().role = Role::developer;
-  EXPECT_TRUE(directory().find_by_name("ann", kAsked)->may(Permission::publish));
-  EXPECT_TRUE(directory().find_by_name("key:" + key.id, kAsked)->may(Permission::edit_draft, "dev", "shop"));
-  EXPECT_EQ(directory().find_by_name("bob", kAsked), nullptr);
+  EXPECT_TRUE(directory().find_caller_by_name("ann", kRequestTime)->has_permission(Permission::publish));
+  EXPECT_TRUE(directory().find_caller_by_name("key:" + key.id, kRequestTime)->has_permission(Permission::edit_draft, "dev", "shop"));
+  EXPECT_EQ(directory().find_caller_by_name("bob", kRequestTime), nullptr);
   content.users[0].disabled = true;
   content.keys[0].revoked = true;
-  EXPECT_EQ(directory().find_by_name("ann", kAsked), nullptr);
-  EXPECT_EQ(directory().find_by_name("key:" + key.id, kAsked), nullptr);
+  EXPECT_EQ(directory().find_caller_by_name("ann", kRequestTime), nullptr);
+  EXPECT_EQ(directory().find_caller_by_name("key:" + key.id, kRequestTime), nullptr);
 }
 
 TEST_F(DirectoryTest, LetsAKeyWithARoleOnlyReadTheSharedApplication) {
   add_key().role = Role::publisher;
-  const CallerPtr pipeline = directory().authenticate("Bearer " + key.text, "", kAsked).value();
-  EXPECT_TRUE(pipeline->may(Permission::publish, "prod", "shop"));
-  EXPECT_TRUE(pipeline->may(Permission::read, "prod", "common"));
-  EXPECT_FALSE(pipeline->may(Permission::publish, "prod", "common"));
+  const CallerPtr pipeline = directory().authenticate("Bearer " + key.plaintext, "", kRequestTime).value();
+  EXPECT_TRUE(pipeline->has_permission(Permission::publish, "prod", "shop"));
+  EXPECT_TRUE(pipeline->has_permission(Permission::read, "prod", "common"));
+  EXPECT_FALSE(pipeline->has_permission(Permission::publish, "prod", "common"));
 }
 
 TEST_F(DirectoryTest, ShowsSecretConfigsToKeysOfApplicationsButNotOfPipelines) {
-  AccessKey& made = add_key();
-  const auto may_reveal = [&] {
-    return directory().authenticate("Bearer " + key.text, "", kAsked).value()->may(Permission::reveal, "prod", "shop");
+  AccessKey& added = add_key();
+  const auto can_reveal = [&] {
+    return directory().authenticate("Bearer " + key.plaintext, "", kRequestTime).value()->has_permission(Permission::reveal, "prod", "shop");
   };
-  EXPECT_TRUE(may_reveal());
-  made.secrets = false;
-  EXPECT_FALSE(may_reveal());
-  made.secrets = true;
-  made.role = Role::publisher;
-  EXPECT_FALSE(may_reveal());
+  EXPECT_TRUE(can_reveal());
+  added.can_read_secrets = false;
+  EXPECT_FALSE(can_reveal());
+  added.can_read_secrets = true;
+  added.role = Role::publisher;
+  EXPECT_FALSE(can_reveal());
 }
 
 TEST_F(DirectoryTest, FindsTheKeysThatAnApplicationHasInAnEnvironment) {
   add_key().environment = "dev";
-  EXPECT_EQ(directory().valid_keys("dev", "shop", kAsked).size(), 1u);
-  EXPECT_TRUE(directory().valid_keys("prod", "shop", kAsked).empty());
-  EXPECT_TRUE(directory().valid_keys("dev", "ledger", kAsked).empty());
+  EXPECT_EQ(directory().find_signing_keys("dev", "shop", kRequestTime).size(), 1u);
+  EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty());
+  EXPECT_TRUE(directory().find_signing_keys("dev", "ledger", kRequestTime).empty());
   content.keys[0].environment = "";
-  EXPECT_EQ(directory().valid_keys("prod", "shop", kAsked).size(), 1u) << "a key of all environments";
+  EXPECT_EQ(directory().find_signing_keys("prod", "shop", kRequestTime).size(), 1u) << "a key of all environments";
   content.keys[0].role = Role::publisher;
-  EXPECT_TRUE(directory().valid_keys("prod", "shop", kAsked).empty()) << "a key of a pipeline";
+  EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty()) << "a key of a pipeline";
   content.keys[0].role = Role::viewer;
   content.keys[0].revoked = true;
-  EXPECT_TRUE(directory().valid_keys("prod", "shop", kAsked).empty());
-  add_key().secret_hash = boost::json::serialize(stored_form({.issuer = "kubernetes", .claims = {{"sub", {"web"}}}}));
-  EXPECT_TRUE(directory().valid_keys("prod", "shop", kAsked).empty()) << "a key without a secret cannot sign";
+  EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty());
+  add_key().secret_hash = boost::json::serialize(encode_workload_rule({.issuer = "kubernetes", .claims = {{"sub", {"web"}}}}));
+  EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty()) << "a key without a secret cannot sign";
 }
 
 }  // namespace

@@ -16,8 +16,8 @@
 namespace cc::identity {
 namespace {
 
-constexpr std::string_view kAllBelow = "/*";
-constexpr std::size_t kMaxRuleValues = 100, kLongestRuleText = 512;
+constexpr std::string_view kSubtreeWildcard = "/*";
+constexpr std::size_t kMaxRuleValues = 100, kMaxRuleTextBytes = 512;
 
 // The claims that a stranger cannot choose, the most specific first.
 constexpr std::array<std::string_view, 10> kOwnerClaims{"sub",
@@ -31,30 +31,30 @@ constexpr std::array<std::string_view, 10> kOwnerClaims{"sub",
                                                         "namespace_id",
                                                         "namespace_path"};
 
-std::vector<std::string_view> owner_claims_with(std::string_view of_issuer) {
-  std::vector<std::string_view> all(kOwnerClaims.begin(), kOwnerClaims.end());
-  if (!of_issuer.empty()) all.push_back(of_issuer);
-  return all;
+std::vector<std::string_view> list_owner_claims(std::string_view issuer_claim) {
+  std::vector<std::string_view> claims(kOwnerClaims.begin(), kOwnerClaims.end());
+  if (!issuer_claim.empty()) claims.push_back(issuer_claim);
+  return claims;
 }
 
-std::string owner_entry(std::string_view issuer, std::string_view claim, std::string_view value) {
+std::string make_owner_key(std::string_view issuer, std::string_view claim, std::string_view value) {
   return fmt::format("{}\n{}\n{}", issuer, claim, value);
 }
 
-bool is_rule_text(std::string_view text) {
-  return !text.empty() && text.size() <= kLongestRuleText && printable(text) == text;
+bool is_valid_rule_text(std::string_view text) {
+  return !text.empty() && text.size() <= kMaxRuleTextBytes && escape_unprintable(text) == text;
 }
 
 // Whether the value cannot match the names of other owners.
-bool is_whole_name(std::string_view value) {
-  if (!value.ends_with(kAllBelow)) return !value.contains('*');
-  value.remove_suffix(kAllBelow.size());
+bool is_owner_pattern(std::string_view value) {
+  if (!value.ends_with(kSubtreeWildcard)) return !value.contains('*');
+  value.remove_suffix(kSubtreeWildcard.size());
   return !value.empty() && !value.contains('*') && !value.ends_with('/') && !value.ends_with(':');
 }
 
-bool has_whole_names(const WorkloadRule& rule, std::string_view claim) {
-  const auto at = rule.claims.find(std::string(claim));
-  return at != rule.claims.end() && std::ranges::all_of(at->second, is_whole_name);
+bool has_owner_patterns(const WorkloadRule& rule, std::string_view claim) {
+  const auto it = rule.claims.find(std::string(claim));
+  return it != rule.claims.end() && std::ranges::all_of(it->second, is_owner_pattern);
 }
 
 bool matches_pattern(std::string_view pattern, std::string_view value) {
@@ -66,107 +66,107 @@ bool matches_pattern(std::string_view pattern, std::string_view value) {
 // Null if the rule matches.
 const std::string* first_mismatch(const WorkloadRule& rule, const WorkloadClaims& claims) {
   for (const auto& [name, patterns] : rule.claims) {
-    const auto is_wanted = [&](const auto& claim) {
+    const auto matches = [&](const auto& claim) {
       return std::ranges::any_of(patterns,
-                                 [&](const std::string& each) { return matches_pattern(each, claim.second); });
+                                 [&](const std::string& pattern) { return matches_pattern(pattern, claim.second); });
     };
     const auto [first, last] = claims.equal_range(name);
-    if (std::none_of(first, last, is_wanted)) return &name;
+    if (std::none_of(first, last, matches)) return &name;
   }
   return nullptr;
 }
 
-Phrase explain_mismatch(const std::string& claim, const WorkloadClaims& claims) {
-  const auto given = claims.find(claim);
-  if (given == claims.end()) return errors::IdTokenLacksClaim{.claim = claim};
-  return errors::WorkloadClaimDiffers{.claim = claim, .value = given->second};
+LocalizedMessage explain_mismatch(const std::string& claim, const WorkloadClaims& claims) {
+  const auto it = claims.find(claim);
+  if (it == claims.end()) return errors::IdTokenLacksClaim{.claim = claim};
+  return errors::WorkloadClaimDiffers{.claim = claim, .value = it->second};
 }
 
 }  // namespace
 
-Result<> check_workload_rule(const WorkloadRule& rule, std::string_view owner_claim) {
+Result<> validate_workload_rule(const WorkloadRule& rule, std::string_view owner_claim) {
   std::size_t count = 0;
   for (const auto& [name, values] : rule.claims) {
-    if (!is_rule_text(name) || name.contains('*') || values.empty() || !std::ranges::all_of(values, is_rule_text))
-      return fail(errors::WorkloadRuleClaimInvalid{.claim = name, .limit = kLongestRuleText});
+    if (!is_valid_rule_text(name) || name.contains('*') || values.empty() || !std::ranges::all_of(values, is_valid_rule_text))
+      return fail(errors::WorkloadRuleClaimInvalid{.claim = name, .limit = kMaxRuleTextBytes});
     for (const std::string& value : values) {
       if (std::ranges::count(value, '*') > 1) return fail(errors::WorkloadRulePatternInvalid{.value = value});
     }
     count += values.size();
   }
   if (count > kMaxRuleValues) return fail(errors::WorkloadRuleTooLarge{.limit = kMaxRuleValues});
-  const std::vector<std::string_view> owners = owner_claims_with(owner_claim);
-  if (std::ranges::any_of(owners, [&](std::string_view claim) { return has_whole_names(rule, claim); })) return {};
+  const std::vector<std::string_view> owners = list_owner_claims(owner_claim);
+  if (std::ranges::any_of(owners, [&](std::string_view claim) { return has_owner_patterns(rule, claim); })) return {};
   for (const std::string_view claim : owners) {
-    if (const auto at = rule.claims.find(std::string(claim)); at != rule.claims.end())
-      return fail(errors::WorkloadRulePatternInvalid{.value = *std::ranges::find_if_not(at->second, is_whole_name)});
+    if (const auto it = rule.claims.find(std::string(claim)); it != rule.claims.end())
+      return fail(errors::WorkloadRulePatternInvalid{.value = *std::ranges::find_if_not(it->second, is_owner_pattern)});
   }
   return fail(errors::WorkloadRuleWithoutOwner{.claims = owners});
 }
 
-struct WorkloadRules::Parsed {
+struct WorkloadRules::ParsedRule {
   std::string key_id, stored;
   WorkloadRule rule;
-  std::vector<std::pair<std::size_t, std::string>> owners{};  // each owner_entry(), after its hash
+  std::vector<std::pair<std::size_t, std::string>> owners{};  // each make_owner_key(), after its hash
 };
 
-std::shared_ptr<const WorkloadRules::Parsed> WorkloadRules::parse(const AccessKey& key) {
-  auto stored = stored_workload_rule(key.secret_hash);
+std::shared_ptr<const WorkloadRules::ParsedRule> WorkloadRules::parse(const AccessKey& key) {
+  auto stored = decode_workload_rule(key.secret_hash);
   if (!stored) return nullptr;
-  Parsed parsed{.key_id = key.id, .stored = key.secret_hash, .rule = *std::move(stored)};
+  ParsedRule parsed{.key_id = key.id, .stored = key.secret_hash, .rule = *std::move(stored)};
   const WorkloadRule& rule = parsed.rule;
   const auto* const known =
-      std::ranges::find_if(kOwnerClaims, [&](std::string_view claim) { return has_whole_names(rule, claim); });
+      std::ranges::find_if(kOwnerClaims, [&](std::string_view claim) { return has_owner_patterns(rule, claim); });
   for (const auto& [claim, values] : rule.claims) {
     // Without a well-known one, any claim may be the one that the settings name for the issuer.
-    if (known == kOwnerClaims.end() ? !has_whole_names(rule, claim) : claim != *known) continue;
+    if (known == kOwnerClaims.end() ? !has_owner_patterns(rule, claim) : claim != *known) continue;
     for (const std::string& value : values) {
-      std::string owner = owner_entry(rule.issuer, claim, value);
+      std::string owner = make_owner_key(rule.issuer, claim, value);
       const std::size_t hash = std::hash<std::string>{}(owner);
       parsed.owners.emplace_back(hash, std::move(owner));
     }
   }
-  return std::make_shared<const Parsed>(std::move(parsed));
+  return std::make_shared<const ParsedRule>(std::move(parsed));
 }
 
-WorkloadRules::WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* before) {
-  std::unordered_map<std::string_view, std::shared_ptr<const Parsed>> known;  // by key
-  if (before != nullptr) {
-    for (const Entry& entry : before->entries_)
+WorkloadRules::WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* previous) {
+  std::unordered_map<std::string_view, std::shared_ptr<const ParsedRule>> known;  // by key
+  if (previous != nullptr) {
+    for (const Entry& entry : previous->entries_)
       known.emplace(entry.parsed->key_id, entry.parsed);
   }
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const auto old = known.find(keys[i]->id);
     auto parsed = old != known.end() && old->second->stored == keys[i]->secret_hash ? old->second : parse(*keys[i]);
-    if (parsed) entries_.push_back({.parsed = std::move(parsed), .key = i});
+    if (parsed) entries_.push_back({.parsed = std::move(parsed), .key_index = i});
   }
   // The first key that allows a change is its actor. So a user with the role keys cannot become the author of others.
   std::ranges::sort(entries_, {}, [&](const Entry& entry) {
-    return std::tuple(keys[entry.key]->delegated, keys[entry.key]->created, entry.key);
+    return std::tuple(keys[entry.key_index]->delegated, keys[entry.key_index]->created_at, entry.key_index);
   });
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     for (const auto& [hash, owner] : entries_[i].parsed->owners)
-      by_owner_.push_back({.hash = hash, .owner = owner, .entry = i});
+      by_owner_.push_back({.hash = hash, .owner = owner, .entry_index = i});
   }
-  std::ranges::sort(by_owner_, {}, &OwnerOfEntry::hash);
+  std::ranges::sort(by_owner_, {}, &OwnerIndexEntry::hash);
 }
 
-std::vector<std::size_t> WorkloadRules::entries_of_owner(const Workload& workload) const {
+std::vector<std::size_t> WorkloadRules::find_candidates(const Workload& workload) const {
   std::vector<std::size_t> found;
   const auto add = [&](std::string_view claim, std::string_view pattern) {
-    const std::string owner = owner_entry(workload.issuer, claim, pattern);
-    for (const OwnerOfEntry& each :
-         std::ranges::equal_range(by_owner_, std::hash<std::string>{}(owner), {}, &OwnerOfEntry::hash)) {
-      if (each.owner == owner) found.push_back(each.entry);
+    const std::string owner = make_owner_key(workload.issuer, claim, pattern);
+    for (const OwnerIndexEntry& candidate :
+         std::ranges::equal_range(by_owner_, std::hash<std::string>{}(owner), {}, &OwnerIndexEntry::hash)) {
+      if (candidate.owner == owner) found.push_back(candidate.entry_index);
     }
   };
-  for (const std::string_view claim : owner_claims_with(workload.owner_claim)) {
+  for (const std::string_view claim : list_owner_claims(workload.owner_claim)) {
     const auto [first, last] = workload.claims.equal_range(claim);
-    for (auto at = first; at != last; ++at) {
-      const std::string& value = at->second;
+    for (auto it = first; it != last; ++it) {
+      const std::string& value = it->second;
       add(claim, value);
-      for (std::size_t slash = value.find('/'); slash < kLongestRuleText; slash = value.find('/', slash + 1))
-        add(claim, value.substr(0, slash).append(kAllBelow));
+      for (std::size_t slash = value.find('/'); slash < kMaxRuleTextBytes; slash = value.find('/', slash + 1))
+        add(claim, value.substr(0, slash).append(kSubtreeWildcard));
     }
   }
   std::ranges::sort(found);
@@ -174,30 +174,30 @@ std::vector<std::size_t> WorkloadRules::entries_of_owner(const Workload& workloa
   return found;
 }
 
-Result<std::vector<std::size_t>> WorkloadRules::find_keys(const Workload& workload,
+Result<std::vector<std::size_t>> WorkloadRules::find_matching_keys(const Workload& workload,
                                                           const std::function<bool(std::size_t)>& is_usable) const {
   std::vector<std::size_t> keys;
-  const std::string* differs = nullptr;
+  const std::string* mismatched_claim = nullptr;
   bool matches_unusable = false;
-  for (const std::size_t index : entries_of_owner(workload)) {
+  for (const std::size_t index : find_candidates(workload)) {
     const Entry& entry = entries_[index];
     const std::string* const mismatch = first_mismatch(entry.parsed->rule, workload.claims);
-    if (!is_usable(entry.key)) {
+    if (!is_usable(entry.key_index)) {
       matches_unusable = matches_unusable || mismatch == nullptr;
     } else if (mismatch == nullptr) {
-      keys.push_back(entry.key);
+      keys.push_back(entry.key_index);
     } else {
-      differs = mismatch;  // of the newest key, which is probably the one that is being tried
+      mismatched_claim = mismatch;  // of the newest key, which is probably the one that is being tried
     }
   }
   if (!keys.empty()) return keys;
-  Phrase why = errors::WorkloadWithoutRule{};
+  LocalizedMessage reason = errors::WorkloadWithoutRule{};
   if (matches_unusable) {
-    why = errors::WorkloadKeyUnusable{};
-  } else if (differs != nullptr) {
-    why = explain_mismatch(*differs, workload.claims);
+    reason = errors::WorkloadKeyUnusable{};
+  } else if (mismatched_claim != nullptr) {
+    reason = explain_mismatch(*mismatched_claim, workload.claims);
   }
-  return fail(errors::WorkloadWithoutKey{.workload = workload.description, .why = why});
+  return fail(errors::WorkloadWithoutKey{.workload = workload.description, .why = reason});
 }
 
 }  // namespace cc::identity

@@ -23,36 +23,36 @@ namespace cc::identity {
 // invalid_argument for other patterns, and for a rule without a claim that names the owner of the workload: all
 // customers of GitHub have the same issuer, choose their audience, and have a branch "main". `owner_claim`: that of the
 // issuer, beside the well-known ones; may be empty.
-Result<> check_workload_rule(const WorkloadRule& rule, std::string_view owner_claim = {});
+Result<> validate_workload_rule(const WorkloadRule& rule, std::string_view owner_claim = {});
 
 // Immutable, and thread-safe.
 class WorkloadRules {
  public:
-  // Parses only the rules that `before` does not have.
-  explicit WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* before = nullptr);
+  // Parses only the rules that `previous` does not have.
+  explicit WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* previous = nullptr);
 
   // The indexes of the keys whose rule matches and that `is_usable`: at least one, the oldest first, delegated keys
   // last. The error is unauthenticated. It names a claim that does not match only if the rule names the owner of this
   // workload, and never the values of a rule.
-  Result<std::vector<std::size_t>> find_keys(const Workload& workload,
+  Result<std::vector<std::size_t>> find_matching_keys(const Workload& workload,
                                              const std::function<bool(std::size_t)>& is_usable) const;
 
  private:
-  struct Parsed;
+  struct ParsedRule;
   struct Entry {
-    std::shared_ptr<const Parsed> parsed;
-    std::size_t key;
+    std::shared_ptr<const ParsedRule> parsed;
+    std::size_t key_index;
   };
-  struct OwnerOfEntry {
+  struct OwnerIndexEntry {
     std::size_t hash;
     std::string_view owner;  // issuer, claim and value
-    std::size_t entry;
+    std::size_t entry_index;
   };
-  static std::shared_ptr<const Parsed> parse(const AccessKey& key);
-  std::vector<std::size_t> entries_of_owner(const Workload& workload) const;
+  static std::shared_ptr<const ParsedRule> parse(const AccessKey& key);
+  std::vector<std::size_t> find_candidates(const Workload& workload) const;
 
   std::vector<Entry> entries_;          // in order of priority
-  std::vector<OwnerOfEntry> by_owner_;  // sorted by hash
+  std::vector<OwnerIndexEntry> by_owner_;  // sorted by hash
 };
 
 }  // namespace cc::identity

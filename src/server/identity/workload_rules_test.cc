@@ -15,13 +15,13 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 std::string_view reason_against(RuleClaims claims) {
-  const Result<> checked = check_workload_rule({.issuer = "github", .claims = std::move(claims)});
+  const Result<> checked = validate_workload_rule({.issuer = "github", .claims = std::move(claims)});
   return checked ? "accepted" : checked.error().reason;
 }
 
 AccessKey key_with_rule(RuleClaims claims, int created = 0) {
-  return {.secret_hash = boost::json::serialize(stored_form({.issuer = "github", .claims = std::move(claims)})),
-          .created = Wall(std::chrono::seconds(created))};
+  return {.secret_hash = boost::json::serialize(encode_workload_rule({.issuer = "github", .claims = std::move(claims)})),
+          .created_at = Timestamp(std::chrono::seconds(created))};
 }
 
 std::vector<const AccessKey*> pointers_to(const std::vector<AccessKey>& keys) {
@@ -34,7 +34,7 @@ std::vector<const AccessKey*> pointers_to(const std::vector<AccessKey>& keys) {
 Result<std::vector<std::size_t>> keys_for(const std::vector<AccessKey>& keys, WorkloadClaims claims,
                                           std::string issuer = "github", std::string owner_claim = "") {
   return WorkloadRules(pointers_to(keys))
-      .find_keys({.issuer = std::move(issuer), .claims = std::move(claims), .owner_claim = std::move(owner_claim)},
+      .find_matching_keys({.issuer = std::move(issuer), .claims = std::move(claims), .owner_claim = std::move(owner_claim)},
                  [&](std::size_t key) { return !keys[key].revoked; });
 }
 
@@ -46,7 +46,7 @@ TEST(WorkloadRules, FollowTheKeysWhenTheyReuseParsedRules) {
   const WorkloadRules after(pointers_to(keys), before.get());
   before.reset();
   const auto found =
-      after.find_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}}, [](std::size_t) { return true; });
+      after.find_matching_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}}, [](std::size_t) { return true; });
   EXPECT_EQ(found.value(), std::vector<std::size_t>{1});
 }
 

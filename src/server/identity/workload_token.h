@@ -24,7 +24,7 @@
 namespace cc::identity {
 
 struct IssuerKey {
-  explicit IssuerKey(PublicKey published) : key(std::move(published)) {}
+  explicit IssuerKey(PublicKey public_key) : key(std::move(public_key)) {}
   const PublicKey key;
   std::atomic<bool> withdrawn{false};  // the issuer no longer publishes it
 };
@@ -40,13 +40,13 @@ struct Workload {
   std::string description;    // for audit records: the issuer and the claims that name the pod or job; printable
   std::string source{};       // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
   std::string owner_claim{};  // WorkloadVerifier::Issuer::owner_claim
-  Wall not_before{}, expires{};
-  std::optional<Wall> issued{};
+  Timestamp not_before{}, expires_at{};
+  std::optional<Timestamp> issued_at{};
   std::chrono::milliseconds max_lifetime{};
-  std::shared_ptr<const IssuerKey> signed_with;
+  std::shared_ptr<const IssuerKey> signing_key;
 
   // unauthenticated if the token has expired, is not valid yet or for too long, or if its key was withdrawn.
-  Result<> check_valid(Wall now) const;
+  Result<> validate(Timestamp now) const;
 };
 using WorkloadPtr = std::shared_ptr<const Workload>;
 
@@ -59,50 +59,50 @@ class WorkloadVerifier {
     std::string owner_claim;  // names the owner of a workload, beside the well-known claims; may be empty
     std::chrono::milliseconds max_lifetime;
   };
-  // `ask_for_keys` is called with the index of an issuer that may have a new key. It must not block or call this
+  // `request_key_refresh` is called with the index of an issuer that may have a new key. It must not block or call this
   // object.
   WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std::string> audiences,
-                   std::function<void(std::size_t issuer)> ask_for_keys);
+                   std::function<void(std::size_t issuer)> request_key_refresh);
 
   const std::vector<Issuer>& issuers() const { return issuers_; }
 
   // Null if the text is no JWT with an issuer. A token's signature is verified once, in about 0.1 ms; the caller checks
-  // Workload::check_valid(). Errors: unauthenticated; unavailable until it is known whether the issuer has the token's
+  // Workload::validate(). Errors: unauthenticated; unavailable until it is known whether the issuer has the token's
   // key; exhausted while the client's network sends many wrong signatures.
-  Result<WorkloadPtr> verify(std::string_view token, std::string_view address, Wall now);
+  Result<WorkloadPtr> verify(std::string_view token, std::string_view client_ip, Timestamp now);
 
   // Call it before each request for an issuer's keys. Keys that were unknown until then count as wrong after the next
   // set_keys().
-  void begin_fetch(std::size_t issuer);
+  void on_fetch_started(std::size_t issuer_index);
   // Returns whether keys were withdrawn.
-  bool set_keys(std::size_t issuer, const std::vector<PublicKey>& keys);
+  bool set_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys);
 
  private:
-  struct KeysOfIssuer {
+  struct IssuerKeySet {
     std::vector<std::shared_ptr<IssuerKey>> keys;
-    std::uint64_t fetches_begun = 0, fetches_done = 0;
-    std::map<std::string, std::uint64_t> unknown;  // hash of a key's id → fetches_begun when a token first named it
+    std::uint64_t fetches_started = 0, fetches_done = 0;
+    std::map<std::string, std::uint64_t> unknown_key_ids;  // hash of a key's id → fetches_started when a token first named it
   };
   struct Signer {
     std::size_t issuer;
     std::shared_ptr<const IssuerKey> key;
   };
-  struct WrongSignatures {
+  struct FailureCounter {
     std::int64_t second = 0;
     unsigned count = 0;
   };
 
   Result<std::vector<Signer>> find_signers(std::string_view url, const boost::json::object& header);
-  bool may_be_new(std::size_t issuer, std::string_view key_id);
-  Result<Signer> check_signature(std::string_view token, std::string_view url, std::string_view address, Wall now);
+  bool is_key_pending(std::size_t issuer, std::string_view key_id);
+  Result<Signer> check_signature(std::string_view token, std::string_view url, std::string_view client_ip, Timestamp now);
 
   const std::vector<Issuer> issuers_;
   const std::vector<std::string> audiences_;
-  const std::function<void(std::size_t)> ask_for_keys_;
+  const std::function<void(std::size_t)> request_key_refresh_;
   std::mutex mutex_;                         // guards the following members; not held while a signature is verified
-  std::vector<KeysOfIssuer> keys_;           // as issuers_
-  LruCache<Result<WorkloadPtr>> verified_;   // by the hash of the token
-  std::array<WrongSignatures, 64> wrong_{};  // by the hash of the network
+  std::vector<IssuerKeySet> keys_;           // as issuers_
+  LruCache<Result<WorkloadPtr>> token_cache_;   // by the hash of the token
+  std::array<FailureCounter, 64> signature_failures_{};  // by the hash of the network
 };
 
 }  // namespace cc::identity

@@ -15,25 +15,25 @@ namespace cc::ldap {
 namespace {
 
 // Longer than the 30 minutes in which Active Directory usually counts wrong passwords.
-constexpr std::chrono::hours kWrongIsRemembered{1};
-constexpr std::size_t kMaxWrongRemembered = 10'000;
+constexpr std::chrono::hours kRejectedPasswordTtl{1};
+constexpr std::size_t kMaxRejectedPasswords = 10'000;
 
-std::string summary_of(const std::optional<CertificateInfo>& certificate) {
+std::string describe_certificate(const std::optional<CertificateInfo>& certificate) {
   if (!certificate) return "ldap.plain_text: true";
   const std::string names =
-      certificate->names.empty() ? certificate->common_name : fmt::format("{}", fmt::join(certificate->names, ", "));
-  return certificate->until ? fmt::format("{} ({})", names, format_time(*certificate->until)) : names;
+      certificate->alt_names.empty() ? certificate->common_name : fmt::format("{}", fmt::join(certificate->alt_names, ", "));
+  return certificate->not_after ? fmt::format("{} ({})", names, format_time(*certificate->not_after)) : names;
 }
 
 }  // namespace
 
 Client::Client(Options options, const Clock& clock)
-    : options_(with_preset(std::move(options))), clock_(clock), key_(random_bytes(32)), order_(options_.servers) {}
+    : options_(apply_defaults(std::move(options))), clock_(clock), hmac_key_(random_bytes(32)), ordered_servers_(options_.servers) {}
 
 // A server that hangs leaves time for the others.
 Result<std::unique_ptr<Connection>> Client::open(const Server& server, const Deadline& deadline) const {
   const std::chrono::milliseconds step = options_.timeout / static_cast<int>(options_.servers.size());
-  return Connection::open(server, options_, {.deadline = deadline, .step = step}, clock_.wall());
+  return Connection::open(server, options_, {.deadline = deadline, .operation_timeout = step}, clock_.wall_time());
 }
 
 Result<> Client::bind_service_account(Connection& connection, const Server& server) const {
@@ -42,114 +42,114 @@ Result<> Client::bind_service_account(Connection& connection, const Server& serv
   return fail(errors::LdapServiceAccountRefused{.server = server.url(), .cause = bound.error()});
 }
 
-People Client::people_at(Connection& connection) const {
-  return People(options_, [&connection](const Query& query) { return connection.search(query); }, clock_.wall());
+UserSearcher Client::make_searcher(Connection& connection) const {
+  return UserSearcher(options_, [&connection](const Query& query) { return connection.search(query); }, clock_.wall_time());
 }
 
-Result<> Client::with_any_server(const Deadline& deadline, const std::function<Result<>(const Server&)>& work) {
+Result<> Client::with_failover(const Deadline& deadline, const std::function<Result<>(const Server&)>& callback) {
   std::unique_lock lock(mutex_);
-  const std::vector<Server> servers = order_;
+  const std::vector<Server> servers = ordered_servers_;
   lock.unlock();
-  Result<> done;
+  Result<> result;
   for (const Server& server : servers) {
-    done = work(server);
-    if (done || done.error().code != Code::unavailable) break;
+    result = callback(server);
+    if (result || result.error().code != Code::unavailable) break;
     lock.lock();
-    std::ranges::stable_partition(order_, [&](const Server& other) { return other.url() != server.url(); });
+    std::ranges::stable_partition(ordered_servers_, [&](const Server& other) { return other.url() != server.url(); });
     lock.unlock();
-    if (deadline.passed()) break;
+    if (deadline.is_expired()) break;
   }
-  return done;
+  return result;
 }
 
-Result<> Client::search(const Deadline& deadline, const std::function<Result<>(const People&)>& work) {
-  return with_any_server(deadline, [&](const Server& server) -> Result<> {
+Result<> Client::with_searcher(const Deadline& deadline, const std::function<Result<>(const UserSearcher&)>& callback) {
+  return with_failover(deadline, [&](const Server& server) -> Result<> {
     TRY(const auto connection, open(server, deadline));
     TRYV(bind_service_account(*connection, server));
-    return work(people_at(*connection));
+    return callback(make_searcher(*connection));
   });
 }
 
-Result<> Client::check_password(const Server& server, const Person& person, std::string_view password,
+Result<> Client::check_password(const Server& server, const UserEntry& person, std::string_view password,
                                 const Deadline& deadline) {
   const std::string digest =
-      hmac_sha256(key_, fmt::format("{}\n{}\n{}", person.account, person.password_stamp, password));
+      hmac_sha256(hmac_key_, fmt::format("{}\n{}\n{}", person.account_id, person.password_version, password));
   {
     const std::lock_guard lock(mutex_);
-    const auto at = wrong_.find(digest);
-    if (at != wrong_.end() && clock_.now() < at->second) return fail(errors::LdapPasswordWrongAgain{});
+    const auto it = rejected_passwords_.find(digest);
+    if (it != rejected_passwords_.end() && clock_.now() < it->second) return fail(errors::LdapPasswordWrongAgain{});
   }
   // The other connection stays that of the service account.
   TRY(const auto connection, open(server, deadline));
   Result<> bound = connection->bind(person.dn, password);
-  if (bound || !bound.error().is<errors::LdapPasswordWrong>() || person.password_stamp.empty()) return bound;
+  if (bound || !bound.error().is<errors::LdapPasswordWrong>() || person.password_version.empty()) return bound;
   const std::lock_guard lock(mutex_);
-  const Mono now = clock_.now();
-  std::erase_if(wrong_, [&](const auto& each) { return each.second <= now; });
-  if (wrong_.size() < kMaxWrongRemembered) wrong_[digest] = now + kWrongIsRemembered;
+  const SteadyTime now = clock_.now();
+  std::erase_if(rejected_passwords_, [&](const auto& entry) { return entry.second <= now; });
+  if (rejected_passwords_.size() < kMaxRejectedPasswords) rejected_passwords_[digest] = now + kRejectedPasswordTtl;
   return bound;
 }
 
-Result<Authenticated> Client::authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
-                                           const std::function<Result<>(const Person&)>& may_try) {
-  Authenticated found;
-  TRYV(with_any_server(deadline, [&](const Server& server) -> Result<> {
+Result<AuthResult> Client::authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
+                                           const std::function<Result<>(const UserEntry&)>& pre_bind_check) {
+  AuthResult result;
+  TRYV(with_failover(deadline, [&](const Server& server) -> Result<> {
     TRY(const auto connection, open(server, deadline));
     TRYV(bind_service_account(*connection, server));
-    const People people = people_at(*connection);
-    TRY(found.person, people.find(name));
-    TRYV(may_try(found.person));
-    if (found.person.inactive) return fail(*found.person.inactive);
-    TRYV(check_password(server, found.person, password, deadline));
-    TRY(found.groups, people.groups_of(found.person));
+    const UserSearcher searcher = make_searcher(*connection);
+    TRY(result.user, searcher.find_by_name(name));
+    TRYV(pre_bind_check(result.user));
+    if (result.user.inactive_reason) return fail(*result.user.inactive_reason);
+    TRYV(check_password(server, result.user, password, deadline));
+    TRY(result.groups, searcher.list_groups(result.user));
     return {};
   }));
-  return found;
+  return result;
 }
 
 Diagnosis Client::diagnose(std::string_view name, const Deadline& deadline) {
   Diagnosis diagnosis;
-  const auto passed = [&](const char* step, std::string found) {
-    diagnosis.steps.push_back({.name = step, .found = std::move(found)});
+  const auto record_success = [&](const char* step, std::string detail) {
+    diagnosis.steps.push_back({.name = step, .detail = std::move(detail)});
   };
-  const auto failed = [&](const char* step, const Error& error) {
+  const auto record_failure = [&](const char* step, const Error& error) {
     diagnosis.steps.push_back({.name = step, .error = error});
   };
   std::unique_ptr<Connection> first;
   for (const Server& server : options_.servers) {
     auto connection = open(server, deadline);
-    if (!connection && is_lost(connection.error())) {
-      failed("server", connection.error());
+    if (!connection && is_connection_error(connection.error())) {
+      record_failure("server", connection.error());
       continue;
     }
-    passed("server", server.url());
+    record_success("server", server.url());
     if (!connection) {
-      failed("certificate", connection.error());
+      record_failure("certificate", connection.error());
       continue;
     }
-    passed("certificate", summary_of((*connection)->certificate()));
+    record_success("certificate", describe_certificate((*connection)->certificate()));
     if (const auto bound = bind_service_account(**connection, server); !bound) {
-      failed("service_account", bound.error());
+      record_failure("service_account", bound.error());
       continue;
     }
-    passed("service_account", options_.bind_dn);
+    record_success("service_account", options_.bind_dn);
     if (!first) first = *std::move(connection);
   }
   if (!first) return diagnosis;
-  const People people = people_at(*first);
-  const Result<Person> person = people.find(name);
-  if (!person || person->inactive) {
-    failed("entry", person ? *person->inactive : person.error());
+  const UserSearcher searcher = make_searcher(*first);
+  const Result<UserEntry> person = searcher.find_by_name(name);
+  if (!person || person->inactive_reason) {
+    record_failure("entry", person ? *person->inactive_reason : person.error());
     return diagnosis;
   }
-  passed("entry", person->dn);
-  const auto groups = people.groups_of(*person);
+  record_success("entry", person->dn);
+  const auto groups = searcher.list_groups(*person);
   if (!groups) {
-    failed("groups", groups.error());
+    record_failure("groups", groups.error());
     return diagnosis;
   }
-  passed("groups", std::to_string(groups->size()));
-  diagnosis.result = Authenticated{.person = *person, .groups = *groups};
+  record_success("groups", std::to_string(groups->size()));
+  diagnosis.result = AuthResult{.user = *person, .groups = *groups};
   return diagnosis;
 }
 

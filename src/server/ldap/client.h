@@ -25,8 +25,8 @@ namespace cc::ldap {
 
 class Connection;
 
-struct Authenticated {
-  Person person;
+struct AuthResult {
+  UserEntry user;
   std::vector<std::string> groups;
 };
 
@@ -34,11 +34,11 @@ struct Authenticated {
 struct Diagnosis {
   struct Step {
     std::string name;     // "server", "certificate", "service_account", "entry", "groups"
-    std::string found{};  // addresses, names and numbers
+    std::string detail{};  // addresses, names and numbers
     std::optional<Error> error{};
   };
   std::vector<Step> steps{};
-  std::optional<Authenticated> result{};
+  std::optional<AuthResult> result{};
 };
 
 class Client {
@@ -48,34 +48,34 @@ class Client {
 
   std::chrono::milliseconds timeout() const { return options_.timeout; }
 
-  // `may_try` is called when the person is found; its error ends the login before the directory sees the password.
+  // `pre_bind_check` is called when the person is found; its error ends the login before the directory sees the password.
   // unauthenticated, with the reason, if the person is refused; unavailable if no server could decide.
   //
   // A wrong password is not sent again for an hour, if the directory tells when a password changes. So a program with
   // an old password does not lock the account in the directory.
-  Result<Authenticated> authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
-                                     const std::function<Result<>(const Person&)>& may_try);
+  Result<AuthResult> authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
+                                     const std::function<Result<>(const UserEntry&)>& pre_bind_check);
 
-  // Calls `work` with one server after the other, until it succeeds.
-  Result<> search(const Deadline& deadline, const std::function<Result<>(const People&)>& work);
+  // Calls `callback` with one server after the other, until it succeeds.
+  Result<> with_searcher(const Deadline& deadline, const std::function<Result<>(const UserSearcher&)>& callback);
 
   // Tries all servers, and searches at the first that works. Needs no password of the person.
   Diagnosis diagnose(std::string_view name, const Deadline& deadline);
 
  private:
-  Result<> with_any_server(const Deadline& deadline, const std::function<Result<>(const Server&)>& work);
+  Result<> with_failover(const Deadline& deadline, const std::function<Result<>(const Server&)>& callback);
   Result<std::unique_ptr<Connection>> open(const Server& server, const Deadline& deadline) const;
   Result<> bind_service_account(Connection& connection, const Server& server) const;
-  People people_at(Connection& connection) const;
-  Result<> check_password(const Server& server, const Person& person, std::string_view password,
+  UserSearcher make_searcher(Connection& connection) const;
+  Result<> check_password(const Server& server, const UserEntry& person, std::string_view password,
                           const Deadline& deadline);
 
   const Options options_;
   const Clock& clock_;
-  const std::string key_;  // of the digests in `wrong_`
+  const std::string hmac_key_;  // of the digests in `rejected_passwords_`
   std::mutex mutex_;
-  std::vector<Server> order_;          // guarded by mutex_
-  std::map<std::string, Mono> wrong_;  // digest of a wrong password → until when it is not sent; guarded by mutex_
+  std::vector<Server> ordered_servers_;          // guarded by mutex_
+  std::map<std::string, SteadyTime> rejected_passwords_;  // digest of a wrong password → until when it is not sent; guarded by mutex_
 };
 
 }  // namespace cc::ldap

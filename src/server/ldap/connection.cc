@@ -25,18 +25,18 @@
 namespace cc::ldap {
 namespace {
 
-constexpr std::chrono::milliseconds kLookAtDeadline{50};
-constexpr std::size_t kLongestPassword = 1024, kLongestDiagnostic = 300;
+constexpr std::chrono::milliseconds kDeadlinePollInterval{50};
+constexpr std::size_t kMaxPassword = 1024, kMaxDiagnostic = 300;
 
 // A blocking socket, or the number of the error.
-std::expected<Descriptor, int> connect_to_address(const addrinfo& address, const Deadline& deadline, Mono until) {
-  Descriptor socket(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+std::expected<UniqueFd, int> connect_to_address(const addrinfo& address, const Deadline& deadline, SteadyTime connect_deadline) {
+  UniqueFd socket(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (socket.get() < 0) return std::unexpected(errno);
   if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) != 0 && errno != EINPROGRESS)
     return std::unexpected(errno);
   pollfd writable{.fd = socket.get(), .events = POLLOUT, .revents = 0};
-  while (::poll(&writable, 1, static_cast<int>(kLookAtDeadline.count())) <= 0) {
-    if (deadline.passed() || mono_now() >= until) return std::unexpected(ETIMEDOUT);
+  while (::poll(&writable, 1, static_cast<int>(kDeadlinePollInterval.count())) <= 0) {
+    if (deadline.is_expired() || steady_now() >= connect_deadline) return std::unexpected(ETIMEDOUT);
   }
   int error = 0;
   socklen_t size = sizeof error;
@@ -49,19 +49,19 @@ std::expected<Descriptor, int> connect_to_address(const addrinfo& address, const
 }
 
 // The name of a domain has the addresses of all its controllers. They share the time.
-Result<Descriptor> connect_to_host(const Server& server, const TimeLimits& limits) {
+Result<UniqueFd> connect_to_host(const Server& server, const Timeouts& timeouts) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (const int error = ::getaddrinfo(server.host.c_str(), std::to_string(server.port).c_str(), &hints, &found))
     return fail(errors::LdapNoAnswer{.server = server.url(), .cause = ::gai_strerror(error)});
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> addresses(found, ::freeaddrinfo);
-  const Mono until = mono_now() + limits.step;
+  const SteadyTime connect_deadline = steady_now() + timeouts.operation_timeout;
   int last_error = ETIMEDOUT;
-  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
-    const Mono now = mono_now();
+  for (const addrinfo* address = found; address != nullptr; address = address->ai_next) {
+    const SteadyTime now = steady_now();
     auto socket =
-        connect_to_address(*each, limits.deadline, each->ai_next != nullptr ? now + (until - now) / 2 : until);
+        connect_to_address(*address, timeouts.deadline, address->ai_next != nullptr ? now + (connect_deadline - now) / 2 : connect_deadline);
     if (socket) return *std::move(socket);
     last_error = socket.error();
   }
@@ -74,7 +74,7 @@ std::mutex& setup_mutex() {
   return mutex;
 }
 
-std::string text_option(LDAP* handle, int option) {
+std::string get_string_option(LDAP* handle, int option) {
   char* text = nullptr;
   if (ldap_get_option(handle, option, static_cast<void*>(&text)) != LDAP_OPT_SUCCESS || text == nullptr) return {};
   const std::unique_ptr<char, decltype(&ldap_memfree)> owned(text, ldap_memfree);
@@ -82,29 +82,29 @@ std::string text_option(LDAP* handle, int option) {
 }
 
 // A handle with its own TLS options knows no default file.
-std::string ca_file_of(const Options& options) {
+std::string resolve_ca_file(const Options& options) {
   if (!options.ca_file.empty()) return options.ca_file;
-  const char* const chosen = std::getenv("SSL_CERT_FILE");
-  return chosen != nullptr && *chosen != '\0' ? chosen : "/etc/ssl/certs/ca-certificates.crt";
+  const char* const from_env = std::getenv("SSL_CERT_FILE");
+  return from_env != nullptr && *from_env != '\0' ? from_env : "/etc/ssl/certs/ca-certificates.crt";
 }
 
-Error fault_of_certificate(const Server& server, const CertificateInfo& certificate, Wall now) {
-  if (!certificate.is_for(server.host)) {
+Error certificate_error(const Server& server, const CertificateInfo& certificate, Timestamp now) {
+  if (!certificate.matches_host(server.host)) {
     const std::vector<std::string> names =
-        certificate.names.empty() ? std::vector<std::string>{certificate.common_name} : certificate.names;
+        certificate.alt_names.empty() ? std::vector<std::string>{certificate.common_name} : certificate.alt_names;
     return errors::LdapCertificateForOtherName{.server = server.url(), .names = names};
   }
-  if (certificate.until && *certificate.until < now)
-    return errors::LdapCertificateExpired{.server = server.url(), .time = format_time(*certificate.until)};
+  if (certificate.not_after && *certificate.not_after < now)
+    return errors::LdapCertificateExpired{.server = server.url(), .time = format_time(*certificate.not_after)};
   return errors::LdapCertificateUntrusted{.server = server.url()};
 }
 
 // Active Directory adds a number to result 49, and OpenLDAP nothing.
-Error refusal_of_bind(std::string_view diagnostic) {
+Error bind_error(std::string_view diagnostic) {
   if (diagnostic.empty() || diagnostic.contains("data 52e")) return errors::LdapPasswordWrong{};
   if (diagnostic.contains("data 775")) return errors::LdapAccountLocked{};
   if (diagnostic.contains("data 532") || diagnostic.contains("data 773")) return errors::LdapPasswordExpired{};
-  return errors::LdapBindRefused{.cause = printable(diagnostic, kLongestDiagnostic)};
+  return errors::LdapBindRefused{.cause = escape_unprintable(diagnostic, kMaxDiagnostic)};
 }
 
 // Nothing if the message is damaged.
@@ -113,10 +113,10 @@ std::optional<Entry> read_entry(LDAP* handle, LDAPMessage* message, const std::v
   if (!dn) return std::nullopt;
   Entry entry{.dn = dn.get()};
   for (const std::string& attribute : attributes) {
-    const std::unique_ptr<berval*, decltype(&ldap_value_free_len)> all(
+    const std::unique_ptr<berval*, decltype(&ldap_value_free_len)> raw_values(
         ldap_get_values_len(handle, message, attribute.c_str()), ldap_value_free_len);
     std::vector<std::string> values;
-    for (berval** value = all.get(); value != nullptr && *value != nullptr; ++value) {
+    for (berval** value = raw_values.get(); value != nullptr && *value != nullptr; ++value) {
       if ((*value)->bv_len > 0) values.emplace_back((*value)->bv_val, (*value)->bv_len);
     }
     entry.values[attribute] = std::move(values);
@@ -126,61 +126,61 @@ std::optional<Entry> read_entry(LDAP* handle, LDAPMessage* message, const std::v
 
 }  // namespace
 
-bool is_lost(const Error& error) {
+bool is_connection_error(const Error& error) {
   return error.is<errors::LdapNoAnswer>() || error.is<errors::LdapTooSlow>();
 }
 
-Connection::Connection(const Server& server, Descriptor socket, const TimeLimits& limits)
-    : server_(server), limits_(limits), socket_(std::move(socket)), watchdog_([this](const std::stop_token& stop) {
-        while (!limits_.deadline.passed() && mono_now() < step_ends_.load()) {
-          interruptible_sleep(kLookAtDeadline, stop);
+Connection::Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts)
+    : server_(server), timeouts_(timeouts), socket_(std::move(socket)), watchdog_([this](const std::stop_token& stop) {
+        while (!timeouts_.deadline.is_expired() && steady_now() < operation_deadline_.load()) {
+          interruptible_sleep(kDeadlinePollInterval, stop);
           if (stop.stop_requested()) return;
         }
         timed_out_ = true;
         ::shutdown(socket_.get(), SHUT_RDWR);
       }) {}
 
-template <class Call>
-int Connection::in_time(Call call) {
-  step_ends_ = mono_now() + limits_.step;
-  const int result = call();
-  step_ends_ = Mono::max();
+template <class Operation>
+int Connection::run_with_timeout(Operation operation) {
+  operation_deadline_ = steady_now() + timeouts_.operation_timeout;
+  const int result = operation();
+  operation_deadline_ = SteadyTime::max();
   return result;
 }
 
 Connection::~Connection() {
-  if (handle_ != nullptr) in_time([&] { return ldap_unbind_ext(handle_, nullptr, nullptr); });
+  if (handle_ != nullptr) run_with_timeout([&] { return ldap_unbind_ext(handle_, nullptr, nullptr); });
 }
 
-std::string Connection::describe(int result) const {
-  const std::string diagnostic = text_option(handle_, LDAP_OPT_DIAGNOSTIC_MESSAGE);
+std::string Connection::describe_result(int result) const {
+  const std::string diagnostic = get_string_option(handle_, LDAP_OPT_DIAGNOSTIC_MESSAGE);
   const std::string text = ldap_err2string(result);
-  return diagnostic.empty() ? text : text + " (" + printable(diagnostic, kLongestDiagnostic) + ")";
+  return diagnostic.empty() ? text : text + " (" + escape_unprintable(diagnostic, kMaxDiagnostic) + ")";
 }
 
-std::optional<Error> Connection::lost(int result) const {
+std::optional<Error> Connection::connection_error(int result) const {
   if (timed_out_) return Error(errors::LdapTooSlow{.server = server_.url()});
   if (result != LDAP_SERVER_DOWN && result != LDAP_TIMEOUT && result != LDAP_DECODING_ERROR) return std::nullopt;
-  return Error(errors::LdapNoAnswer{.server = server_.url(), .cause = describe(result)});
+  return Error(errors::LdapNoAnswer{.server = server_.url(), .cause = describe_result(result)});
 }
 
-Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, const TimeLimits& limits) {
-  TRY(Descriptor socket, connect_to_host(server, limits));
+Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, const Timeouts& timeouts) {
+  TRY(UniqueFd socket, connect_to_host(server, timeouts));
   const std::string url = server.url();
-  Descriptor for_library(::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0));
-  if (for_library.get() < 0)
+  UniqueFd library_socket(::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0));
+  if (library_socket.get() < 0)
     return fail(errors::LdapNoAnswer{.server = url, .cause = std::system_category().message(errno)});
   std::unique_ptr<Connection> connection;
   try {
-    connection.reset(new Connection(server, std::move(socket), limits));
-  } catch (const std::system_error& no_thread) {
-    return fail(errors::LdapNoAnswer{.server = url, .cause = no_thread.what()});
+    connection.reset(new Connection(server, std::move(socket), timeouts));
+  } catch (const std::system_error& error) {
+    return fail(errors::LdapNoAnswer{.server = url, .cause = error.what()});
   }
   const std::lock_guard lock(setup_mutex());
-  const int result = ldap_init_fd(for_library.get(), LDAP_PROTO_TCP, url.c_str(), &connection->handle_);
+  const int result = ldap_init_fd(library_socket.get(), LDAP_PROTO_TCP, url.c_str(), &connection->handle_);
   if (result != LDAP_SUCCESS || connection->handle_ == nullptr)
     return fail(errors::LdapNoAnswer{.server = url, .cause = ldap_err2string(result)});
-  for_library.release();
+  library_socket.release();
   // A new handle speaks version 2, and follows referrals without credentials.
   const int version = LDAP_VERSION3;
   ldap_set_option(connection->handle_, LDAP_OPT_PROTOCOL_VERSION, &version);
@@ -193,39 +193,39 @@ Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, co
 Result<> Connection::start_tls(const Options& options, bool verify) {
   {
     const std::lock_guard lock(setup_mutex());
-    const std::string ca_file = ca_file_of(options);
+    const std::string ca_file = resolve_ca_file(options);
     const int require = verify ? LDAP_OPT_X_TLS_DEMAND : LDAP_OPT_X_TLS_NEVER;
-    const int oldest = LDAP_OPT_X_TLS_PROTOCOL_TLS1_2, is_server = 0;
+    const int min_version = LDAP_OPT_X_TLS_PROTOCOL_TLS1_2, is_server = 0;
     const auto set = [&](int option, const void* value) {
       return ldap_set_option(handle_, option, value) == LDAP_OPT_SUCCESS;
     };
-    if (text_option(handle_, LDAP_OPT_X_TLS_PACKAGE) == "GnuTLS")  // it ignores the oldest version
+    if (get_string_option(handle_, LDAP_OPT_X_TLS_PACKAGE) == "GnuTLS")  // it ignores the oldest version
       set(LDAP_OPT_X_TLS_CIPHER_SUITE, "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1");
     // The options have no effect before the last one.
-    if (!set(LDAP_OPT_X_TLS_REQUIRE_CERT, &require) || !set(LDAP_OPT_X_TLS_PROTOCOL_MIN, &oldest) ||
+    if (!set(LDAP_OPT_X_TLS_REQUIRE_CERT, &require) || !set(LDAP_OPT_X_TLS_PROTOCOL_MIN, &min_version) ||
         !set(LDAP_OPT_X_TLS_CACERTFILE, ca_file.c_str()) || !set(LDAP_OPT_X_TLS_NEWCTX, &is_server)) {
       return fail(errors::LdapCaFileUnusable{.file = ca_file});
     }
   }
   const int result =
-      in_time([&] { return server_.ldaps ? ldap_install_tls(handle_) : ldap_start_tls_s(handle_, nullptr, nullptr); });
+      run_with_timeout([&] { return server_.ldaps ? ldap_install_tls(handle_) : ldap_start_tls_s(handle_, nullptr, nullptr); });
   if (timed_out_) return fail(errors::LdapTooSlow{.server = server_.url()});
   if (result == LDAP_SUCCESS && ldap_tls_inplace(handle_) != 0) return {};
-  return fail(errors::LdapTlsFailed{.server = server_.url(), .cause = describe(result)});
+  return fail(errors::LdapTlsFailed{.server = server_.url(), .cause = describe_result(result)});
 }
 
 Result<std::unique_ptr<Connection>> Connection::open(const Server& server, const Options& options,
-                                                     const TimeLimits& limits, Wall now) {
-  TRY(std::unique_ptr<Connection> connection, connect(server, limits));
-  if (options.plain_text && !server.ldaps) return connection;
+                                                     const Timeouts& timeouts, Timestamp now) {
+  TRY(std::unique_ptr<Connection> connection, connect(server, timeouts));
+  if (options.allow_plaintext && !server.ldaps) return connection;
   const Result<> encrypted = connection->start_tls(options, true);
   if (encrypted) return connection;
   if (!encrypted.error().is<errors::LdapTlsFailed>()) return fail(encrypted.error());
   // With GnuTLS, libldap names no cause. A second handshake only fetches the certificate.
-  const auto unverified = connect(server, limits);
+  const auto unverified = connect(server, timeouts);
   if (!unverified || !(*unverified)->start_tls(options, false)) return fail(encrypted.error());
-  const std::optional<CertificateInfo> shown = (*unverified)->certificate();
-  return fail(shown ? fault_of_certificate(server, *shown, now) : encrypted.error());
+  const std::optional<CertificateInfo> peer_certificate = (*unverified)->certificate();
+  return fail(peer_certificate ? certificate_error(server, *peer_certificate, now) : encrypted.error());
 }
 
 std::optional<CertificateInfo> Connection::certificate() const {
@@ -241,20 +241,20 @@ std::optional<CertificateInfo> Connection::certificate() const {
 }
 
 Result<> Connection::bind(const std::string& dn, std::string_view password) {
-  if (dn.empty() || password.empty() || password.size() > kLongestPassword || password.contains('\0'))
+  if (dn.empty() || password.empty() || password.size() > kMaxPassword || password.contains('\0'))
     return fail(errors::LdapPasswordUnusable{});
   std::string bytes(password);
   berval credential{.bv_len = bytes.size(), .bv_val = bytes.data()};
-  const int result = in_time(
+  const int result = run_with_timeout(
       [&] { return ldap_sasl_bind_s(handle_, dn.c_str(), LDAP_SASL_SIMPLE, &credential, nullptr, nullptr, nullptr); });
   if (result == LDAP_SUCCESS) return {};
   if (result == LDAP_INVALID_CREDENTIALS)
-    return fail(refusal_of_bind(text_option(handle_, LDAP_OPT_DIAGNOSTIC_MESSAGE)));
+    return fail(bind_error(get_string_option(handle_, LDAP_OPT_DIAGNOSTIC_MESSAGE)));
   // Other servers answer so for an account that is locked or has no password.
   if (result == LDAP_INAPPROPRIATE_AUTH || result == LDAP_UNWILLING_TO_PERFORM || result == LDAP_CONSTRAINT_VIOLATION)
-    return fail(errors::LdapBindRefused{.cause = describe(result)});
-  if (const auto error = lost(result)) return fail(*error);
-  return fail(errors::LdapBindFailed{.server = server_.url(), .cause = describe(result)});
+    return fail(errors::LdapBindRefused{.cause = describe_result(result)});
+  if (const auto error = connection_error(result)) return fail(*error);
+  return fail(errors::LdapBindFailed{.server = server_.url(), .cause = describe_result(result)});
 }
 
 Result<std::vector<Entry>> Connection::search(const Query& query) {
@@ -265,24 +265,24 @@ Result<std::vector<Entry>> Connection::search(const Query& query) {
   for (std::string& name : names)
     pointers.push_back(name.data());
   pointers.push_back(nullptr);
-  const int scope = query.only_base ? LDAP_SCOPE_BASE : LDAP_SCOPE_SUBTREE;
-  LDAPMessage* answer = nullptr;
-  const int result = in_time([&] {
-    return ldap_search_ext_s(handle_, query.base.c_str(), scope, query.filter.c_str(), pointers.data(), 0, nullptr,
-                             nullptr, nullptr, query.any_one ? 1 : 0, &answer);
+  const int scope = query.base_scope_only ? LDAP_SCOPE_BASE : LDAP_SCOPE_SUBTREE;
+  LDAPMessage* response = nullptr;
+  const int result = run_with_timeout([&] {
+    return ldap_search_ext_s(handle_, query.base_dn.c_str(), scope, query.filter.c_str(), pointers.data(), 0, nullptr,
+                             nullptr, nullptr, query.first_match_only ? 1 : 0, &response);
   });
-  const std::unique_ptr<LDAPMessage, decltype(&ldap_msgfree)> owned(answer, ldap_msgfree);
-  const auto failed = [&](int code) -> Error {
-    if (const auto error = lost(code)) return *error;
-    return errors::LdapSearchFailed{.base = query.base, .server = server_.url(), .cause = describe(code)};
+  const std::unique_ptr<LDAPMessage, decltype(&ldap_msgfree)> owned(response, ldap_msgfree);
+  const auto search_error = [&](int code) -> Error {
+    if (const auto error = connection_error(code)) return *error;
+    return errors::LdapSearchFailed{.base = query.base_dn, .server = server_.url(), .cause = describe_result(code)};
   };
-  if (result != LDAP_SUCCESS && !(query.any_one && result == LDAP_SIZELIMIT_EXCEEDED)) return fail(failed(result));
-  if (answer == nullptr) return fail(failed(LDAP_DECODING_ERROR));
+  if (result != LDAP_SUCCESS && !(query.first_match_only && result == LDAP_SIZELIMIT_EXCEEDED)) return fail(search_error(result));
+  if (response == nullptr) return fail(search_error(LDAP_DECODING_ERROR));
   std::vector<Entry> entries;
   // This skips the references to other partitions.
-  for (LDAPMessage* each = ldap_first_entry(handle_, answer); each != nullptr; each = ldap_next_entry(handle_, each)) {
-    std::optional<Entry> entry = read_entry(handle_, each, query.attributes);
-    if (!entry) return fail(failed(LDAP_DECODING_ERROR));
+  for (LDAPMessage* message = ldap_first_entry(handle_, response); message != nullptr; message = ldap_next_entry(handle_, message)) {
+    std::optional<Entry> entry = read_entry(handle_, message, query.attributes);
+    if (!entry) return fail(search_error(LDAP_DECODING_ERROR));
     entries.push_back(*std::move(entry));
   }
   return entries;

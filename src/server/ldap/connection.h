@@ -22,9 +22,9 @@ struct ldap;  // LDAP of libldap
 
 namespace cc::ldap {
 
-struct TimeLimits {
+struct Timeouts {
   Deadline deadline;               // of the connection
-  std::chrono::milliseconds step;  // for the connect, the handshake, each bind and each search
+  std::chrono::milliseconds operation_timeout;  // for the connect, the handshake, each bind and each search
 };
 
 class Connection {
@@ -32,7 +32,7 @@ class Connection {
   // Connects, and starts TLS unless the options allow plain text for this server. Only the resolver limits the time for
   // the lookup of the host. The error says what is wrong with a certificate; `now` is for that.
   static Result<std::unique_ptr<Connection>> open(const Server& server, const Options& options,
-                                                  const TimeLimits& limits, Wall now);
+                                                  const Timeouts& timeouts, Timestamp now);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -43,24 +43,24 @@ class Connection {
   std::optional<CertificateInfo> certificate() const;     // nothing without TLS
 
  private:
-  Connection(const Server& server, Descriptor socket, const TimeLimits& limits);
-  static Result<std::unique_ptr<Connection>> connect(const Server& server, const TimeLimits& limits);
+  Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts);
+  static Result<std::unique_ptr<Connection>> connect(const Server& server, const Timeouts& timeouts);
   Result<> start_tls(const Options& options, bool verify);
-  template <class Call>
-  int in_time(Call call);
-  std::string describe(int result) const;
-  std::optional<Error> lost(int result) const;
+  template <class Operation>
+  int run_with_timeout(Operation operation);
+  std::string describe_result(int result) const;
+  std::optional<Error> connection_error(int result) const;
 
   const Server server_;
-  const TimeLimits limits_;
-  const Descriptor socket_;  // libldap closes a duplicate, so this number stays ours
+  const Timeouts timeouts_;
+  const UniqueFd socket_;  // libldap closes a duplicate, so this number stays ours
   ::ldap* handle_ = nullptr;
-  std::atomic<Mono> step_ends_{Mono::max()};
+  std::atomic<SteadyTime> operation_deadline_{SteadyTime::max()};
   std::atomic<bool> timed_out_{false};
   std::jthread watchdog_;  // shuts the socket down: no option of libldap limits the TLS handshake
 };
 
 // Whether the connection cannot be used after this error.
-bool is_lost(const Error& error);
+bool is_connection_error(const Error& error);
 
 }  // namespace cc::ldap

@@ -4,17 +4,17 @@
 
 namespace cc::ldap {
 
-Options with_preset(Options options) {
-  const auto preset = [&](std::string& value, std::string_view of_active_directory, std::string_view of_openldap) {
-    if (value.empty()) value = options.active_directory ? of_active_directory : of_openldap;
+Options apply_defaults(Options options) {
+  const auto set_default = [&](std::string& value, std::string_view ad_default, std::string_view openldap_default) {
+    if (value.empty()) value = options.active_directory ? ad_default : openldap_default;
   };
-  preset(options.user_filter, "(&(objectCategory=person)(objectClass=user))",
+  set_default(options.user_filter, "(&(objectCategory=person)(objectClass=user))",
          "(|(objectClass=person)(objectClass=posixAccount))");
-  preset(options.name_attribute, "sAMAccountName", "uid");
-  preset(options.id_attribute, "objectGUID", "entryUUID");
-  preset(options.display_name_attribute, "displayName", "cn");
-  preset(options.group_base, options.base, options.base);
-  preset(options.group_filter, "", "(|(member={dn})(uniqueMember={dn})(memberUid={name}))");
+  set_default(options.name_attribute, "sAMAccountName", "uid");
+  set_default(options.id_attribute, "objectGUID", "entryUUID");
+  set_default(options.display_name_attribute, "displayName", "cn");
+  set_default(options.group_base, options.base_dn, options.base_dn);
+  set_default(options.group_filter, "", "(|(member={dn})(uniqueMember={dn})(memberUid={name}))");
   return options;
 }
 

@@ -12,13 +12,13 @@ namespace cc::ldap {
 struct Options {
   std::vector<Server> servers{};
   bool active_directory = false;
-  std::string base{}, bind_dn{}, bind_password{}, ca_file{};
-  bool plain_text = false;
-  // Empty: with_preset() fills them in. The group filter of Active Directory stays empty, which means tokenGroups.
+  std::string base_dn{}, bind_dn{}, bind_password{}, ca_file{};
+  bool allow_plaintext = false;
+  // Empty: apply_defaults() fills them in. The group filter of Active Directory stays empty, which means tokenGroups.
   std::string user_filter{}, name_attribute{}, id_attribute{}, display_name_attribute{}, group_base{}, group_filter{};
   std::chrono::milliseconds timeout{10'000};
 };
 
-Options with_preset(Options options);
+Options apply_defaults(Options options);
 
 }  // namespace cc::ldap

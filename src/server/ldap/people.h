@@ -16,41 +16,41 @@
 
 namespace cc::ldap {
 
-struct Person {
-  std::string account;  // for User::account; it stays when the entry is renamed or moved
+struct UserEntry {
+  std::string account_id;  // for User::account; it stays when the entry is renamed or moved
   std::string dn{}, name{}, display_name{};
   // Why the account is disabled or expired. A lock after wrong passwords is neither, because anybody can cause it.
-  std::optional<Error> inactive{};
+  std::optional<Error> inactive_reason{};
   // Changes with the password. Empty if the directory does not tell, or if it would also refuse the right one.
-  std::string password_stamp{};
+  std::string password_version{};
 };
 
 // Whether a User::account is one of a directory.
 bool is_ldap_account(std::string_view account);
 
-class People {
+class UserSearcher {
  public:
-  // requires: `options` are from with_preset(), and outlive this object
-  People(const Options& options, Search search, Wall now) : options_(options), search_(std::move(search)), now_(now) {}
+  // requires: `options` are from apply_defaults(), and outlive this object
+  UserSearcher(const Options& options, SearchFunction search, Timestamp now) : options_(options), search_(std::move(search)), now_(now) {}
 
   // The only person with this login name.
-  Result<Person> find(std::string_view name) const;
+  Result<UserEntry> find_by_name(std::string_view name) const;
   // Those that exist and match the user filter, by account. Fails if the directory shows no person at all.
   // requires: is_ldap_account() of each
-  Result<std::map<std::string, Person>> find_accounts(const std::vector<std::string>& accounts) const;
-  // The normal_dn() of each, sorted; also the groups of these groups.
-  Result<std::vector<std::string>> groups_of(const Person& person) const;
+  Result<std::map<std::string, UserEntry>> find_by_account_ids(const std::vector<std::string>& accounts) const;
+  // The normalize_dn() of each, sorted; also the groups of these groups.
+  Result<std::vector<std::string>> list_groups(const UserEntry& user) const;
 
  private:
-  Query query_for_people(const std::string& condition) const;
-  Result<Person> person_of(const Entry& entry) const;
+  Query make_user_query(const std::string& condition) const;
+  Result<UserEntry> parse_user(const Entry& entry) const;
   Result<std::vector<Entry>> find_groups(const std::vector<std::string>& conditions) const;
-  Result<std::vector<Entry>> token_groups(const Person& person) const;
-  Result<std::vector<Entry>> nested_groups(const Person& person) const;
+  Result<std::vector<Entry>> token_groups(const UserEntry& user) const;
+  Result<std::vector<Entry>> nested_groups(const UserEntry& user) const;
 
   const Options& options_;
-  Search search_;
-  Wall now_;
+  SearchFunction search_;
+  Timestamp now_;
 };
 
 }  // namespace cc::ldap

@@ -12,10 +12,10 @@
 namespace cc::ldap {
 
 struct Query {
-  std::string base, filter;
+  std::string base_dn, filter;
   std::vector<std::string> attributes{};
-  bool only_base = false;  // instead of the whole tree below it
-  bool any_one = false;    // one entry is enough
+  bool base_scope_only = false;  // instead of the whole tree below it
+  bool first_match_only = false;    // one entry is enough
 };
 
 struct Entry {
@@ -23,13 +23,13 @@ struct Entry {
   std::map<std::string, std::vector<std::string>, std::less<>> values{};  // by the names in Query::attributes
 
   // Empty if there is none.
-  std::string first(std::string_view attribute) const {
-    const auto at = values.find(attribute);
-    return at == values.end() || at->second.empty() ? std::string() : at->second.front();
+  std::string first_value(std::string_view attribute) const {
+    const auto it = values.find(attribute);
+    return it == values.end() || it->second.empty() ? std::string() : it->second.front();
   }
 };
 
 // Returns all entries that match, or an error: never a part of them.
-using Search = std::function<Result<std::vector<Entry>>(const Query&)>;
+using SearchFunction = std::function<Result<std::vector<Entry>>(const Query&)>;
 
 }  // namespace cc::ldap

@@ -19,7 +19,7 @@ bool is_control(char c) {
 }
 
 bool is_name_character(char c) {
-  return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9') || c == '-';
+  return (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || (c >= '0' && c <= '9') || c == '-';
 }
 
 Result<Server> parse_server(std::string_view url) {
@@ -29,8 +29,8 @@ Result<Server> parse_server(std::string_view url) {
   if (address.ends_with('/')) address.pop_back();
   if (!address.contains(':') || address.ends_with(']')) address += ldaps ? ":636" : ":389";
   const auto parsed = parse_host_and_port(address);
-  const auto is_of_host = [](char c) { return is_name_character(c) || c == '.' || c == '_' || c == ':'; };
-  if (!parsed || parsed->host.empty() || parsed->port == 0 || !std::ranges::all_of(parsed->host, is_of_host))
+  const auto is_host_char = [](char c) { return is_name_character(c) || c == '.' || c == '_' || c == ':'; };
+  if (!parsed || parsed->host.empty() || parsed->port == 0 || !std::ranges::all_of(parsed->host, is_host_char))
     return fail(errors::LdapUrlInvalid{.url = url});
   return Server{.host = parsed->host, .port = parsed->port, .ldaps = ldaps};
 }
@@ -38,7 +38,7 @@ Result<Server> parse_server(std::string_view url) {
 }  // namespace
 
 std::string Server::url() const {
-  return (ldaps ? "ldaps://" : "ldap://") + host_and_port(host, port);
+  return (ldaps ? "ldaps://" : "ldap://") + format_host_and_port(host, port);
 }
 
 Result<std::vector<Server>> parse_servers(std::string_view text) {
@@ -51,30 +51,30 @@ Result<std::vector<Server>> parse_servers(std::string_view text) {
   return servers;
 }
 
-Result<std::string> normal_dn(std::string_view dn) {
-  char* written = nullptr;
+Result<std::string> normalize_dn(std::string_view dn) {
+  char* buffer = nullptr;
   if (!dn.contains('=') || std::ranges::any_of(dn, is_control) ||
-      ldap_dn_normalize(std::string(dn).c_str(), LDAP_DN_FORMAT_LDAP, &written,
+      ldap_dn_normalize(std::string(dn).c_str(), LDAP_DN_FORMAT_LDAP, &buffer,
                         LDAP_DN_FORMAT_LDAPV3 | LDAP_DN_PRETTY) != LDAP_SUCCESS ||
-      written == nullptr) {
+      buffer == nullptr) {
     return fail(errors::LdapDnInvalid{.dn = dn});
   }
-  const std::unique_ptr<char, decltype(&ldap_memfree)> owned(written, ldap_memfree);
-  std::string normal(written);
+  const std::unique_ptr<char, decltype(&ldap_memfree)> owned(buffer, ldap_memfree);
+  std::string normalized(buffer);
   // An escape can stand for any byte.
-  if (std::ranges::any_of(normal, is_control) || find_invalid_utf8(normal) != std::string_view::npos)
+  if (std::ranges::any_of(normalized, is_control) || find_invalid_utf8(normalized) != std::string_view::npos)
     return fail(errors::LdapDnInvalid{.dn = dn});
   // Servers differ in the other letters. Two groups must never get one name.
-  std::ranges::transform(normal, normal.begin(), [](char c) { return lower(c); });
-  return normal;
+  std::ranges::transform(normalized, normalized.begin(), [](char c) { return to_ascii_lower(c); });
+  return normalized;
 }
 
-std::string normal_group(std::string_view name) {
+std::string normalize_group_name(std::string_view name) {
   if (!name.contains('=')) return std::string(name);
-  return normal_dn(name).value_or(std::string(name));
+  return normalize_dn(name).value_or(std::string(name));
 }
 
-std::string escape(std::string_view value) {
+std::string escape_filter_value(std::string_view value) {
   constexpr std::string_view kSpecial = "*()\\";
   std::string escaped;
   for (const char c : value) {
@@ -88,19 +88,19 @@ std::string escape(std::string_view value) {
   return escaped;
 }
 
-Result<> check_filter(std::string_view filter) {
+Result<> validate_filter(std::string_view filter) {
   int depth = 0;
-  for (std::size_t at = 0; at < filter.size(); ++at) {
-    if (filter[at] == '(') ++depth;
-    if (filter[at] == ')') --depth;
-    if (depth <= 0 && at + 1 < filter.size()) return fail(errors::LdapFilterInvalid{.filter = filter});
+  for (std::size_t i = 0; i < filter.size(); ++i) {
+    if (filter[i] == '(') ++depth;
+    if (filter[i] == ')') --depth;
+    if (depth <= 0 && i + 1 < filter.size()) return fail(errors::LdapFilterInvalid{.filter = filter});
   }
   if (depth != 0 || !filter.contains('=') || !filter.starts_with('('))
     return fail(errors::LdapFilterInvalid{.filter = filter});
   return {};
 }
 
-Result<> check_attribute(std::string_view attribute) {
+Result<> validate_attribute(std::string_view attribute) {
   if (!attribute.empty() && std::ranges::all_of(attribute, is_name_character)) return {};
   return fail(errors::LdapAttributeInvalid{.attribute = attribute});
 }

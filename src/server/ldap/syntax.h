@@ -21,14 +21,14 @@ Result<std::vector<Server>> parse_servers(std::string_view text);
 
 // One spelling for all that differ in blanks, escapes and the case of ASCII letters. invalid_argument if it is no DN,
 // or has control characters.
-Result<std::string> normal_dn(std::string_view dn);
-// The name under which teams and users store a group: normal_dn(), or the name itself if it is no DN.
-std::string normal_group(std::string_view name);
+Result<std::string> normalize_dn(std::string_view dn);
+// The name under which teams and users store a group: normalize_dn(), or the name itself if it is no DN.
+std::string normalize_group_name(std::string_view name);
 
 // Any bytes as a value in a filter (RFC 4515).
-std::string escape(std::string_view value);
+std::string escape_filter_value(std::string_view value);
 // Checks only that it can be joined with other filters.
-Result<> check_filter(std::string_view filter);
-Result<> check_attribute(std::string_view attribute);
+Result<> validate_filter(std::string_view filter);
+Result<> validate_attribute(std::string_view attribute);
 
 }  // namespace cc::ldap

@@ -23,28 +23,28 @@ TEST(LdapServers, AreOnlyHostsAndPorts) {
 }
 
 TEST(GroupNames, AreEqualIfTheyAreTheSameDn) {
-  EXPECT_EQ(normal_group("CN=Shop Admins, OU=Groups,DC=Test"), "cn=shop admins,ou=groups,dc=test");
-  EXPECT_EQ(normal_group(R"(cn=Li\, Lei,dc=test)"), normal_group(R"(cn=li\2C lei,dc=test)"));
-  EXPECT_EQ(normal_group(R"(cn=\E5\95\86\E5\BA\97,dc=test)"), "cn=商店,dc=test");
+  EXPECT_EQ(normalize_group_name("CN=Shop Admins, OU=Groups,DC=Test"), "cn=shop admins,ou=groups,dc=test");
+  EXPECT_EQ(normalize_group_name(R"(cn=Li\, Lei,dc=test)"), normalize_group_name(R"(cn=li\2C lei,dc=test)"));
+  EXPECT_EQ(normalize_group_name(R"(cn=\E5\95\86\E5\BA\97,dc=test)"), "cn=商店,dc=test");
 }
 
 TEST(GroupNames, CannotImitateTheGroupOfAnotherUnit) {
-  EXPECT_NE(normal_group(R"(cn=shop\,ou=groups,dc=test)"), normal_group("cn=shop,ou=groups,dc=test"));
-  EXPECT_FALSE(normal_dn("cn=a\nplatform,dc=test"));
+  EXPECT_NE(normalize_group_name(R"(cn=shop\,ou=groups,dc=test)"), normalize_group_name("cn=shop,ou=groups,dc=test"));
+  EXPECT_FALSE(normalize_dn("cn=a\nplatform,dc=test"));
 }
 
 TEST(GroupNames, OfProvidersStayAsTheyAre) {
-  EXPECT_EQ(normal_group("Shop/Admins"), "Shop/Admins");
+  EXPECT_EQ(normalize_group_name("Shop/Admins"), "Shop/Admins");
 }
 
 TEST(LdapFilters, TakeAnyValue) {
-  EXPECT_EQ(escape(std::string("a*)(\\\0\xff", 7)), R"(a\2a\29\28\5c\00\ff)");
+  EXPECT_EQ(escape_filter_value(std::string("a*)(\\\0\xff", 7)), R"(a\2a\29\28\5c\00\ff)");
 }
 
 TEST(LdapFilters, AreInOnePairOfParentheses) {
-  EXPECT_TRUE(check_filter("(&(a=1)(!(b=2)))"));
+  EXPECT_TRUE(validate_filter("(&(a=1)(!(b=2)))"));
   for (const char* text : {"a=1", "(a=1", "(a=1)(b=2)", "(a=1))", "()"})
-    EXPECT_FALSE(check_filter(text)) << text;
+    EXPECT_FALSE(validate_filter(text)) << text;
 }
 
 }  // namespace

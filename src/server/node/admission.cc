@@ -20,68 +20,68 @@ namespace cc::node {
 namespace {
 
 constexpr std::size_t kMaxAdmittedMembers = 256;
-constexpr std::chrono::milliseconds kLookForApplicants{250};
+constexpr std::chrono::milliseconds kJoinRequestPollInterval{250};
 constexpr std::chrono::seconds kAdmissionTimeout{5};
 
-bool may_admit(const consensus::Status& status) {
-  const auto self = std::ranges::find(status.servers, status.node_id, &consensus::Status::Server::id);
-  return service::takes_changes(status) && self != status.servers.end() &&
+bool can_admit(const consensus::Status& status) {
+  const auto self = std::ranges::find(status.members, status.node_id, &consensus::Status::MemberStatus::id);
+  return service::accepts_writes(status) && self != status.members.end() &&
          self->membership == consensus::Membership::voter;
 }
 
-Result<> add_applicant(const AdmissionRules& rules, const consensus::Status::Applicant& applicant, consensus::Log& log,
+Result<> admit_node(const AdmissionRules& rules, const consensus::Status::JoinRequest& request, consensus::Log& log,
                        const std::stop_token& stop) {
-  TRY(consensus::Change change, admit(rules, applicant, log.status().servers.size()));
+  TRY(consensus::MembershipChange change, evaluate_join_request(rules, request, log.status().members.size()));
   LogFuture<void> added;
-  log.change(std::move(change), kAdmissionTimeout, added.callback());
+  log.change_membership(std::move(change), kAdmissionTimeout, added.callback());
   return added.get(stop);
 }
 
 }  // namespace
 
-Result<consensus::Change> admit(const AdmissionRules& rules, const consensus::Status::Applicant& applicant,
-                                std::size_t members) {
-  using Kind = consensus::Change::Kind;
-  const bool votes = applicant.membership == consensus::Membership::voter;
-  if (!matches_node(votes ? rules.voters : rules.observers, applicant.id)) {
-    return fail(errors::NodeNotAdmitted{.setting = votes ? "raft.admit_voters" : "raft.admit_observers",
-                                        .node = applicant.id.text()});
+Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules, const consensus::Status::JoinRequest& request,
+                                std::size_t member_count) {
+  using Kind = consensus::MembershipChange::Kind;
+  const bool is_voter = request.membership == consensus::Membership::voter;
+  if (!matches_node_pattern(is_voter ? rules.voter_patterns : rules.observer_patterns, request.id)) {
+    return fail(errors::NodeNotAdmitted{.setting = is_voter ? "raft.admit_voters" : "raft.admit_observers",
+                                        .node = request.id.text()});
   }
-  if (votes && !applicant.may_vote) return fail(errors::CertificateOfObserverCannotVote{.node = applicant.id.text()});
-  TRYV(check_address(applicant.address));
-  if (members >= kMaxAdmittedMembers) return fail(errors::TooManyMembersToAdmit{.max = kMaxAdmittedMembers});
-  return consensus::Change{
-      .kind = votes ? Kind::add : Kind::add_observer, .node = applicant.id, .address = applicant.address};
+  if (is_voter && !request.can_vote) return fail(errors::CertificateOfObserverCannotVote{.node = request.id.text()});
+  TRYV(validate_host_port(request.address));
+  if (member_count >= kMaxAdmittedMembers) return fail(errors::TooManyMembersToAdmit{.max = kMaxAdmittedMembers});
+  return consensus::MembershipChange{
+      .kind = is_voter ? Kind::add_voter : Kind::add_observer, .node = request.id, .address = request.address};
 }
 
-void admit_nodes(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit, const Clock& clock,
+void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit, const Clock& clock,
                  const std::stop_token& stop) {
-  std::map<NodeId, std::string> refused;  // the reason that was logged last, for the nodes that still ask
+  std::map<NodeId, std::string> rejection_reasons;  // the reason that was logged last, for the nodes that still ask
   while (!stop.stop_requested()) {
-    interruptible_sleep(kLookForApplicants, stop);
+    interruptible_sleep(kJoinRequestPollInterval, stop);
     const consensus::Status status = log.status();
-    std::erase_if(refused, [&](const auto& each) {
-      return std::ranges::count(status.applicants, each.first, &consensus::Status::Applicant::id) == 0;
+    std::erase_if(rejection_reasons, [&](const auto& entry) {
+      return std::ranges::count(status.join_requests, entry.first, &consensus::Status::JoinRequest::id) == 0;
     });
-    if (!may_admit(status)) continue;
-    for (const auto& applicant : status.applicants) {
-      const std::string_view as = to_string(applicant.membership);
-      const Result<> added = add_applicant(rules, applicant, log, stop);
+    if (!can_admit(status)) continue;
+    for (const auto& request : status.join_requests) {
+      const std::string_view membership = to_string(request.membership);
+      const Result<> added = admit_node(rules, request, log, stop);
       if (added) {
-        kLog.info("added a node that asked for it", {{"node", applicant.id.text()}, {"as", as}});
-        audit.record({.time = clock.wall(),
+        kLog.info("added a node that asked for it", {{"node", request.id.text()}, {"as", membership}});
+        audit.record({.time = clock.wall_time(),
                       .actor = "system",
                       .request_id = random_id(),
                       .action = std::string(to_string(AuditAction::node_add)),
-                      .target = fmt::format("node {} at {}", applicant.id, applicant.address),
+                      .target = fmt::format("node {} at {}", request.id, request.address),
                       .outcome = "done",
-                      .message = fmt::format("it asked to join as {}", as)});
+                      .message = fmt::format("it asked to join as {}", membership)});
         break;  // the list is old now
       }
       // Another voter may have been faster.
       if (added.error().is<errors::NodeAlreadyInCluster>() || stop.stop_requested()) continue;
-      if (std::exchange(refused[applicant.id], added.error().message) == added.error().message) continue;
-      kLog.warn("a node asks to be added, but is not", {{"node", applicant.id.text()}, {"reason", added.error()}});
+      if (std::exchange(rejection_reasons[request.id], added.error().message) == added.error().message) continue;
+      kLog.warn("a node asks to be added, but is not", {{"node", request.id.text()}, {"reason", added.error()}});
     }
   }
 }

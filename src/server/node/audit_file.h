@@ -18,24 +18,24 @@
 
 namespace cc::node {
 
-class AuditFile {
+class AuditFileWriter {
  public:
-  // `committed` is notified when the state file has new changes.
-  AuditFile(const Settings& settings, EventNotifier& committed);
+  // `commit_notifier` is notified when the state file has new changes.
+  AuditFileWriter(const Settings& settings, EventNotifier& commit_notifier);
 
-  bool fails() const { return fails_; }  // the last attempt has failed; thread-safe
+  bool is_failing() const { return failing_; }  // the last attempt has failed; thread-safe
 
  private:
   void run(const std::stop_token& stop);
-  Result<bool> write_next();
+  Result<bool> write_next_batch();
 
   const std::string file_;
   const Path position_file_;
   const state::ChangeFeed feed_;
-  EventNotifier& committed_;
+  EventNotifier& commit_notifier_;
   std::string cluster_id_;  // to which `last_id_` belongs
   std::uint64_t last_id_ = 0;
-  std::atomic<bool> fails_ = false;
+  std::atomic<bool> failing_ = false;
   std::jthread thread_;
 };
 

@@ -21,32 +21,32 @@ namespace cc::node {
 
 class StateMachine;
 
-struct PasswordReset {
+struct ResetPasswordRequest {
   std::string user, password;
 };
 
-enum class HealthQuestion : char { alive = 'a', serves_reads = 'r', takes_changes = 'c' };
-using HealthCheck = std::function<Result<>(HealthQuestion)>;  // may block
+enum class HealthProbe : char { liveness = 'a', read_readiness = 'r', write_readiness = 'c' };
+using HealthCheck = std::function<Result<>(HealthProbe)>;  // may block
 
 class ControlSocket {
  public:
   // Serves requests on its own thread until it is destroyed.
   static Result<std::unique_ptr<ControlSocket>> open(const Path& data_dir, consensus::Log& log,
-                                                     const StateMachine& machine, const Clock& clock,
+                                                     const StateMachine& state_machine, const Clock& clock,
                                                      HealthCheck check_health);
   ~ControlSocket();
   ControlSocket(const ControlSocket&) = delete;
   ControlSocket& operator=(const ControlSocket&) = delete;
 
  private:
-  ControlSocket(int socket, Path file, consensus::Log& log, const StateMachine& machine, const Clock& clock,
+  ControlSocket(int socket, Path file, consensus::Log& log, const StateMachine& state_machine, const Clock& clock,
                 HealthCheck check_health);
   void run(const std::stop_token& stop);
 
   const int socket_;
   const Path file_;
   consensus::Log& log_;
-  const StateMachine& machine_;
+  const StateMachine& state_machine_;
   const Clock& clock_;
   const HealthCheck check_health_;
   std::jthread thread_;
@@ -54,10 +54,10 @@ class ControlSocket {
 
 // The client: sends the request to the node that runs on this data folder, and waits for the result. unavailable if
 // no node runs.
-Result<> reset_password(const Path& data_dir, const PasswordReset& reset);
+Result<> reset_password(const Path& data_dir, const ResetPasswordRequest& request);
 
 // Asks the node that runs on this data folder. An error says why it is not healthy.
-Result<> check_running_node(const Path& data_dir, HealthQuestion question);
+Result<> check_node_health(const Path& data_dir, HealthProbe probe);
 
 // If a node runs on this data folder, waits until its state file contains every change that it has acknowledged. Under
 // load, it commits to that file up to 250 ms later.

@@ -13,21 +13,21 @@
 
 namespace cc::node {
 
-inline constexpr std::string_view kDamagedStateFolder = "damaged-state";  // in the data folder
+inline constexpr std::string_view kQuarantineDirectory = "damaged-state";  // in the data folder
 
 // Replaces the previous content of that folder. corruption, without a change, if the node has no log: it would start as
 // a new node. requires: the state is closed
-Result<> set_damaged_state_aside(const DataFolder& folder, const std::string& why);
+Result<> quarantine_state(const DataDirectory& directory, const std::string& reason);
 
 // Call it when the node has started. From then on, the old state is not put back.
 Result<> confirm_state_replaced(const Path& data_dir);
 
-// Reverts set_damaged_state_aside() for a node that cannot get another state: its undamaged pages may be the only copy
+// Reverts quarantine_state() for a node that cannot get another state: its undamaged pages may be the only copy
 // of recent changes, and the fault may have been a passing one. false, without a change, if no state waits for its
 // replacement. requires: the state is closed
-Result<bool> put_damaged_state_back(const DataFolder& folder);
+Result<bool> restore_quarantined_state(const DataDirectory& directory);
 
 // When a state was last set aside; nullopt if the folder does not exist.
-std::optional<Wall> damaged_state_set_aside_at(const Path& data_dir);
+std::optional<Timestamp> last_quarantine_time(const Path& data_dir);
 
 }  // namespace cc::node

@@ -15,22 +15,22 @@ namespace cc::node {
 Result<> check_data_directory_version(const Path& path);
 
 // Movable. Must outlive everything that uses the folder.
-class DataFolder {
+class DataDirectory {
  public:
   // Creates the folder with access for its owner only if it does not exist, and locks it. Waits up to `timeout` while
   // another process holds the lock, such as one that was just killed. After that: conflict, with the id of that
   // process. unavailable if the folder cannot be created or written to.
-  static Result<DataFolder> open(const Path& path, std::chrono::milliseconds timeout = {});
-  ~DataFolder();
-  DataFolder(DataFolder&& other) noexcept : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)) {}
-  DataFolder& operator=(DataFolder&&) = delete;
+  static Result<DataDirectory> open(const Path& path, std::chrono::milliseconds timeout = {});
+  ~DataDirectory();
+  DataDirectory(DataDirectory&& other) noexcept : path_(std::move(other.path_)), lock_fd_(std::exchange(other.lock_fd_, -1)) {}
+  DataDirectory& operator=(DataDirectory&&) = delete;
 
   const Path& path() const { return path_; }
 
  private:
-  DataFolder(Path path, int lock) : path_(std::move(path)), lock_(lock) {}
+  DataDirectory(Path path, int lock_fd) : path_(std::move(path)), lock_fd_(lock_fd) {}
   Path path_;
-  int lock_;  // file descriptor
+  int lock_fd_;  // file descriptor
 };
 
 }  // namespace cc::node

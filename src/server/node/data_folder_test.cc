@@ -16,8 +16,8 @@ using testing::HasSubstr;
 
 TEST(DataFolder, IsCreatedWithoutAccessForOthers) {
   const TempDirectory above;
-  const auto folder = DataFolder::open(above.path() / "new" / "data");
-  ASSERT_TRUE(folder) << folder.error().message;
+  const auto directory = DataDirectory::open(above.path() / "new" / "data");
+  ASSERT_TRUE(directory) << directory.error().message;
   struct stat info{};
   ASSERT_EQ(::stat((above.path() / "new" / "data").c_str(), &info), 0);
   EXPECT_EQ(info.st_mode & 0777, 0700u);
@@ -26,33 +26,33 @@ TEST(DataFolder, IsCreatedWithoutAccessForOthers) {
 TEST(DataFolder, ReportsItsOwnerWhileInUse) {
   const TempDirectory above;
   {
-    const auto folder = DataFolder::open(above.path());
-    ASSERT_TRUE(folder);
-    const auto second = DataFolder::open(above.path());
+    const auto directory = DataDirectory::open(above.path());
+    ASSERT_TRUE(directory);
+    const auto second = DataDirectory::open(above.path());
     ASSERT_FALSE(second);
     EXPECT_EQ(second.error().code, Code::conflict);
     EXPECT_THAT(second.error().message, HasSubstr(above.path().string()));
     EXPECT_THAT(second.error().message, HasSubstr(std::to_string(::getpid())));
   }
-  EXPECT_TRUE(DataFolder::open(above.path()));
+  EXPECT_TRUE(DataDirectory::open(above.path()));
 }
 
 TEST(DataFolder, WaitsForAProcessThatIsStopping) {
   const TempDirectory above;
-  auto held = std::make_unique<DataFolder>(DataFolder::open(above.path()).value());
+  auto held = std::make_unique<DataDirectory>(DataDirectory::open(above.path()).value());
   std::thread ending([&] {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
     held.reset();
   });
-  EXPECT_TRUE(DataFolder::open(above.path(), std::chrono::minutes(1)));
+  EXPECT_TRUE(DataDirectory::open(above.path(), std::chrono::minutes(1)));
   ending.join();
 }
 
 TEST(DataFolder, ReportsAFolderThatCannotBeWritten) {
-  const auto folder = DataFolder::open("/proc/self/data");
-  ASSERT_FALSE(folder);
-  EXPECT_EQ(folder.error().code, Code::unavailable);
-  EXPECT_THAT(folder.error().message, HasSubstr("data_dir"));
+  const auto directory = DataDirectory::open("/proc/self/data");
+  ASSERT_FALSE(directory);
+  EXPECT_EQ(directory.error().code, Code::unavailable);
+  EXPECT_THAT(directory.error().message, HasSubstr("data_dir"));
 }
 
 }  // namespace

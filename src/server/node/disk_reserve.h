@@ -11,7 +11,7 @@ namespace cc::node {
 
 // Call it at the start. Creates the files while there is enough space, and deletes the first one if there is almost
 // none. Returns whether this call deleted it.
-bool use_disk_reserve(const Path& data_dir, std::uint64_t min_free_disk);
+bool adjust_disk_reserve(const Path& data_dir, std::uint64_t min_free_bytes);
 
 // Call it while the node runs. Returns whether there was still a file to delete.
 bool release_deletion_reserve(const Path& data_dir);

@@ -13,18 +13,18 @@ using namespace std::chrono_literals;
 // Waits until this node's state contains everything that any node may have applied.
 bool catch_up(consensus::Log& log) {
   constexpr auto kTimeout = 2s;
-  LogFuture<void> reached;
-  log.read_barrier(kTimeout, reached.callback());
-  return reached.get({}, kTimeout) && log.flush(kTimeout);
+  LogFuture<void> barrier;
+  log.read_barrier(kTimeout, barrier.callback());
+  return barrier.get({}, kTimeout) && log.flush(kTimeout);
 }
 
 }  // namespace
 
-Result<std::optional<redis::Servers>> redis_of(const Settings& settings) {
+Result<std::optional<redis::ConnectOptions>> parse_redis_servers(const Settings& settings) {
   const auto& cache = settings.cache;
-  const bool by_sentinels = !trim(cache.sentinels).empty();
-  if (cache.host.empty() && !by_sentinels) return std::nullopt;
-  redis::Servers servers{.address = {.host = cache.host, .port = cache.port},
+  const bool uses_sentinels = !trim(cache.sentinels).empty();
+  if (cache.host.empty() && !uses_sentinels) return std::nullopt;
+  redis::ConnectOptions servers{.address = {.host = cache.host, .port = cache.port},
                          .sentinels = {},
                          .sentinel_primary = cache.sentinel_primary,
                          .password = cache.password,
@@ -34,19 +34,19 @@ Result<std::optional<redis::Servers>> redis_of(const Settings& settings) {
                                  .certificate_file = cache.tls_certificate_file,
                                  .key_file = cache.tls_key_file},
                          .username = cache.username};
-  if (!by_sentinels) return servers;
-  for (const std::string_view each : split(cache.sentinels, ',')) {
-    TRY(auto sentinel, parse_host_and_port(trim(each)));
+  if (!uses_sentinels) return servers;
+  for (const std::string_view endpoint : split(cache.sentinels, ',')) {
+    TRY(auto sentinel, parse_host_and_port(trim(endpoint)));
     servers.sentinels.push_back(std::move(sentinel));
   }
   return servers;
 }
 
-std::unique_ptr<redis::EdgeCopy> make_edge(const redis::Servers& redis, const Settings& settings,
-                                           const Path& state_file, EventNotifier& committed, consensus::Log& log,
+std::unique_ptr<redis::EdgeCopy> make_edge_copy(const redis::ConnectOptions& redis, const Settings& settings,
+                                           const Path& state_file, EventNotifier& commit_notifier, consensus::Log& log,
                                            const Clock& clock) {
-  const redis::CopyWriter::Source source{
-      .state_file = state_file, .committed = committed, .catch_up = [&log] { return catch_up(log); }};
+  const redis::EdgeCopyWriter::Source source{
+      .state_file = state_file, .commit_notifier = commit_notifier, .catch_up = [&log] { return catch_up(log); }};
   return std::make_unique<redis::EdgeCopy>(redis, settings.cache.key_prefix, source, clock);
 }
 

@@ -16,11 +16,11 @@ namespace cc::node {
 
 // The address of Redis in the settings; nothing if none is configured. invalid_argument if a Sentinel is not
 // host:port.
-Result<std::optional<redis::Servers>> redis_of(const Settings& settings);
+Result<std::optional<redis::ConnectOptions>> parse_redis_servers(const Settings& settings);
 
 // Arguments passed by reference must outlive the result.
-std::unique_ptr<redis::EdgeCopy> make_edge(const redis::Servers& redis, const Settings& settings,
-                                           const Path& state_file, EventNotifier& committed, consensus::Log& log,
+std::unique_ptr<redis::EdgeCopy> make_edge_copy(const redis::ConnectOptions& redis, const Settings& settings,
+                                           const Path& state_file, EventNotifier& commit_notifier, consensus::Log& log,
                                            const Clock& clock);
 
 }  // namespace cc::node

@@ -13,16 +13,16 @@ namespace cc::node {
 namespace {
 
 // A step for several commits costs little more than one for a single commit.
-constexpr std::chrono::milliseconds kCollectsCommitsFor{100};
-constexpr std::chrono::seconds kIndexRetry{5}, kLongestIndexPause{5};
+constexpr std::chrono::milliseconds kIndexBatchDelay{100};
+constexpr std::chrono::seconds kIndexRetryDelay{5}, kMaxIndexPause{5};
 // At this rate of commits in a second, the index gets half of a processor; at 20 times the rate, a twentieth.
-constexpr double kCommitsForHalf = 100;
+constexpr double kHalfDutyCommitRate = 100;
 // Without a lag, further steps only build a new index. Nobody waits for that, and any publisher can cause it.
-constexpr double kPauseWithoutLag = 1;
+constexpr double kRebuildPauseFactor = 1;
 
 }  // namespace
 
-void update_index(const Settings& settings, EventNotifier& committed, std::atomic<std::uint64_t>& lag,
+void run_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& lag,
                   const std::stop_token& stop) {
   using std::chrono::steady_clock;
   using Seconds = std::chrono::duration<double>;
@@ -30,23 +30,23 @@ void update_index(const Settings& settings, EventNotifier& committed, std::atomi
   std::uint64_t revision = 0;
   steady_clock::time_point revision_at = steady_clock::now();
   bool has_failed = false;
-  const auto wait_without_step = [&] {
+  const auto back_off = [&] {
     lag = writer.lag().value_or(std::max<std::uint64_t>(lag, 1));
-    interruptible_sleep(kIndexRetry, stop);
+    interruptible_sleep(kIndexRetryDelay, stop);
   };
   while (!stop.stop_requested()) {
     // The room that is left belongs to deletions and revocations.
-    if (free_space(settings.data_dir).value_or(settings.server.min_free_disk) < settings.server.min_free_disk) {
-      wait_without_step();
+    if (free_disk_bytes(settings.data_dir).value_or(settings.server.min_free_disk) < settings.server.min_free_disk) {
+      back_off();
       continue;
     }
-    const std::uint64_t heard = committed.count();
-    const steady_clock::time_point began = steady_clock::now();
+    const std::uint64_t seen_count = commit_notifier.count();
+    const steady_clock::time_point started_at = steady_clock::now();
     const auto progress = writer.step();
     if (!progress) {
       if (!std::exchange(has_failed, true))
         kLog.warn("cannot update the search index; searches may be slow; retrying", {{"reason", progress.error()}});
-      wait_without_step();
+      back_off();
       continue;
     }
     has_failed = false;
@@ -55,12 +55,12 @@ void update_index(const Settings& settings, EventNotifier& committed, std::atomi
     const std::uint64_t commits = revision == 0 ? 0 : progress->revision - std::min(progress->revision, revision);
     const double rate = static_cast<double>(commits) / Seconds(now - std::exchange(revision_at, now)).count();
     revision = progress->revision;
-    const double times = rate / kCommitsForHalf + (progress->lag == 0 ? kPauseWithoutLag : 0);
-    const Seconds pause = std::min<Seconds>(Seconds(now - began) * times, kLongestIndexPause);
+    const double pause_factor = rate / kHalfDutyCommitRate + (progress->lag == 0 ? kRebuildPauseFactor : 0);
+    const Seconds pause = std::min<Seconds>(Seconds(now - started_at) * pause_factor, kMaxIndexPause);
     interruptible_sleep(std::chrono::duration_cast<std::chrono::milliseconds>(pause), stop);
     if (progress->lag != 0 || progress->is_rebuilding) continue;
-    committed.wait(heard, std::chrono::minutes(1), stop);
-    interruptible_sleep(kCollectsCommitsFor, stop);
+    commit_notifier.wait(seen_count, std::chrono::minutes(1), stop);
+    interruptible_sleep(kIndexBatchDelay, stop);
   }
 }
 

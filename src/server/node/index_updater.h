@@ -11,9 +11,9 @@
 
 namespace cc::node {
 
-// Runs until `stop` is requested. `committed`: notified after each commit to the state. `lag` gets
+// Runs until `stop` is requested. `commit_notifier`: notified after each commit to the state. `lag` gets
 // IndexWriter::Progress::lag.
-void update_index(const Settings& settings, EventNotifier& committed, std::atomic<std::uint64_t>& lag,
+void run_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& lag,
                   const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -21,29 +21,29 @@
 
 namespace cc::node {
 
-class IssuerKeys {
+class IssuerKeyRefresher {
  public:
   // Reads the keys that are in files, and sends no request.
-  IssuerKeys(std::vector<IssuerSettings> issuers, std::vector<std::string> audiences, Path folder);
+  IssuerKeyRefresher(std::vector<IssuerSettings> issuers, std::vector<std::string> audiences, Path cache_dir);
 
   identity::WorkloadVerifier& verifier() { return verifier_; }
 
-  // `on_withdrawn` is called on one of the threads when an issuer no longer publishes a key, until stop() returns.
-  void start(std::function<void()> on_withdrawn);
+  // `on_key_removed` is called on one of the threads when an issuer no longer publishes a key, until stop() returns.
+  void start(std::function<void()> on_key_removed);
   void stop();
 
  private:
-  void ask(std::size_t issuer);
-  void keep_up_to_date(std::size_t issuer, const std::stop_token& stop);
+  void request_refresh(std::size_t issuer);
+  void run_refresh_loop(std::size_t issuer, const std::stop_token& stop);
   Result<> refresh(std::size_t issuer, const std::stop_token& stop);
-  Path copy_of(const IssuerSettings& issuer) const;
+  Path cache_path(const IssuerSettings& issuer) const;
 
   const std::vector<IssuerSettings> issuers_;
-  const Path folder_;
-  std::function<void()> on_withdrawn_;
+  const Path cache_dir_;
+  std::function<void()> on_key_removed_;
   std::mutex mutex_;
-  std::condition_variable_any asked_changed_;
-  std::vector<bool> asked_;  // as issuers_: a token has named an unknown key; guarded by mutex_
+  std::condition_variable_any refresh_cv_;
+  std::vector<bool> refresh_requested_;  // as issuers_: a token has named an unknown key; guarded by mutex_
   identity::WorkloadVerifier verifier_;
   std::vector<std::jthread> threads_;  // last, because they use the other members
 };

@@ -11,9 +11,9 @@ namespace cc::node {
 
 struct LoginHint {
   std::string url;
-  std::string options;  // --server and, with TLS, the files
+  std::string cli_flags;  // --server and, with TLS, the files
 };
 // `certificate`: that of server.tls, or null.
-LoginHint login_hint(const Settings& settings, std::uint16_t port, const CertificateInfo* certificate);
+LoginHint make_login_hint(const Settings& settings, std::uint16_t port, const CertificateInfo* certificate);
 
 }  // namespace cc::node

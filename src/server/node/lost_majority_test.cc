@@ -8,32 +8,32 @@
 namespace cc::node {
 namespace {
 
-Settings settings_of(const Path& folder) {
+Settings make_settings(const Path& directory) {
   return load_settings({.config_path = "",
-                        .flags = {{"data_dir", folder.string()}},
-                        .environment = [](const char*) -> const char* { return nullptr; }})
+                        .flags = {{"data_dir", directory.string()}},
+                        .get_env = [](const char*) -> const char* { return nullptr; }})
       .value();
 }
 
 TEST(Recover, RejectsAFolderWithoutALog) {
   const TempDirectory above;
-  const Settings settings = settings_of(above.path() / "mistyped");
-  for (const auto& refused : {end_of_log(settings), recover_group(settings)}) {
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().code, Code::not_found);
+  const Settings settings = make_settings(above.path() / "mistyped");
+  for (const auto& rejected : {read_last_log_entry(settings), force_new_cluster(settings)}) {
+    ASSERT_FALSE(rejected);
+    EXPECT_EQ(rejected.error().code, Code::not_found);
   }
   EXPECT_FALSE(std::filesystem::exists(above.path() / "mistyped"));
 }
 
 TEST(Recover, RejectsTheFolderOfARunningNode) {
   const TempDirectory above;
-  const auto running = DataFolder::open(above.path());
+  const auto running = DataDirectory::open(above.path());
   ASSERT_TRUE(running);
   std::filesystem::create_directory(above.path() / "raft");
-  const Settings settings = settings_of(above.path());
-  for (const auto& refused : {end_of_log(settings), recover_group(settings)}) {
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().code, Code::conflict);
+  const Settings settings = make_settings(above.path());
+  for (const auto& rejected : {read_last_log_entry(settings), force_new_cluster(settings)}) {
+    ASSERT_FALSE(rejected);
+    EXPECT_EQ(rejected.error().code, Code::conflict);
   }
 }
 

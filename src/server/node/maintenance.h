@@ -17,36 +17,36 @@
 
 namespace cc::node {
 
-struct Leftover {
+struct ObsoleteFile {
   Path path;
   std::uint64_t bytes = 0;
-  Phrase why;  // why it is deleted
+  LocalizedMessage reason;  // why it is deleted
 };
 struct MaintenanceResult {
-  state::FileSpace before, after;  // space of the state file
+  state::FileUsage space_before, space_after;  // space of the state file
   // Deleted files: temporary files of a backup or restore that was interrupted more than a day ago, and data that a
   // restore has set aside for longer than maintenance.keep.
-  std::vector<Leftover> removed;
+  std::vector<ObsoleteFile> removed;
 };
 // not_found if there is no state.
-Result<MaintenanceResult> maintain_data_folder(const Settings& settings, Wall now, const std::stop_token& stop);
+Result<MaintenanceResult> run_maintenance(const Settings& settings, Timestamp now, const std::stop_token& stop);
 // Returns what maintenance would do; changes nothing.
-Result<MaintenanceResult> preview_maintenance(const Settings& settings, Wall now);
+Result<MaintenanceResult> preview_maintenance(const Settings& settings, Timestamp now);
 
 // Runs maintenance on every node by maintenance.schedule. Also runs it when changes are refused because the disk is
 // full and the state file can shrink.
-class Maintenance {
+class MaintenanceScheduler {
  public:
-  // `shrink_log` requests the log to delete the entries that the state contains. It must be thread-safe.
-  Maintenance(const Settings& settings, const Clock& clock, std::function<void()> shrink_log)
-      : settings_(settings), clock_(clock), shrink_log_(std::move(shrink_log)) {}
+  // `compact_log` requests the log to delete the entries that the state contains. It must be thread-safe.
+  MaintenanceScheduler(const Settings& settings, const Clock& clock, std::function<void()> compact_log)
+      : settings_(settings), clock_(clock), compact_log_(std::move(compact_log)) {}
 
   // Runs until a stop is requested. Runs that were missed while the node was stopped are skipped.
   void run(const std::stop_token& stop);
 
   // Counts since the node's start. Thread-safe.
   struct Status {
-    std::optional<Wall> success;  // time of the last one
+    std::optional<Timestamp> last_success_at;  // time of the last one
     std::uint64_t successes = 0, failures = 0;
   };
   Status status() const;
@@ -54,7 +54,7 @@ class Maintenance {
  private:
   const Settings& settings_;
   const Clock& clock_;
-  const std::function<void()> shrink_log_;
+  const std::function<void()> compact_log_;
   mutable std::mutex mutex_;
   Status status_;  // guarded by mutex_
 };

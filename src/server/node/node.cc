@@ -65,67 +65,67 @@ namespace cc::node {
 namespace {
 
 // Expensive requests can occupy only a quarter of the cores, and large reads of applications another quarter.
-constexpr unsigned kThreadsForOneBackground = 4;
+constexpr unsigned kIoThreadsPerBackgroundThread = 4;
 
-constexpr std::size_t kKnownLogins = 10'000;  // logins from before the start that are remembered
+constexpr std::size_t kMaxPreloadedLogins = 10'000;  // logins from before the start that are remembered
 
 identity::Lockout::Options lockout_options(const Settings& settings) {
-  return {.failures = settings.security.login_failures,
-          .many_failures = settings.security.login_failures * 10,
-          .lock = settings.security.login_lock};
+  return {.max_failures = settings.security.login_failures,
+          .max_total_failures = settings.security.login_failures * 10,
+          .max_lock_duration = settings.security.login_lock};
 }
 
-std::optional<consensus::Membership> join_as(const Settings& settings) {
+std::optional<consensus::Membership> requested_membership(const Settings& settings) {
   if (settings.raft.join_as == "none") return std::nullopt;
   return settings.raft.join_as == "voter" ? consensus::Membership::voter : consensus::Membership::observer;
 }
 
 // A query does not wait for a log thread that hangs while other nodes work. Only a stale node reads its status.
-Result<> flush_for_query(consensus::Log& of_node, std::chrono::milliseconds timeout) {
-  if (!of_node.stale()) return of_node.flush(timeout);
-  if (const consensus::Status status = of_node.status(); !status.left_behind || !status.stalled)
-    return of_node.flush(timeout);
-  if (of_node.flush(std::chrono::milliseconds(0))) return {};
+Result<> flush_for_query(consensus::Log& raft_log, std::chrono::milliseconds timeout) {
+  if (!raft_log.is_stale()) return raft_log.flush(timeout);
+  if (const consensus::Status status = raft_log.status(); !status.left_behind || !status.stalled)
+    return raft_log.flush(timeout);
+  if (raft_log.flush(std::chrono::milliseconds(0))) return {};
   return fail(errors::NodeLeftBehind{});
 }
 
 // requires: the settings are valid.
-std::unique_ptr<api::sso::SingleSignOn> make_sso(const Settings& settings, const Clock& clock) {
+std::unique_ptr<api::sso::SsoContext> make_sso(const Settings& settings, const Clock& clock) {
   const auto& sso = settings.sso;
   if (sso.issuer.empty()) return nullptr;
-  return std::unique_ptr<api::sso::SingleSignOn>(
-      new api::sso::SingleSignOn{.provider = {{.issuer = sso.issuer,
+  return std::unique_ptr<api::sso::SsoContext>(
+      new api::sso::SsoContext{.provider = {{.issuer = sso.issuer,
                                                .client_id = sso.client_id,
                                                .client_secret = sso.client_secret,
                                                .ca_file = sso.ca_file},
                                               clock},
-                                 .options = {.name = sso.name,
+                                 .options = {.display_name = sso.name,
                                              .scopes = sso.scopes,
                                              .user_claim = sso.user_claim,
                                              .groups_claim = sso.groups_claim,
-                                             .required_acr = identity::accepted_values(sso.required_acr),
-                                             .required_amr = identity::accepted_values(sso.required_amr),
-                                             .url = sso.url}});
+                                             .required_acr = identity::parse_accepted_values(sso.required_acr),
+                                             .required_amr = identity::parse_accepted_values(sso.required_amr),
+                                             .console_url = sso.url}});
 }
 
 }  // namespace
 
 struct Node::Impl {
-  Impl(Settings settings_, DataFolder folder_, const Clock& clock_, Events events_)
+  Impl(Settings settings_, DataDirectory data_dir_, const Clock& clock_, Callbacks callbacks_)
       : settings(std::move(settings_)),
-        folder(std::move(folder_)),
+        data_dir(std::move(data_dir_)),
         clock(clock_),
-        events(std::move(events_)),
+        callbacks(std::move(callbacks_)),
         lockout(clock, lockout_options(settings)),
-        rates({settings.limits.requests_per_user, settings.limits.requests_per_address}, clock) {}
+        rate_limiters({settings.limits.requests_per_user, settings.limits.requests_per_address}, clock) {}
 
   ~Impl() {
     stop();
     if (issuer_keys) issuer_keys->stop();
-    local_socket.reset();
+    control_socket.reset();
     maintenance_thread = std::jthread();  // stops it and waits for it: it uses the log
     admission_thread = std::jthread();
-    keys_thread = std::jthread();
+    keyring_thread = std::jthread();
     index_thread = std::jthread();
     jobs.stop();
     workers.join();
@@ -144,124 +144,124 @@ struct Node::Impl {
   Result<> listen();
   Result<> listen_nacos();
   Result<> start_serving();
-  Result<> begin_alerting();
-  MetricsSources metrics();
+  Result<> start_alerting();
+  MetricsSources metrics_sources();
   void start_shared_limits();
   void stop();
-  void broadcast(const MessagePtr& message, std::move_only_function<void()> then);
-  void make_cluster(const std::stop_token& stop);
-  void outvoted(consensus::Index index) const {
-    events.state_is_wrong(
+  void broadcast(const StateUpdatePtr& message, std::move_only_function<void()> on_done);
+  void run_create_cluster_job(const std::stop_token& stop);
+  void on_state_diverged(consensus::Index index) const {
+    callbacks.on_corrupt_state(
         fmt::format("the results of the log up to entry {} differ from those of the majority of the nodes", index));
   }
-  service::SurveySources survey_sources() {
+  service::FanOutSources fan_out_sources() {
     return {
-        .clock = clock, .group = *group, .instances = &instances, .metrics = &recent_metrics, .key_uses = &key_uses};
+        .clock = clock, .cluster = *raft_cluster, .instances = &instances, .metrics = &recent_metrics, .key_usage = &key_usage};
   }
   std::string cluster_id() {
     const std::lock_guard lock(cluster_mutex);
-    return cluster;
+    return current_cluster_id;
   }
 
   Settings settings;
-  DataFolder folder;
-  consensus::GroupClock clock;
-  const Events events;
-  const state::DamageWatch damage_watch{folder.path() / "state.db", events.state_is_wrong};
+  DataDirectory data_dir;
+  consensus::SynchronizedClock clock;
+  const Callbacks callbacks;
+  const state::CorruptionListener corruption_watcher{data_dir.path() / "state.db", callbacks.on_corrupt_state};
   Counters counters;
-  EventNotifier committed;  // notifies when the state file has new changes
+  EventNotifier commit_notifier;  // notifies when the state file has new changes
   LeaderJobs jobs;
-  std::optional<IssuerKeys> issuer_keys;
+  std::optional<IssuerKeyRefresher> issuer_keys;
   std::unique_ptr<state::State> state;
-  std::unique_ptr<StateMachine> machine;
+  std::unique_ptr<StateMachine> state_machine;
   std::unique_ptr<consensus::Log> log;
-  std::unique_ptr<service::RaftGroup> group;  // of `log`
-  std::optional<OwnKeys> own_keys;
+  std::unique_ptr<service::RaftCluster> raft_cluster;  // of `log`
+  std::optional<KeyringMonitor> keyring_monitor;
   std::unique_ptr<state::Queries> queries;
   std::unique_ptr<state::Queries> committed_queries;  // they do not wait for the log thread
-  std::optional<redis::Servers> redis;                // nothing without Redis
+  std::optional<redis::ConnectOptions> redis;                // nothing without Redis
   std::unique_ptr<redis::EdgeCopy> edge;              // null without Redis
   std::unique_ptr<service::AuditWriter> audit;
-  std::unique_ptr<AuditFile> audit_file;      // null without log.audit_file
+  std::unique_ptr<AuditFileWriter> audit_file;      // null without log.audit_file
   std::unique_ptr<archive::Archive> archive;  // null without an archive
-  std::unique_ptr<ScheduledBackups> backups;  // null if scheduled backups are disabled
-  std::unique_ptr<notifications::RetryingSender> notifications;
+  std::unique_ptr<BackupScheduler> backups;  // null if scheduled backups are disabled
+  std::unique_ptr<notifications::Dispatcher> notifications;
   identity::Lockout lockout;
-  service::RateLimiters rates;
-  service::Instances instances;
-  service::KeyUses key_uses;
-  api::probe::HealthCheckers health_checkers;
-  WakeUpPolicy::Shared preempts_until{};
+  service::RateLimiterRegistry rate_limiters;
+  service::InstanceRegistry instances;
+  service::KeyUsageTracker key_usage;
+  api::probe::HealthCheckTracker health_checkers;
+  PreemptionPolicy::SharedDeadline preemption_deadline{};
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupList> backup_list;
-  std::unique_ptr<api::sso::SingleSignOn> sso;  // null without single sign-on
+  std::unique_ptr<api::sso::SsoContext> sso;  // null without single sign-on
   std::unique_ptr<ldap::Client> ldap;           // null without a directory
-  service::AnswerCache answer_cache;
-  service::Workers workers;
+  service::ResponseCache response_cache;
+  service::WorkerPools workers;
   asio::thread_pool metrics_worker{1};
   identity::PasswordChecker passwords{lockout, clock};
-  service::LoginQueue login_queue{lockout, workers.of(service::Work::password).get_executor(),
-                                  service::Workers::kPasswords};
-  service::LoginQueue ldap_logins{lockout, workers.of(service::Work::ldap).get_executor(),
-                                  service::Workers::kLdapLogins};
+  service::LoginQueue login_queue{lockout, workers.pool(service::WorkKind::password).get_executor(),
+                                  service::WorkerPools::kPasswordThreads};
+  service::LoginQueue ldap_logins{lockout, workers.pool(service::WorkKind::ldap).get_executor(),
+                                  service::WorkerPools::kLdapThreads};
   http::ResourceUsage usage, metrics_usage;
-  std::optional<Shared> shared;
+  std::optional<IoThreadDependencies> dependencies;
   // The background threads come first: they get each message before a thread can send them a request that expects it.
   std::vector<std::unique_ptr<IoThread>> threads;
-  std::unique_ptr<SharedLimits> shared_limits;  // null without Redis
-  std::optional<Maintenance> maintenance;       // nothing if scheduled maintenance is disabled
-  std::unique_ptr<Alerting> alerting;           // null without alert rules
+  std::unique_ptr<DistributedLimits> shared_limits;  // null without Redis
+  std::optional<MaintenanceScheduler> maintenance;       // nothing if scheduled maintenance is disabled
+  std::unique_ptr<AlertSender> alert_sender;           // null without alert rules
   std::uint16_t port = 0, metrics_port = 0, nacos_port = 0;
   std::mutex cluster_mutex;
-  std::string cluster;             // its id, after the I/O threads have received it; guarded by cluster_mutex
+  std::string current_cluster_id;             // its id, after the I/O threads have received it; guarded by cluster_mutex
   bool has_served_before = false;  // it had a state or a log at its start
   bool stopped = false;
   std::jthread maintenance_thread;              // ends before the objects that it uses
   std::jthread admission_thread;                // likewise
-  std::jthread keys_thread;                     // likewise
+  std::jthread keyring_thread;                     // likewise
   std::jthread index_thread;                    // likewise
-  std::unique_ptr<ControlSocket> local_socket;  // likewise; null if it could not be created
+  std::unique_ptr<ControlSocket> control_socket;  // likewise; null if it could not be created
 };
 
 Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
-  TRYV(finish_restore(folder));
-  TRY(const bool recovered, recover_if_set(settings, folder));
+  TRYV(resolve_pending_restore(data_dir));
+  TRY(const bool recovered, recover_if_requested(settings, data_dir));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
-  const Path state_file = folder.path() / "state.db";
+  const Path state_file = data_dir.path() / "state.db";
   TRY(state, state::State::open(state_file, {}, stop));
   std::error_code no_log;  // after a crash, the state of a young node can be empty
   has_served_before =
-      !state->position().cluster_id.empty() || (!std::filesystem::is_empty(folder.path() / "raft", no_log) && !no_log);
+      !state->position().cluster_id.empty() || (!std::filesystem::is_empty(data_dir.path() / "raft", no_log) && !no_log);
   TRY(auto issuers, load_issuers(settings.workloads.issuers));
   TRY(auto audiences, parse_audiences(settings.workloads.audiences));
-  identity::Policy policy = policy_of(settings);
-  policy.workloads =
-      &issuer_keys.emplace(std::move(issuers), std::move(audiences), folder.path() / "issuers").verifier();
-  machine = std::make_unique<StateMachine>(*state, counters, committed, std::move(policy), encryption_keys(settings));
-  TRY(log, consensus::Log::open({.directory = folder.path() / "raft",
+  identity::AuthPolicy policy = make_identity_policy(settings);
+  policy.workload_verifier =
+      &issuer_keys.emplace(std::move(issuers), std::move(audiences), data_dir.path() / "issuers").verifier();
+  state_machine = std::make_unique<StateMachine>(*state, counters, commit_notifier, std::move(policy), encryption_keys(settings));
+  TRY(log, consensus::Log::open({.directory = data_dir.path() / "raft",
                                  .node_id = settings.raft.node_id,
                                  .address = settings.raft.address,
                                  .site = settings.raft.site,
                                  .peers = std::move(peers),
                                  .join = settings.raft.join,
-                                 .join_as = join_as(settings),
+                                 .join_as = requested_membership(settings),
                                  .observer_only = settings.security.jwt_secret.empty(),
-                                 .restore = !settings.backup.restore_from.empty(),
+                                 .restore_from_backup = !settings.backup.restore_from.empty(),
                                  .fetch_state = fetch_state,
-                                 .listen = settings.raft.listen,
+                                 .listen_address = settings.raft.listen,
                                  .secret = settings.raft.secret,
                                  .previous_secret = settings.raft.previous_secret,
-                                 .settings_id = sealing::public_key_of(settings.security.encryption_key),
+                                 .encryption_public_key = sealing::derive_public_key(settings.security.encryption_key),
                                  .tls_certificate_file = settings.raft.tls_certificate_file,
                                  .tls_key_file = settings.raft.tls_key_file,
                                  .tls_ca_file = settings.raft.tls_ca_file,
                                  .election_timeout = settings.raft.election_timeout,
                                  .heartbeat_interval = settings.raft.heartbeat_interval,
                                  .snapshot_after_entries = settings.raft.snapshot_entries,
-                                 .copied_state = settings.raft.copied_state,
-                                 .min_free_disk = settings.server.min_free_disk,
-                                 .make_room =
-                                     [path = folder.path()] {
+                                 .max_snapshot_copy_bytes = settings.raft.copied_state,
+                                 .min_free_bytes = settings.server.min_free_disk,
+                                 .on_disk_full =
+                                     [path = data_dir.path()] {
                                        if (release_deletion_reserve(path))
                                          kLog.error(
                                              "the disk is full: the node has released its reserve, so "
@@ -270,27 +270,27 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                      },
                                  .clock = &clock,
                                  .stop = stop},
-                                *machine,
-                                {.committed = [this](auto took) { counters.commit.add(took); },
-                                 .applied =
-                                     [this](auto took, std::size_t commands) {
-                                       counters.apply.add(took);
-                                       counters.applied += commands;
+                                *state_machine,
+                                {.on_committed = [this](auto elapsed) { counters.commit_latency.observe(elapsed); },
+                                 .on_applied =
+                                     [this](auto elapsed, std::size_t commands) {
+                                       counters.apply_latency.observe(elapsed);
+                                       counters.applied_commands += commands;
                                      },
-                                 .written = [this](auto took) { counters.write.add(took); },
-                                 .leads = [this](bool leads, consensus::Term term) { jobs.lead(leads, term); },
-                                 .refused = [this](const Error& why) { events.failed(why); },
-                                 .outvoted = [this](auto index) { outvoted(index); },
-                                 .may_restore = events.may_restore}));
-  group = service::group_of(*log);
-  own_keys.emplace(folder.path(), *machine, *log, clock);
-  queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
+                                 .on_written = [this](auto elapsed) { counters.write_latency.observe(elapsed); },
+                                 .on_leadership_changed = [this](bool is_leader, consensus::Term term) { jobs.on_leadership_changed(is_leader, term); },
+                                 .on_rejected = [this](const Error& error) { callbacks.on_fatal_error(error); },
+                                 .on_state_diverged = [this](auto index) { on_state_diverged(index); },
+                                 .on_restore_allowed = callbacks.on_restore_allowed}));
+  raft_cluster = service::make_raft_cluster(*log);
+  keyring_monitor.emplace(data_dir.path(), *state_machine, *log, clock);
+  queries = std::make_unique<state::Queries>(state_file, service::WorkerPools::kQueryThreads + service::WorkerPools::kScanThreads,
                                              [this](auto timeout) { return flush_for_query(*log, timeout); });
   committed_queries = std::make_unique<state::Queries>(state_file, 1);
-  audit = std::make_unique<service::AuditWriter>(folder.path() / "audit", *log, clock);
-  if (!settings.log.audit_file.empty()) audit_file = std::make_unique<AuditFile>(settings, committed);
+  audit = std::make_unique<service::AuditWriter>(data_dir.path() / "audit", *log, clock);
+  if (!settings.log.audit_file.empty()) audit_file = std::make_unique<AuditFileWriter>(settings, commit_notifier);
   if (recovered) {
-    audit->record({.time = clock.wall(),
+    audit->record({.time = clock.wall_time(),
                    .actor = "system",
                    .request_id = random_id(),
                    .action = std::string(to_string(AuditAction::node_recover)),
@@ -298,14 +298,14 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                    .outcome = "done"});
   }
   if (!settings.database.host.empty()) {
-    TRY(archive, archive::Archive::open(archive_options(settings), state_file, committed, clock));
+    TRY(archive, archive::Archive::open(archive_options(settings), state_file, commit_notifier, clock));
   }
   notifications =
-      make_retrying_sender(settings, state_file, committed, *log, *queries, [this] { return cluster_id(); }, clock);
-  if (settings.backup.enabled) backups = std::make_unique<ScheduledBackups>(settings, state_file, clock.own());
-  if (settings.maintenance.enabled) maintenance.emplace(settings, clock.own(), [this] { log->snapshot_now(); });
-  TRY(redis, redis_of(settings));
-  if (redis) edge = make_edge(*redis, settings, state_file, committed, *log, clock);
+      make_retrying_sender(settings, state_file, commit_notifier, *log, *queries, [this] { return cluster_id(); }, clock);
+  if (settings.backup.enabled) backups = std::make_unique<BackupScheduler>(settings, state_file, clock.local_clock());
+  if (settings.maintenance.enabled) maintenance.emplace(settings, clock.local_clock(), [this] { log->request_snapshot(); });
+  TRY(redis, parse_redis_servers(settings));
+  if (redis) edge = make_edge_copy(*redis, settings, state_file, commit_notifier, *log, clock);
   return {};
 }
 
@@ -319,57 +319,57 @@ Result<> Node::Impl::listen() {
   usage.max_connections = settings.server.max_connections;
   const std::uint64_t memory = settings.server.transfer_memory;
   // At least enough for the largest permitted body, since three quarters are for large bodies.
-  usage.bodies.max = std::max(memory, 2 * settings.server.max_body);
-  usage.answers.max = std::max(memory, 8 * settings.server.max_content);
+  usage.request_memory.max_bytes = std::max(memory, 2 * settings.server.max_body);
+  usage.response_memory.max_bytes = std::max(memory, 8 * settings.server.max_content);
   metrics_usage.max_connections = 32;  // scrapes are rare, and their connections are counted separately
-  backup_list.emplace(settings, backups.get(), clock.own());
+  backup_list.emplace(settings, backups.get(), clock.local_clock());
   sso = make_sso(settings, clock);
-  TRY(const auto directory, ldap_options(settings));
-  if (directory) ldap = std::make_unique<ldap::Client>(*directory, clock);
-  shared.emplace(Shared{.settings = settings,
+  TRY(const auto ldap_config, ldap_options(settings));
+  if (ldap_config) ldap = std::make_unique<ldap::Client>(*ldap_config, clock);
+  dependencies.emplace(IoThreadDependencies{.settings = settings,
                         .clock = clock,
                         .log = *log,
                         .queries = *queries,
                         .workers = workers,
-                        .answer_cache = answer_cache,
+                        .response_cache = response_cache,
                         .lockout = lockout,
-                        .passwords = passwords,
-                        .logins = login_queue,
+                        .password_checker = passwords,
+                        .login_queue = login_queue,
                         .audit = *audit,
                         .archive = archive.get(),
                         .usage = usage,
                         .tls = std::move(tls),
-                        .waits_for =
+                        .not_ready_reason =
                             [this] {
-                              return node::waits_for(
+                              return node::not_ready_reason(
                                   log->status(),
-                                  settings.raft.join && (!join_as(settings) || settings.raft.peers.empty()));
+                                  settings.raft.join && (!requested_membership(settings) || settings.raft.peers.empty()));
                             },
-                        .edge = edge.get(),
-                        .rates = rates,
+                        .edge_copy = edge.get(),
+                        .rate_limiters = rate_limiters,
                         .instances = instances,
-                        .key_uses = key_uses,
+                        .key_usage = key_usage,
                         .health_checkers = health_checkers,
                         .recent_metrics = recent_metrics,
                         .backups = *backup_list,
                         .sso = sso.get(),
                         .notifications = notifications->options(),
-                        .has_retired_keys = [this] { return own_keys->has_retired_keys(); },
-                        .preempts_until = preempts_until,
+                        .has_retired_keys = [this] { return keyring_monitor->has_retired_keys(); },
+                        .preemption_deadline = preemption_deadline,
                         .ldap = ldap.get(),
-                        .ldap_logins = &ldap_logins});
-  const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
-  for (unsigned i = 0; i < 2 * in_background; ++i)  // the second half is for the reads of applications
-    TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))
-             ->serve_in_background(settings.server.workers / in_background));
+                        .ldap_login_queue = &ldap_logins});
+  const unsigned background_count = std::max(settings.server.workers / kIoThreadsPerBackgroundThread, 1u);
+  for (unsigned i = 0; i < 2 * background_count; ++i)  // the second half is for the reads of applications
+    TRYV(threads.emplace_back(std::make_unique<IoThread>(*dependencies))
+             ->init_as_background(settings.server.workers / background_count));
   for (unsigned i = 0; i < settings.server.workers; ++i) {
-    auto& thread = threads.emplace_back(std::make_unique<IoThread>(*shared));
-    TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % in_background],
-                             *threads[in_background + i % in_background]));
+    auto& thread = threads.emplace_back(std::make_unique<IoThread>(*dependencies));
+    TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % background_count],
+                             *threads[background_count + i % background_count]));
   }
   if (settings.protocols.nacos) TRYV(listen_nacos());
   if (settings.monitoring.enabled) {
-    const auto add_routes = [this](http::Router& router) { add_metrics_route(router, metrics()); };
+    const auto add_routes = [this](http::Router& router) { add_metrics_route(router, metrics_sources()); };
     TRY(metrics_port, threads.back()->listen_metrics(add_routes, metrics_usage, *threads.front()));
   }
   return {};
@@ -378,88 +378,88 @@ Result<> Node::Impl::listen() {
 // Clients expect this port at 1000 above the configured one. If the port was not set explicitly, a conflict with
 // another program does not prevent the node's start.
 Result<> Node::Impl::listen_nacos() {
-  constexpr unsigned kAbove = 1000, kLastPort = 65'535;
-  const std::uint16_t chosen = settings.protocols.nacos_grpc_port;
-  unsigned wanted = chosen;
-  if (chosen == 0 && settings.server.port != 0) wanted = settings.server.port + kAbove;
+  constexpr unsigned kGrpcPortOffset = 1000, kMaxPort = 65'535;
+  const std::uint16_t configured_port = settings.protocols.nacos_grpc_port;
+  unsigned desired_port = configured_port;
+  if (configured_port == 0 && settings.server.port != 0) desired_port = settings.server.port + kGrpcPortOffset;
   for (const auto& thread : std::span(threads).last(settings.server.workers)) {
-    Result<std::uint16_t> took =
-        wanted > kLastPort ? fail(errors::NacosGrpcPortOutOfRange{.port = settings.server.port, .offset = kAbove})
-                           : thread->listen_nacos(static_cast<std::uint16_t>(nacos_port == 0 ? wanted : nacos_port),
+    Result<std::uint16_t> bound_port =
+        desired_port > kMaxPort ? fail(errors::NacosGrpcPortOutOfRange{.port = settings.server.port, .offset = kGrpcPortOffset})
+                           : thread->listen_nacos(static_cast<std::uint16_t>(nacos_port == 0 ? desired_port : nacos_port),
                                                   "protocols.nacos_grpc_port");
-    if (!took && chosen == 0 && nacos_port == 0) {
-      kLog.warn("cannot serve clients of Nacos 2 and 3", {{"reason", took.error()}});
+    if (!bound_port && configured_port == 0 && nacos_port == 0) {
+      kLog.warn("cannot serve clients of Nacos 2 and 3", {{"reason", bound_port.error()}});
       return {};
     }
-    TRY(nacos_port, std::move(took));
+    TRY(nacos_port, std::move(bound_port));
   }
   return {};
 }
 
 Result<> Node::Impl::start_serving() {
   // The messages wait in the queues of the I/O threads: each thread loads its view before its first request.
-  std::promise<Result<>> live;
-  log->flush([&](Result<> settled) {
-    if (settled) {
-      settled = machine->start_serving(
-          [this](const MessagePtr& message, std::move_only_function<void()> then) {
-            broadcast(message, std::move(then));
+  std::promise<Result<>> started;
+  log->flush([&](Result<> result) {
+    if (result) {
+      result = state_machine->start_serving(
+          [this](const StateUpdatePtr& message, std::move_only_function<void()> on_done) {
+            broadcast(message, std::move(on_done));
           },
-          [events = events](const Error& why) {
-            why.code == Code::corruption ? events.state_is_wrong(why.message) : events.failed(why);
+          [callbacks = callbacks](const Error& error) {
+            error.code == Code::corruption ? callbacks.on_corrupt_state(error.message) : callbacks.on_fatal_error(error);
           });
     }
-    if (settled && redis) start_shared_limits();
-    live.set_value(std::move(settled));
+    if (result && redis) start_shared_limits();
+    started.set_value(std::move(result));
   });
-  TRYV(live.get_future().get());
-  TRYV(own_keys->check_voter());
-  instances.start(clock.wall(), has_served_before);
-  log->answer_calls([this](const NodeId& asker, std::string_view question) {
-    return service::answer_question(survey_sources(), question,
-                                    service::environments_served_by(asker, group->status(), machine->keyring().get()));
+  TRYV(started.get_future().get());
+  TRYV(keyring_monitor->check_voter_has_keys());
+  instances.start(clock.wall_time(), has_served_before);
+  log->set_query_handler([this](const NodeId& sender, std::string_view request) {
+    return service::handle_peer_request(fan_out_sources(), request,
+                                    service::get_peer_environments(sender, raft_cluster->status(), state_machine->keyring().get()));
   });
-  TRY(const auto logins, queries->recent_logins(kKnownLogins));
-  for (const state::LoginAddress& login : std::views::reverse(logins))
-    lockout.mark_known(login.user, login.address);
+  TRY(const auto logins, queries->list_recent_logins(kMaxPreloadedLogins));
+  for (const state::LoginRecord& login : std::views::reverse(logins))
+    lockout.add_known_login(login.user, login.client_ip);
   issuer_keys->start([this] {
     for (const auto& thread : threads)
-      thread->recheck_workloads();
+      thread->revalidate_workload_sessions();
   });
-  threads.front()->run_task("metrics", sample_metrics(metrics(), recent_metrics, clock));
+  threads.front()->spawn_task("metrics", sample_metrics(metrics_sources(), recent_metrics, clock));
   for (const auto& thread : threads)
-    thread->run();
-  log->handle_forwarded([this](const NodeId& from, std::string request, consensus::Log::Answer answer) {
-    threads.front()->answer_forwarded(from, std::move(request), std::move(answer));  // a background thread
+    thread->start();
+  log->set_forward_handler([this](const NodeId& from, std::string request, consensus::Log::ResponseCallback respond) {
+    threads.front()->post_forwarded_request(from, std::move(request), std::move(respond));  // a background thread
   });
   return {};
 }
 
-MetricsSources Node::Impl::metrics() {
+MetricsSources Node::Impl::metrics_sources() {
   return {.settings = settings,
           .clock = clock,
           .log = *log,
           .queries = *committed_queries,
           .counters = counters,
           .audit = *audit,
-          .tls = shared->tls.get(),
+          .tls = dependencies->tls.get(),
           .archive = archive.get(),
           .workers = metrics_worker,
           .usage = usage,
-          .answer_cache = answer_cache,
+          .response_cache = response_cache,
           .threads = threads,
-          .edge = edge.get(),
+          .edge_copy = edge.get(),
           .backups = backups.get(),
           .maintenance = maintenance ? &*maintenance : nullptr,
           .notifications = notifications.get(),
           .audit_file = audit_file.get()};
 }
 
-Result<> Node::Impl::begin_alerting() {
-  TRY(auto rules, alert_rules_of(settings));
+Result<> Node::Impl::start_alerting() {
+  TRY(auto rules, load_alert_rules(settings));
   if (!rules) return {};
-  alerting =
-      std::make_unique<Alerting>(*std::move(rules), settings, port, [this] { return metrics_page(metrics()); }, clock);
+  alert_sender =
+      std::make_unique<AlertSender>(*std::move(rules), settings, port, [this] { return collect_metrics(metrics_sources()); }, clock);
   return {};
 }
 
@@ -468,41 +468,41 @@ Result<> Node::Impl::begin_alerting() {
 void Node::Impl::start_shared_limits() {
   const auto revoke = [this](const identity::RevokedTokens& tokens) {
     for (const auto& thread : threads)
-      thread->revoke(tokens);
+      thread->revoke_tokens(tokens);
   };
-  shared_limits = std::make_unique<SharedLimits>(*redis, settings, lockout, rates, revoke, clock);
+  shared_limits = std::make_unique<DistributedLimits>(*redis, settings, lockout, rate_limiters, revoke, clock);
 }
 
 // Runs on the log thread.
-void Node::Impl::broadcast(const MessagePtr& message, std::move_only_function<void()> then) {
+void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_function<void()> on_done) {
   struct Barrier {
-    std::atomic<std::size_t> missing;
-    std::move_only_function<void()> then;
+    std::atomic<std::size_t> remaining;
+    std::move_only_function<void()> on_done;
     std::atomic<bool> is_posted{false};
   };
   if (!message->cluster_id.empty() && cluster_id().empty()) {
     const std::lock_guard lock(cluster_mutex);
-    cluster = message->cluster_id;
-    then = [this, revision = message->revision, then = std::move(then)]() mutable {
-      if (then) then();
-      events.serving(revision);
+    current_cluster_id = message->cluster_id;
+    on_done = [this, revision = message->revision, on_done = std::move(on_done)]() mutable {
+      if (on_done) on_done();
+      callbacks.on_ready(revision);
     };
   }
-  if (shared_limits && !message->revoked_tokens.empty()) shared_limits->announce(message->revoked_tokens);
-  if (message->mappings && !message->cluster_id.empty()) warn_of_ignored_mappings(settings, *message->mappings);
-  for (const state::LoginAddress& login : message->logins)
-    lockout.mark_known(login.user, login.address);
+  if (shared_limits && !message->revoked_tokens.empty()) shared_limits->broadcast_revocations(message->revoked_tokens);
+  if (message->mappings && !message->cluster_id.empty()) warn_about_ignored_mappings(settings, *message->mappings);
+  for (const state::LoginRecord& login : message->logins)
+    lockout.add_known_login(login.user, login.client_ip);
   for (const std::string& user : message->unlocked_users)
     lockout.unlock(user);
-  auto barrier = std::make_shared<Barrier>(settings.server.workers, std::move(then));
+  auto barrier = std::make_shared<Barrier>(settings.server.workers, std::move(on_done));
   // A commit does not wait for the background threads, which may be busy. Each thread handles its queue in order, so
   // they still handle the message before any request that arrives or resumes later. They continue only when all threads
   // have it: a connection that returns from there must not see an older revision.
   for (const auto& thread : std::span(threads).first(threads.size() - settings.server.workers))
-    thread->post_message(message, [barrier] { barrier->is_posted.wait(false); });
+    thread->post_update(message, [barrier] { barrier->is_posted.wait(false); });
   for (const auto& thread : std::span(threads).last(settings.server.workers)) {
-    thread->post_message(message, [barrier] {
-      if (--barrier->missing == 0 && barrier->then) barrier->then();
+    thread->post_update(message, [barrier] {
+      if (--barrier->remaining == 0 && barrier->on_done) barrier->on_done();
     });
   }
   barrier->is_posted = true;
@@ -510,37 +510,37 @@ void Node::Impl::broadcast(const MessagePtr& message, std::move_only_function<vo
 }
 
 // A job of the leader.
-void Node::Impl::make_cluster(const std::stop_token& stop) {
-  const CreateClusterOptions first{.log = *log,
-                                   .data_dir = folder.path(),
+void Node::Impl::run_create_cluster_job(const std::stop_token& stop) {
+  const CreateClusterOptions options{.log = *log,
+                                   .data_dir = data_dir.path(),
                                    .clock = clock,
-                                   .given_password = settings.admin_password,
+                                   .admin_password = settings.admin_password,
                                    .cluster_id = [this] { return cluster_id(); },
                                    .encryption_keys = encryption_keys(settings),
                                    .mappings = initial_mappings(settings),
                                    .token_keys = token_keys(settings)};
   while (!stop.stop_requested() && cluster_id().empty()) {
-    const auto made = create_cluster(first, stop);
-    if (made || stop.stop_requested()) return;
-    const Error& why = made.error();
+    const auto created = create_cluster(options, stop);
+    if (created || stop.stop_requested()) return;
+    const Error& error = created.error();
     // In a group of one there is no other node that could complete this.
-    const bool passes = why.code == Code::unavailable || why.code == Code::timeout;
-    if (!passes || log->status().servers.size() == 1) return events.failed(why);
-    kLog.warn("cannot create the cluster yet; retrying", {{"reason", why}});
+    const bool is_transient = error.code == Code::unavailable || error.code == Code::timeout;
+    if (!is_transient || log->status().members.size() == 1) return callbacks.on_fatal_error(error);
+    kLog.warn("cannot create the cluster yet; retrying", {{"reason", error}});
     interruptible_sleep(std::chrono::seconds(1), stop);
   }
 }
 
 void Node::Impl::stop() {
   if (std::exchange(stopped, true)) return;
-  if (alerting) alerting->stop_evaluating();
-  if (log) log->handle_forwarded(nullptr);
-  if (!threads.empty() && shared) {
-    std::latch all(static_cast<std::ptrdiff_t>(threads.size()));
-    const Mono deadline = clock.now() + settings.server.stop_timeout;
+  if (alert_sender) alert_sender->stop_evaluating();
+  if (log) log->set_forward_handler(nullptr);
+  if (!threads.empty() && dependencies) {
+    std::latch all_stopped(static_cast<std::ptrdiff_t>(threads.size()));
+    const SteadyTime deadline = clock.now() + settings.server.stop_timeout;
     for (const auto& thread : threads)
-      thread->stop(deadline, [&all] { all.count_down(); });
-    all.wait();
+      thread->stop(deadline, [&all_stopped] { all_stopped.count_down(); });
+    all_stopped.wait();
   }
   if (audit) audit->flush();
 }
@@ -548,40 +548,40 @@ void Node::Impl::stop() {
 Node::Node(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Node::~Node() = default;
 
-Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, const Clock& clock, Events events,
+Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_dir, const Clock& clock, Callbacks callbacks,
                                           const std::stop_token& stop, bool fetch_state) {
-  auto impl = std::make_unique<Impl>(std::move(settings), std::move(folder), clock, std::move(events));
-  const auto give_up = [&](Error error) {
+  auto impl = std::make_unique<Impl>(std::move(settings), std::move(data_dir), clock, std::move(callbacks));
+  const auto abort_start = [&](Error error) {
     impl->stopped = true;  // no I/O thread is running yet
     return fail(std::move(error));
   };
-  if (auto opened = impl->open(stop, fetch_state); !opened) return give_up(std::move(opened).error());
+  if (auto opened = impl->open(stop, fetch_state); !opened) return abort_start(std::move(opened).error());
   // Opens the sockets before a cluster is created: a node that cannot serve must not create one.
-  if (auto listens = impl->listen(); !listens) return give_up(std::move(listens).error());
-  if (auto live = impl->start_serving(); !live) return give_up(std::move(live).error());
-  TRYV(impl->begin_alerting());
+  if (auto listening = impl->listen(); !listening) return abort_start(std::move(listening).error());
+  if (auto started = impl->start_serving(); !started) return abort_start(std::move(started).error());
+  TRYV(impl->start_alerting());
   impl->jobs.add("create the cluster",
-                 [node = impl.get()](const std::stop_token& stop, consensus::Term) { node->make_cluster(stop); });
+                 [node = impl.get()](const std::stop_token& stop, consensus::Term) { node->run_create_cluster_job(stop); });
   add_leader_jobs(impl->jobs, {.settings = impl->settings,
                                .clock = impl->clock,
                                .log = *impl->log,
                                .queries = *impl->queries,
-                               .thread = *impl->threads.front(),
+                               .io_thread = *impl->threads.front(),
                                .cluster_id = [node = impl.get()] { return node->cluster_id(); },
                                .archive = impl->archive.get(),
                                .backups = impl->backups.get(),
                                .notifications = *impl->notifications,
-                               .edge = impl->edge.get(),
-                               .survey = impl->survey_sources(),
+                               .edge_copy = impl->edge.get(),
+                               .fan_out = impl->fan_out_sources(),
                                .counters = impl->counters,
-                               .keyring = [node = impl.get()] { return node->machine->keyring(); },
+                               .keyring = [node = impl.get()] { return node->state_machine->keyring(); },
                                .ldap = impl->ldap.get()});
-  impl->keys_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
-    if (const auto ran = node->own_keys->run(stop); !ran) node->events.failed(ran.error());
+  impl->keyring_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
+    if (const auto result = node->keyring_monitor->run(stop); !result) node->callbacks.on_fatal_error(result.error());
   });
   impl->index_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
     set_background_priority();
-    update_index(node->settings, node->committed, node->counters.index_lag, stop);
+    run_index_updater(node->settings, node->commit_notifier, node->counters.index_lag, stop);
   });
   if (impl->maintenance) {
     impl->maintenance_thread = std::jthread([maintenance = &*impl->maintenance](const std::stop_token& stop) {
@@ -591,14 +591,14 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
   }
   if (const auto& raft = impl->settings.raft; !raft.admit_voters.empty() || !raft.admit_observers.empty()) {
     impl->admission_thread = std::jthread([node = impl.get(), &raft](const std::stop_token& stop) {
-      admit_nodes({.voters = raft.admit_voters, .observers = raft.admit_observers}, *node->log, *node->audit,
+      run_admission_loop({.voter_patterns = raft.admit_voters, .observer_patterns = raft.admit_observers}, *node->log, *node->audit,
                   node->clock, stop);
     });
   }
   if (auto socket = ControlSocket::open(
-          impl->folder.path(), *impl->log, *impl->machine, impl->clock,
-          [thread = impl->threads.back().get()](HealthQuestion question) { return thread->check_health(question); })) {
-    impl->local_socket = *std::move(socket);
+          impl->data_dir.path(), *impl->log, *impl->state_machine, impl->clock,
+          [thread = impl->threads.back().get()](HealthProbe request) { return thread->check_health(request); })) {
+    impl->control_socket = *std::move(socket);
   } else {
     kLog.warn("cannot open the local socket for password resets", {{"reason", socket.error()}});
   }
@@ -617,8 +617,8 @@ std::uint16_t Node::metrics_port() const {
   return impl_->metrics_port;
 }
 
-std::string Node::waits_for() const {
-  return sentence_of(impl_->shared->waits_for(), ErrorLanguage::english);
+std::string Node::not_ready_reason() const {
+  return format_message(impl_->dependencies->not_ready_reason(), ErrorLanguage::english);
 }
 std::string Node::cluster_id() const {
   return impl_->cluster_id();
@@ -627,13 +627,13 @@ NodeId Node::leader() const {
   return impl_->log->status().leader_id;
 }
 
-std::string Node::trouble() const {
+std::string Node::health_problem() const {
   const consensus::Status status = impl_->log->status();
-  return status.error.empty() ? service::trouble_with_work(status) : status.error;
+  return status.error.empty() ? service::describe_slowness(status) : status.error;
 }
 
 Result<> Node::reload_tls() {
-  const auto clients = impl_->shared->tls ? impl_->shared->tls->reload() : Result<>();
+  const auto clients = impl_->dependencies->tls ? impl_->dependencies->tls->reload() : Result<>();
   const auto nodes = impl_->log->reload_tls();
   if (!clients && !nodes)
     return fail(clients.error().code,
@@ -642,38 +642,38 @@ Result<> Node::reload_tls() {
 }
 
 std::vector<Certificate> Node::certificates() const {
-  std::vector<Certificate> all;
+  std::vector<Certificate> result;
   const Settings& settings = impl_->settings;
-  if (impl_->shared->tls) {
-    all.push_back({.setting = "server.tls.certificate_file",
+  if (impl_->dependencies->tls) {
+    result.push_back({.setting = "server.tls.certificate_file",
                    .file = settings.server.tls_certificate_file,
-                   .facts = impl_->shared->tls->facts()});
+                   .info = impl_->dependencies->tls->current_certificate()});
   }
-  if (const auto expires = impl_->log->certificate_expires()) {
-    all.push_back({.setting = "raft.tls.certificate_file",
+  if (const auto expires = impl_->log->certificate_expiry()) {
+    result.push_back({.setting = "raft.tls.certificate_file",
                    .file = settings.raft.tls_certificate_file,
-                   .facts = {.from = std::nullopt, .until = expires, .names = {}}});
+                   .info = {.not_before = std::nullopt, .not_after = expires, .alt_names = {}}});
   }
-  return all;
+  return result;
 }
 
-void Node::transfer_leadership(std::move_only_function<void()> then) {
+void Node::transfer_leadership(std::move_only_function<void()> on_done) {
   const consensus::Status log = impl_->log->status();
-  const auto votes = [](const auto& server) { return server.membership == consensus::Membership::voter; };
-  if (log.role != consensus::Role::leader || std::ranges::count_if(log.servers, votes) < 2) return then();
-  impl_->log->change({.kind = consensus::Change::Kind::step_down}, 2 * impl_->settings.raft.election_timeout,
-                     [then = std::move(then)](const Result<>& done) mutable {
-                       if (!done) kLog.warn("leadership transfer failed", {{"reason", done.error()}});
-                       then();
+  const auto is_voter = [](const auto& server) { return server.membership == consensus::Membership::voter; };
+  if (log.role != consensus::Role::leader || std::ranges::count_if(log.members, is_voter) < 2) return on_done();
+  impl_->log->change_membership({.kind = consensus::MembershipChange::Kind::step_down}, 2 * impl_->settings.raft.election_timeout,
+                     [on_done = std::move(on_done)](const Result<>& result) mutable {
+                       if (!result) kLog.warn("leadership transfer failed", {{"reason", result.error()}});
+                       on_done();
                      });
 }
 
-std::chrono::milliseconds Node::begin_drain() {
-  const bool asked_for = impl_->settings.origin.at("server.drain") != "default";
-  const bool alone = impl_->log->status().servers.size() < 2;
-  const auto drain = alone && !asked_for ? std::chrono::milliseconds(0) : impl_->settings.server.drain;
+std::chrono::milliseconds Node::start_drain() {
+  const bool is_configured = impl_->settings.origins.at("server.drain") != "default";
+  const bool is_single_node = impl_->log->status().members.size() < 2;
+  const auto drain = is_single_node && !is_configured ? std::chrono::milliseconds(0) : impl_->settings.server.drain;
   for (const auto& thread : impl_->threads)
-    thread->begin_drain(drain);
+    thread->start_drain(drain);
   return drain;
 }
 

@@ -21,23 +21,23 @@ namespace cc::node {
 class Node {
  public:
   // Callbacks of a node, called on its own threads: they must not block, and must not stop the node.
-  struct Events {
+  struct Callbacks {
     // Called once: the node has loaded its data and is ready.
-    std::function<void(Revision)> serving;
+    std::function<void(Revision)> on_ready;
     // The node cannot continue and must be stopped. The message gives the reason and what to do.
-    std::function<void(const Error&)> failed;
+    std::function<void(const Error&)> on_fatal_error;
     // The state is damaged, or differs from that of the majority: the node must be stopped at once, and must not use
     // this state again. May be called repeatedly, also while the node starts or stops.
-    std::function<void(const std::string& why)> state_is_wrong = [](const std::string&) {};
+    std::function<void(const std::string& reason)> on_corrupt_state = [](const std::string&) {};
     // With backup.restore_from, at most once: no node has data, and this one is to restore (backup/first_restore.h).
-    std::function<void()> may_restore = [] {};
+    std::function<void()> on_restore_allowed = [] {};
   };
 
   // Opens the state and the log, and listens. The node is ready as soon as its state belongs to a cluster: after a
   // restart immediately, even if it reaches no other node; at the first start after the leader of the group has
-  // created the cluster. `settings` must contain the secrets (complete_secrets). Once `stop` is requested, copying of
+  // created the cluster. `settings` must contain the secrets (generate_missing_secrets). Once `stop` is requested, copying of
   // the state ends early, with `unavailable`. `fetch_state`: see consensus::Options.
-  static Result<std::unique_ptr<Node>> start(Settings settings, DataFolder folder, const Clock& clock, Events events,
+  static Result<std::unique_ptr<Node>> start(Settings settings, DataDirectory data_dir, const Clock& clock, Callbacks callbacks,
                                              const std::stop_token& stop = {}, bool fetch_state = false);
   ~Node();  // calls stop()
 
@@ -45,23 +45,23 @@ class Node {
   std::uint16_t port() const;
   std::uint16_t metrics_port() const;  // 0 if monitoring is disabled
 
-  // The cluster that the node serves or will serve in a moment; "" while there is none. Then waits_for() gives the
+  // The cluster that the node serves or will serve in a moment; "" while there is none. Then not_ready_reason() gives the
   // reason.
   std::string cluster_id() const;
-  std::string waits_for() const;
+  std::string not_ready_reason() const;
   // The id of the leader; empty without a leader.
   NodeId leader() const;
   // Why this node does not keep up with its work, in English; empty if it does.
-  std::string trouble() const;
+  std::string health_problem() const;
 
   Result<> reload_tls();
   std::vector<Certificate> certificates() const;  // those in use; first that of server.tls
   // Call it before stop() if clients or other nodes could notice the stop. A leader transfers its leadership, with a
-  // time limit. `then` runs once, on any thread.
-  void transfer_leadership(std::move_only_function<void()> then);
+  // time limit. `on_done` runs once, on any thread.
+  void transfer_leadership(std::move_only_function<void()> on_done);
   // From now on /readyz reports that the node is not ready, while all requests are still served. Returns how long to
   // wait before stop() so that load balancers notice: settings.server.drain; 0 if there are no other nodes.
-  std::chrono::milliseconds begin_drain();
+  std::chrono::milliseconds start_drain();
   // Stops accepting, answers watchers, lets requests finish until settings.server.stop_timeout, closes the log.
   void stop();
 

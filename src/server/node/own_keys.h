@@ -14,28 +14,28 @@
 
 namespace cc::node {
 
-class OwnKeys {
+class KeyringMonitor {
  public:
   // The arguments must outlive it.
-  OwnKeys(Path data_dir, const StateMachine& machine, consensus::Log& log, const Clock& clock);
+  KeyringMonitor(Path data_dir, const StateMachine& state_machine, consensus::Log& log, const Clock& clock);
 
   // invalid_argument if this node is a member that votes or will vote, and lacks keys.
-  Result<> check_voter() const;
+  Result<> check_voter_has_keys() const;
   // Whether the log, a snapshot or SQLite's write-ahead log may still have a keyring with retired keys. Thread-safe.
   bool has_retired_keys() const;
-  // Does both until a stop is requested, or check_voter() fails on a node that is not stale.
+  // Does both until a stop is requested, or check_voter_has_keys() fails on a node that is not stale.
   Result<> run(const std::stop_token& stop);
 
  private:
-  Result<> remove_old_log(const std::stop_token& stop);
-  Result<> snapshot_after_two_entries(const std::stop_token& stop);
+  Result<> purge_retired_keys(const std::stop_token& stop);
+  Result<> force_snapshot(const std::stop_token& stop);
 
   const Path data_dir_;
-  const StateMachine& machine_;
+  const StateMachine& state_machine_;
   consensus::Log& log_;
   const Clock& clock_;
   mutable std::mutex mutex_;
-  std::string only_key_;  // the files have no older key than this one: its id in hex. Guarded by mutex_
+  std::string oldest_key_id_;  // the files have no older key than this one: its id in hex. Guarded by mutex_
 };
 
 }  // namespace cc::node

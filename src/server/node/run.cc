@@ -40,10 +40,10 @@
 namespace cc::node {
 namespace {
 
-constexpr std::string_view kTlsFilesRefused = "cannot reload the TLS files; the old certificate stays in use";
+constexpr std::string_view kTlsReloadFailedMessage = "cannot reload the TLS files; the old certificate stays in use";
 
 // Raises the limit of open files of this process as far as permitted, and returns it.
-std::uint64_t raised_file_limit() {
+std::uint64_t raise_file_limit() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
   rlimit raised = limit;
@@ -54,19 +54,19 @@ std::uint64_t raised_file_limit() {
 // Reserves file descriptors for the log and the state. Otherwise all changes would fail while idle connections use
 // all descriptors.
 void reserve_file_descriptors(Settings& settings) {
-  constexpr std::uint64_t kForNode = 240, kForEachThread = 8;  // its event loop and its listening sockets
-  const std::uint64_t reserved = kForNode + kForEachThread * settings.server.workers;
-  const std::uint64_t files = raised_file_limit();
+  constexpr std::uint64_t kBaseFds = 240, kFdsPerThread = 8;  // its event loop and its listening sockets
+  const std::uint64_t reserved = kBaseFds + kFdsPerThread * settings.server.workers;
+  const std::uint64_t files = raise_file_limit();
   const std::uint64_t max = files - std::min(reserved, files / 2);
   std::uint64_t& connections = settings.server.max_connections;
   if (files == 0 || connections <= max) return;
   const Logger::Fields fields = {{"connections", max}, {"max_connections", connections}, {"open_files", files}};
-  constexpr std::string_view kSentence = "the limit of open files allows fewer connections than server.max_connections";
+  constexpr std::string_view kMessage = "the limit of open files allows fewer connections than server.max_connections";
   // The default was not chosen by the operator, so it only gets a note.
-  if (settings.origin.at("server.max_connections") == "default") {
-    kLog.info(kSentence, fields);
+  if (settings.origins.at("server.max_connections") == "default") {
+    kLog.info(kMessage, fields);
   } else {
-    kLog.warn(kSentence, fields);
+    kLog.warn(kMessage, fields);
   }
   connections = max;
 }
@@ -77,15 +77,15 @@ void forward_library_logs() {
   });
 }
 
-void set_logging(const Settings& settings) {
+void configure_logging(const Settings& settings) {
   if (const auto level = parse_log_level(settings.log.level)) set_log_level(*level);
-  set_log_style(settings.log.format == "json"   ? LogStyle::json
-                : settings.log.format == "text" ? LogStyle::text
-                                                : LogStyle::automatic);
+  set_log_format(settings.log.format == "json"   ? LogFormat::json
+                : settings.log.format == "text" ? LogFormat::text
+                                                : LogFormat::automatic);
 }
 
 // Three of four nodes are needed for a majority, so the fourth one does not increase the tolerance.
-void warn_of_even_group(const Settings& settings) {
+void warn_if_even_cluster_size(const Settings& settings) {
   const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
   if (settings.raft.join || !peers || peers->empty() || peers->size() % 2 != 0) return;
   kLog.warn("a cluster with an even number of nodes tolerates no more failures than with one node less; use 3, 5 or 7",
@@ -95,11 +95,11 @@ void warn_of_even_group(const Settings& settings) {
 // Information for the operator who started the first node manually; none of it is logged. The log of a service or
 // container would store the password: so it is only shown on a terminal; otherwise the message names the file that
 // contains it. Repeated at each start until it has been shown.
-void log_started(const Node& node, const Settings& settings) {
+void print_startup_banner(const Node& node, const Settings& settings) {
   const std::vector<Certificate> certificates = node.certificates();
   const bool has_tls = !settings.server.tls_certificate_file.empty();
-  const auto [url, options] = login_hint(settings, node.port(), has_tls ? &certificates.front().facts : nullptr);
-  const auto password = password_to_show(settings.data_dir);
+  const auto [url, options] = make_login_hint(settings, node.port(), has_tls ? &certificates.front().info : nullptr);
+  const auto password = read_pending_admin_password(settings.data_dir);
   const bool on_terminal = ::isatty(STDOUT_FILENO) == 1;
   const std::string file = std::filesystem::absolute(settings.data_dir / "admin-password").lexically_normal().string();
   const std::string first_line = fmt::format("config-center {0} serves {1}, console {1}/console/\n", CC_VERSION, url);
@@ -121,8 +121,8 @@ void log_started(const Node& node, const Settings& settings) {
   } else if (on_terminal) {
     text = first_line;
   }
-  const bool shown = std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
-  if (password && shown) password_was_shown(settings.data_dir);
+  const bool printed = std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
+  if (password && printed) mark_admin_password_shown(settings.data_dir);
 }
 
 void reload(Node& node, const SettingSources& sources) {
@@ -131,9 +131,9 @@ void reload(Node& node, const SettingSources& sources) {
     kLog.error("cannot reload the settings", {{"reason", settings.error()}});
     return;
   }
-  set_logging(*settings);
-  if (auto done = node.reload_tls(); !done) {
-    kLog.error(kTlsFilesRefused, {{"reason", done.error()}});
+  configure_logging(*settings);
+  if (auto result = node.reload_tls(); !result) {
+    kLog.error(kTlsReloadFailedMessage, {{"reason", result.error()}});
     kLog.warn("reloaded the log level", {{"level", settings->log.level}});
     return;
   }
@@ -143,28 +143,28 @@ void reload(Node& node, const SettingSources& sources) {
 // Runs on the main thread while a node runs: handles signals and the events of the node.
 class NodeRunner {
  public:
-  NodeRunner(const Settings& settings, const SettingSources& sources, const Clock& clock, const OnServing& on_serving)
+  NodeRunner(const Settings& settings, const SettingSources& sources, const Clock& clock, const ServingCallback& on_serving)
       : settings_(settings), sources_(sources), clock_(clock), on_serving_(on_serving) {}
 
-  Result<> run(DataFolder folder);
+  Result<> run(DataDirectory data_dir);
 
  private:
-  Result<> start(DataFolder folder, bool fetch_state);
+  Result<> start(DataDirectory data_dir, bool fetch_state);
   void serve();  // until the node has stopped
-  void begin_restore();
-  Result<> start_restored();
-  std::optional<std::string> take_wrong_state();
-  Result<> set_state_aside(const std::string& why);
+  void start_restore();
+  Result<> start_after_restore();
+  std::optional<std::string> take_corruption_reason();
+  Result<> quarantine(const std::string& reason);
   Result<> start_without_state();
-  Error give_up(Error error, const ErrorValue& why);
+  Error handle_start_failure(Error error, const ErrorValue& reason);
   void await_signal();
-  void leave();
-  void after_handover(void (NodeRunner::*next)());
+  void start_shutdown();
+  void transfer_leadership_then(void (NodeRunner::*next)());
   void drain();
   void stop() { io_.stop(); }
   void watch_tls_files();
-  void tell_systemd_of_trouble();  // `systemctl status` shows it
-  void serving(Revision revision);
+  void report_status_to_systemd();  // `systemctl status` shows it
+  void on_ready(Revision revision);
   void log_missing_nodes();
   void warn_about_certificates();  // checks now, and once a day
   void warn_about_host_names();    // compares the host names in them; blocks while DNS does not respond
@@ -172,116 +172,116 @@ class NodeRunner {
   const Settings& settings_;
   const SettingSources& sources_;
   const Clock& clock_;
-  const OnServing& on_serving_;
-  const Mono began_ = clock_.now();
+  const ServingCallback& on_serving_;
+  const SteadyTime started_at_ = clock_.now();
   boost::asio::io_context io_{1};
   // Created before any thread starts, so that all threads leave these signals to the main thread.
   boost::asio::signal_set signals_{io_, SIGTERM, SIGINT, SIGHUP};
-  boost::asio::steady_timer waiting_{io_}, draining_{io_}, next_day_{io_}, next_tls_check_{io_}, next_status_{io_};
-  TlsFileWatch tls_files_{{settings_.server.tls_certificate_file, settings_.server.tls_key_file,
+  boost::asio::steady_timer not_ready_timer_{io_}, drain_timer_{io_}, certificate_timer_{io_}, tls_timer_{io_}, status_timer_{io_};
+  TlsFileWatcher tls_files_{{settings_.server.tls_certificate_file, settings_.server.tls_key_file,
                            settings_.server.tls_client_ca_file, settings_.raft.tls_certificate_file,
                            settings_.raft.tls_key_file, settings_.raft.tls_ca_file}};
-  std::mutex wrong_state_mutex_;
-  std::optional<std::string> wrong_state_;  // the first reason; guarded by wrong_state_mutex_
-  std::string told_trouble_;                // to systemd
-  unsigned starts_ = 0;
+  std::mutex corruption_mutex_;
+  std::optional<std::string> corruption_reason_;  // the first reason; guarded by corruption_mutex_
+  std::string reported_problem_;                // to systemd
+  unsigned generation_ = 0;
   std::unique_ptr<Node> node_;
   bool waited_ = false;   // for other nodes
-  bool leaving_ = false;  // a signal requested the stop
+  bool shutting_down_ = false;  // a signal requested the stop
   Result<> outcome_;
   bool restored_ = false;   // the node was stopped because a restore is prepared
-  std::jthread restoring_;  // uses the members above
+  std::jthread restore_thread_;  // uses the members above
 };
 
 // A node with a wrong state is stopped, which closes all its ports, and started again without that state.
-Result<> NodeRunner::run(DataFolder folder) {
+Result<> NodeRunner::run(DataDirectory data_dir) {
   await_signal();
-  Result<> started = start(std::move(folder), false);
+  Result<> started = start(std::move(data_dir), false);
   for (;;) {
     if (started) serve();
-    if (std::exchange(restored_, false) && !leaving_) {
-      TRYV(start_restored());
+    if (std::exchange(restored_, false) && !shutting_down_) {
+      TRYV(start_after_restore());
       continue;
     }
-    const std::optional<std::string> why = take_wrong_state();
-    if (!why) return started ? outcome_ : fail(give_up(started.error(), errors::NodeStateDamaged{}));
-    TRYV(set_state_aside(*why));
-    if (leaving_ || !outcome_) return outcome_;
+    const std::optional<std::string> reason = take_corruption_reason();
+    if (!reason) return started ? outcome_ : fail(handle_start_failure(started.error(), errors::NodeStateDamaged{}));
+    TRYV(quarantine(*reason));
+    if (shutting_down_ || !outcome_) return outcome_;
     started = start_without_state();
-    if (!started) return fail(give_up(started.error(), *why));
+    if (!started) return fail(handle_start_failure(started.error(), *reason));
   }
 }
 
-Result<> NodeRunner::start(DataFolder folder, bool fetch_state) {
+Result<> NodeRunner::start(DataDirectory data_dir, bool fetch_state) {
   // Events of an earlier node may still be in the queue.
-  const auto here = [this, number = ++starts_](std::function<void()> what) {
-    boost::asio::post(io_, [this, number, what = std::move(what)] {
-      if (number == starts_) what();
+  const auto post_to_main = [this, generation = ++generation_](std::function<void()> callback) {
+    boost::asio::post(io_, [this, generation, callback = std::move(callback)] {
+      if (generation == generation_) callback();
     });
   };
   io_.restart();
-  TRY(node_, Node::start(settings_, std::move(folder), clock_,
-                         {.serving = [=, this](Revision revision) { here([this, revision] { serving(revision); }); },
-                          .failed =
-                              [=, this](const Error& why) {
-                                here([this, why] {
-                                  if (outcome_ && !leaving_) outcome_ = fail(why);
+  TRY(node_, Node::start(settings_, std::move(data_dir), clock_,
+                         {.on_ready = [=, this](Revision revision) { post_to_main([this, revision] { on_ready(revision); }); },
+                          .on_fatal_error =
+                              [=, this](const Error& error) {
+                                post_to_main([this, error] {
+                                  if (outcome_ && !shutting_down_) outcome_ = fail(error);
                                   io_.stop();
                                 });
                               },
-                          .state_is_wrong =
-                              [this](const std::string& why) {
-                                const std::lock_guard lock(wrong_state_mutex_);
-                                if (!wrong_state_) wrong_state_ = why;
+                          .on_corrupt_state =
+                              [this](const std::string& reason) {
+                                const std::lock_guard lock(corruption_mutex_);
+                                if (!corruption_reason_) corruption_reason_ = reason;
                                 io_.stop();
                               },
-                          .may_restore = [=, this] { here([this] { begin_restore(); }); }},
+                          .on_restore_allowed = [=, this] { post_to_main([this] { start_restore(); }); }},
                          {}, fetch_state));
   return {};
 }
 
 void NodeRunner::serve() {
-  if (const auto done = confirm_state_replaced(settings_.data_dir); !done)
-    kLog.warn("cannot record that the state was replaced", {{"reason", done.error()}});
+  if (const auto result = confirm_state_replaced(settings_.data_dir); !result)
+    kLog.warn("cannot record that the state was replaced", {{"reason", result.error()}});
   warn_about_certificates();
   if (!tls_files_.empty()) watch_tls_files();
-  tell_systemd_of_trouble();
+  report_status_to_systemd();
   if (node_->cluster_id().empty()) log_missing_nodes();
   io_.run();
-  if (leaving_) std::signal(SIGINT, SIG_DFL);
-  restoring_ = std::jthread();
+  if (shutting_down_) std::signal(SIGINT, SIG_DFL);
+  restore_thread_ = std::jthread();
   node_->stop();
   node_.reset();
 }
 
 // The empty node runs meanwhile, so that probes and the other nodes get answers.
-void NodeRunner::begin_restore() {
-  restoring_ = std::jthread([this, number = starts_](const std::stop_token& stop) {
-    boost::asio::post(io_, [this, number, prepared = prepare_first_restore(settings_, clock_, stop)] {
-      if (number != starts_) return;
+void NodeRunner::start_restore() {
+  restore_thread_ = std::jthread([this, generation = generation_](const std::stop_token& stop) {
+    boost::asio::post(io_, [this, generation, prepared = prepare_bootstrap_restore(settings_, clock_, stop)] {
+      if (generation != generation_) return;
       restored_ = prepared.has_value();
-      if (!prepared && outcome_ && !leaving_) outcome_ = prepared;
+      if (!prepared && outcome_ && !shutting_down_) outcome_ = prepared;
       io_.stop();
     });
   });
 }
 
-Result<> NodeRunner::start_restored() {
-  TRY(DataFolder folder, DataFolder::open(settings_.data_dir));
-  TRYV(use_first_restore(settings_, folder));
-  return start(std::move(folder), false);
+Result<> NodeRunner::start_after_restore() {
+  TRY(DataDirectory data_dir, DataDirectory::open(settings_.data_dir));
+  TRYV(commit_bootstrap_restore(settings_, data_dir));
+  return start(std::move(data_dir), false);
 }
 
-std::optional<std::string> NodeRunner::take_wrong_state() {
-  const std::lock_guard lock(wrong_state_mutex_);
-  return std::exchange(wrong_state_, std::nullopt);
+std::optional<std::string> NodeRunner::take_corruption_reason() {
+  const std::lock_guard lock(corruption_mutex_);
+  return std::exchange(corruption_reason_, std::nullopt);
 }
 
-Result<> NodeRunner::set_state_aside(const std::string& why) {
+Result<> NodeRunner::quarantine(const std::string& reason) {
   kLog.error("the state is wrong; the node has stopped serving, and replaces it",
-             {{"reason", why}, {"kept_in", (settings_.data_dir / kDamagedStateFolder).string()}});
-  TRY(const DataFolder folder, DataFolder::open(settings_.data_dir));
-  return set_damaged_state_aside(folder, why);
+             {{"reason", reason}, {"kept_in", (settings_.data_dir / kQuarantineDirectory).string()}});
+  TRY(const DataDirectory data_dir, DataDirectory::open(settings_.data_dir));
+  return quarantine_state(data_dir, reason);
 }
 
 // The state of another node is preferred: this node's snapshot may have the same fault, and the node would serve old
@@ -289,24 +289,24 @@ Result<> NodeRunner::set_state_aside(const std::string& why) {
 Result<> NodeRunner::start_without_state() {
   Result<> started;
   for (const bool fetch_state : {true, false}) {
-    TRY(DataFolder folder, DataFolder::open(settings_.data_dir));
-    started = start(std::move(folder), fetch_state);
+    TRY(DataDirectory data_dir, DataDirectory::open(settings_.data_dir));
+    started = start(std::move(data_dir), fetch_state);
     if (started || started.error().code != Code::corruption) break;
   }
   return started;
 }
 
-// Returns the error with which the node ends after a failed start. `why`: what is wrong with a state that was set
+// Returns the error with which the node ends after a failed start. `reason`: what is wrong with a state that was set
 // aside.
-Error NodeRunner::give_up(Error error, const ErrorValue& why) {
+Error NodeRunner::handle_start_failure(Error error, const ErrorValue& reason) {
   if (error.code != Code::corruption) return error;  // the next start can succeed
-  const auto folder = DataFolder::open(settings_.data_dir);
-  const Result<bool> is_back = folder ? put_damaged_state_back(*folder) : fail(folder.error());
-  if (!is_back) {
-    kLog.error("cannot put the damaged state back", {{"reason", is_back.error()}});
-  } else if (*is_back) {
+  const auto data_dir = DataDirectory::open(settings_.data_dir);
+  const Result<bool> restored = data_dir ? restore_quarantined_state(*data_dir) : fail(data_dir.error());
+  if (!restored) {
+    kLog.error("cannot put the damaged state back", {{"reason", restored.error()}});
+  } else if (*restored) {
     kLog.error("cannot rebuild the state", {{"reason", error}});
-    return errors::StateCannotBeRebuilt{.damage = why, .folder = settings_.data_dir.string()};
+    return errors::StateCannotBeRebuilt{.damage = reason, .folder = settings_.data_dir.string()};
   }
   return error;
 }
@@ -320,68 +320,68 @@ void NodeRunner::await_signal() {
       warn_about_host_names();
       return await_signal();
     }
-    if (std::exchange(leaving_, true)) return io_.stop();  // a second signal stops immediately
+    if (std::exchange(shutting_down_, true)) return io_.stop();  // a second signal stops immediately
     kLog.info("stopping", {{"signal", signal == SIGTERM ? "SIGTERM" : "SIGINT"}});
     notify_systemd("STOPPING=1");
     await_signal();
-    leave();
+    start_shutdown();
   });
 }
 
-void NodeRunner::leave() {
+void NodeRunner::start_shutdown() {
   if (node_->cluster_id().empty()) return stop();  // without a cluster it has no clients
-  after_handover(&NodeRunner::drain);
+  transfer_leadership_then(&NodeRunner::drain);
 }
 
-void NodeRunner::after_handover(void (NodeRunner::*next)()) {
+void NodeRunner::transfer_leadership_then(void (NodeRunner::*next)()) {
   node_->transfer_leadership([this, next] { boost::asio::post(io_, [this, next] { (this->*next)(); }); });
 }
 
 void NodeRunner::drain() {
-  const auto duration = node_->begin_drain();
+  const auto duration = node_->start_drain();
   if (duration.count() == 0) return stop();
   kLog.info("still serving requests until load balancers have noticed the stop", {{"drain_ms", duration.count()}});
-  draining_.expires_after(duration);
-  draining_.async_wait([this](const boost::system::error_code& error) {
+  drain_timer_.expires_after(duration);
+  drain_timer_.async_wait([this](const boost::system::error_code& error) {
     // It may lead again: another node that stops at the same time hands over, too.
-    if (!error) after_handover(&NodeRunner::stop);
+    if (!error) transfer_leadership_then(&NodeRunner::stop);
   });
 }
 
 void NodeRunner::watch_tls_files() {
-  if (const auto due = tls_files_.check(); due != TlsFileWatch::Due::nothing) {
-    const Result<> done = node_->reload_tls();
-    tls_files_.loaded(done.has_value());
-    if (done) {
+  if (const auto action = tls_files_.poll(); action != TlsFileWatcher::Action::none) {
+    const Result<> result = node_->reload_tls();
+    tls_files_.record_load_result(result.has_value());
+    if (result) {
       kLog.info("reloaded the changed TLS files");
       warn_about_certificates();
-    } else if (due == TlsFileWatch::Due::reload) {
-      kLog.error(kTlsFilesRefused, {{"reason", done.error()}});
+    } else if (action == TlsFileWatcher::Action::reload) {
+      kLog.error(kTlsReloadFailedMessage, {{"reason", result.error()}});
     }
   }
-  next_tls_check_.expires_after(TlsFileWatch::kInterval);
-  next_tls_check_.async_wait([this](const boost::system::error_code& error) {
+  tls_timer_.expires_after(TlsFileWatcher::kPollInterval);
+  tls_timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error) watch_tls_files();
   });
 }
 
-void NodeRunner::tell_systemd_of_trouble() {
+void NodeRunner::report_status_to_systemd() {
   constexpr std::chrono::seconds kInterval{5};
-  next_status_.expires_after(kInterval);
-  next_status_.async_wait([this](const boost::system::error_code& error) {
+  status_timer_.expires_after(kInterval);
+  status_timer_.async_wait([this](const boost::system::error_code& error) {
     if (error) return;
-    const std::string trouble = node_->trouble();
-    if (std::exchange(told_trouble_, trouble) != trouble)
-      notify_systemd("STATUS=" + trouble.substr(0, trouble.find('\n')));
-    tell_systemd_of_trouble();
+    const std::string problem = node_->health_problem();
+    if (std::exchange(reported_problem_, problem) != problem)
+      notify_systemd("STATUS=" + problem.substr(0, problem.find('\n')));
+    report_status_to_systemd();
   });
 }
 
-void NodeRunner::serving(Revision revision) {
-  waiting_.cancel();
-  if (leaving_) return;
-  forget_other_password(settings_.data_dir, node_->cluster_id());
-  if (waited_ && !password_to_show(settings_.data_dir) && settings_.backup.restore_from.empty()) {
+void NodeRunner::on_ready(Revision revision) {
+  not_ready_timer_.cancel();
+  if (shutting_down_) return;
+  remove_stale_admin_password(settings_.data_dir, node_->cluster_id());
+  if (waited_ && !read_pending_admin_password(settings_.data_dir) && settings_.backup.restore_from.empty()) {
     kLog.info(
         "the leader has created the cluster. The administrator's password is CONFIG_CENTER_ADMIN_PASSWORD of that "
         "node, or in the file admin-password in its data folder",
@@ -391,72 +391,72 @@ void NodeRunner::serving(Revision revision) {
   if (on_serving_) {
     on_serving_(node_->port());
   } else {
-    log_started(*node_, settings_);
+    print_startup_banner(*node_, settings_);
   }
   kLog.info("serving",
             {{"version", CC_VERSION},
-             {"address", host_and_port(settings_.server.host, node_->port())},
+             {"address", format_host_and_port(settings_.server.host, node_->port())},
              {"metrics_port", node_->metrics_port()},
              {"nacos_grpc_port", node_->nacos_port()},
              {"data_dir", settings_.data_dir.string()},
              {"cluster_id", node_->cluster_id()},
              {"revision", revision},
              {"io_threads", settings_.server.workers},
-             {"took_ms", std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - began_).count()}});
+             {"took_ms", std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at_).count()}});
   warn_about_host_names();
 }
 
 void NodeRunner::warn_about_certificates() {
-  for (const Certificate& each : node_->certificates()) {
-    if (const auto warning = warning_of(each, clock_.wall())) kLog.warn(sentence_of(*warning, ErrorLanguage::english));
+  for (const Certificate& certificate : node_->certificates()) {
+    if (const auto warning = certificate_expiry_warning(certificate, clock_.wall_time())) kLog.warn(format_message(*warning, ErrorLanguage::english));
   }
-  next_day_.expires_after(std::chrono::days(1));
-  next_day_.async_wait([this](const boost::system::error_code& error) {
+  certificate_timer_.expires_after(std::chrono::days(1));
+  certificate_timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error) warn_about_certificates();
   });
 }
 
 void NodeRunner::warn_about_host_names() {
-  if (const auto warning = warning_of_names(settings_, node_->certificates()))
-    kLog.warn(sentence_of(*warning, ErrorLanguage::english));
+  if (const auto warning = certificate_hostname_warning(settings_, node_->certificates()))
+    kLog.warn(format_message(*warning, ErrorLanguage::english));
 }
 
 void NodeRunner::log_missing_nodes() {
-  constexpr std::chrono::seconds kOften{10};
+  constexpr std::chrono::seconds kLogInterval{10};
   if (settings_.raft.join || !settings_.raft.peers.empty()) {
     waited_ = true;
-    kLog.info("listening; not ready yet", {{"waits_for", node_->waits_for()},
-                                           {"address", host_and_port(settings_.server.host, node_->port())},
+    kLog.info("listening; not ready yet", {{"waits_for", node_->not_ready_reason()},
+                                           {"address", format_host_and_port(settings_.server.host, node_->port())},
                                            {"metrics_port", node_->metrics_port()}});
   }
-  waiting_.expires_after(kOften);
-  waiting_.async_wait([this](const boost::system::error_code& error) {
+  not_ready_timer_.expires_after(kLogInterval);
+  not_ready_timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error && node_->cluster_id().empty()) log_missing_nodes();
   });
 }
 
 // Decrypts the secrets, and waits while Vault is away. Returns false if a signal requests the stop meanwhile.
 Result<bool> await_vault(Settings& settings) {
-  constexpr std::chrono::seconds kPause{1};
+  constexpr std::chrono::seconds kRetryDelay{1};
   constexpr unsigned kAttemptsPerRecord = 10;
-  Result<> done = decrypt_with_vault(settings);
-  if (done) return true;
+  Result<> result = decrypt_with_vault(settings);
+  if (result) return true;
   // The first process of a container gets no signal that it does not handle.
   boost::asio::io_context io{1};
   boost::asio::signal_set signals{io, SIGTERM, SIGINT};
   int received = 0;
   signals.async_wait([&](const boost::system::error_code&, int signal) { received = signal; });
   std::string logged;
-  for (unsigned attempt = 0; !done; ++attempt) {
-    const Error& why = done.error();
-    if (why.code != Code::unavailable && why.code != Code::timeout) return fail(why);
-    if (attempt % kAttemptsPerRecord == 0 || why.message != logged)
-      kLog.warn("waiting for Vault; not listening yet", {{"reason", why}});
-    logged = why.message;
-    notify_systemd("EXTEND_TIMEOUT_USEC=60000000\nSTATUS=waiting for Vault: " + why.message);
-    io.run_for(kPause);
+  for (unsigned attempt = 0; !result; ++attempt) {
+    const Error& error = result.error();
+    if (error.code != Code::unavailable && error.code != Code::timeout) return fail(error);
+    if (attempt % kAttemptsPerRecord == 0 || error.message != logged)
+      kLog.warn("waiting for Vault; not listening yet", {{"reason", error}});
+    logged = error.message;
+    notify_systemd("EXTEND_TIMEOUT_USEC=60000000\nSTATUS=waiting for Vault: " + error.message);
+    io.run_for(kRetryDelay);
     if (received != 0) return false;
-    done = decrypt_with_vault(settings);
+    result = decrypt_with_vault(settings);
   }
   notify_systemd("STATUS=");
   return true;
@@ -473,42 +473,42 @@ void use_batch_scheduling() {
 
 }  // namespace
 
-Result<int> run_server(const SettingSources& sources, const OnServing& on_serving) {
+Result<int> run_server(const SettingSources& sources, const ServingCallback& on_serving) {
   std::signal(SIGPIPE, SIG_IGN);
   ::umask(0077);  // files of the node are not readable for other users
   forward_library_logs();
-  const auto refuse = [](const Error& error) -> Result<int> {
-    if (!log_is_json() || !kLog.enabled(LogLevel::error)) return fail(error);
+  const auto report_failure = [](const Error& error) -> Result<int> {
+    if (!is_json_logging() || !kLog.enabled(LogLevel::error)) return fail(error);
     kLog.error("cannot serve", {{"reason", error}});
     return error.code == Code::invalid_argument ? 2 : 1;
   };
   auto settings = load_settings(sources);
-  if (!settings) return refuse(settings.error());
-  set_logging(*settings);
-  if (auto fine = check_settings(*settings); !fine) return refuse(fine.error());
-  for (const Error& warning : warnings_of_secret_files(*settings))
+  if (!settings) return report_failure(settings.error());
+  configure_logging(*settings);
+  if (auto valid = validate_settings(*settings); !valid) return report_failure(valid.error());
+  for (const Error& warning : secret_file_warnings(*settings))
     kLog.warn(warning.message);
   const Result<bool> decrypted = await_vault(*settings);
-  if (!decrypted) return refuse(decrypted.error());
+  if (!decrypted) return report_failure(decrypted.error());
   if (!*decrypted) return 0;
   use_batch_scheduling();
   // Locks the folder before any access. A process that was just killed may not have ended yet.
   constexpr std::chrono::seconds kTimeout{3};
-  auto folder = DataFolder::open(settings->data_dir, kTimeout);
-  if (!folder) return refuse(folder.error());
-  if (use_disk_reserve(folder->path(), settings->server.min_free_disk)) {
+  auto data_dir = DataDirectory::open(settings->data_dir, kTimeout);
+  if (!data_dir) return report_failure(data_dir.error());
+  if (adjust_disk_reserve(data_dir->path(), settings->server.min_free_disk)) {
     kLog.error("the disk is full: the node has released its reserve to start, and serves configs; free some space",
-               {{"data_dir", folder->path().string()}});
+               {{"data_dir", data_dir->path().string()}});
   }
-  if (auto complete = complete_secrets(*settings); !complete) return refuse(complete.error());
+  if (auto complete = generate_missing_secrets(*settings); !complete) return report_failure(complete.error());
   reserve_file_descriptors(*settings);
-  warn_of_even_group(*settings);
-  for (const ErrorValue& exposure : security_warnings(*settings))
-    kLog.warn(sentence_of(exposure, ErrorLanguage::english));
+  warn_if_even_cluster_size(*settings);
+  for (const ErrorValue& warning : security_warnings(*settings))
+    kLog.warn(format_message(warning, ErrorLanguage::english));
 
   const SystemClock clock;
-  if (auto ended = NodeRunner(*settings, sources, clock, on_serving).run(*std::move(folder)); !ended)
-    return refuse(ended.error());
+  if (auto result = NodeRunner(*settings, sources, clock, on_serving).run(*std::move(data_dir)); !result)
+    return report_failure(result.error());
   kLog.info("stopped");
   return 0;
 }

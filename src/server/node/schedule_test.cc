@@ -9,31 +9,31 @@ using namespace std::chrono_literals;
 
 class ScheduleTest : public testing::Test {
  protected:
-  bool due_at_once(Wall since) {
+  bool due_at_once(Timestamp since) {
     std::stop_source stop;
-    bool asked = false;
+    bool called = false;
     // Called each time before it sleeps.
     const auto slept = [&] {
-      asked = true;
+      called = true;
       stop.request_stop();
       return false;
     };
     EXPECT_TRUE(sleep_until_due(cron, since, clock, stop.get_token(), slept));
-    return !asked;
+    return !called;
   }
-  const backup::Cron cron = backup::Cron::parse("TZ=UTC 0 3 * * *").value();
+  const backup::CronSchedule cron = backup::CronSchedule::parse("TZ=UTC 0 3 * * *").value();
   ManualClock clock;  // 2026-01-01T00:00:00Z
 };
 
 TEST_F(ScheduleTest, RunsImmediatelyAfterAMissedTime) {
-  EXPECT_TRUE(due_at_once(clock.wall() - 24h));
-  EXPECT_FALSE(due_at_once(clock.wall() - 20h));
+  EXPECT_TRUE(due_at_once(clock.wall_time() - 24h));
+  EXPECT_FALSE(due_at_once(clock.wall_time() - 20h));
 }
 
 TEST_F(ScheduleTest, IgnoresALastRunInTheFuture) {
   clock.advance(3h - 10ms);
   int looks = 0;
-  EXPECT_TRUE(sleep_until_due(cron, clock.wall() + 24h * 365, clock, {}, [&] {
+  EXPECT_TRUE(sleep_until_due(cron, clock.wall_time() + 24h * 365, clock, {}, [&] {
     ++looks;
     clock.advance(10ms);
     return false;

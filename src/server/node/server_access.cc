@@ -8,18 +8,18 @@
 
 namespace cc::node {
 
-Result<std::vector<ServerAccess>> check_server_access(const Settings& settings, const Clock& clock) {
-  std::vector<ServerAccess> usable;
+Result<std::vector<BackendCheckResult>> check_backends(const Settings& settings, const Clock& clock) {
+  std::vector<BackendCheckResult> usable;
   std::vector<Error> problems;
   if (!settings.database.host.empty()) {
     const auto primary = archive::check_access(archive_options(settings), clock);
-    primary ? usable.push_back({.name = "PostgreSQL", .primary = *primary, .warning = {}})
+    primary ? usable.push_back({.name = "PostgreSQL", .primary_endpoint = *primary, .warning = {}})
             : problems.push_back(primary.error());
   }
-  TRY(const auto servers, redis_of(settings));
+  TRY(const auto servers, parse_redis_servers(settings));
   if (servers) {
     const auto checked = redis::check_access(*servers, settings.cache.key_prefix, clock);
-    checked ? usable.push_back({.name = "Redis", .primary = checked->primary, .warning = checked->warning})
+    checked ? usable.push_back({.name = "Redis", .primary_endpoint = checked->primary, .warning = checked->warning})
             : problems.push_back(checked.error());
   }
   if (problems.size() == 1) return fail(Code::conflict, problems[0]);

@@ -11,13 +11,13 @@
 
 namespace cc::node {
 
-struct ServerAccess {
+struct BackendCheckResult {
   std::string name;     // "PostgreSQL" or "Redis"
-  std::string primary;  // host:port
-  std::optional<Phrase> warning;
+  std::string primary_endpoint;  // host:port
+  std::optional<LocalizedMessage> warning;
 };
 
 // One result for each server that the settings name. The error has one line for each server that a node could not use.
-Result<std::vector<ServerAccess>> check_server_access(const Settings& settings, const Clock& clock);
+Result<std::vector<BackendCheckResult>> check_backends(const Settings& settings, const Clock& clock);
 
 }  // namespace cc::node

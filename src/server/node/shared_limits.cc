@@ -14,69 +14,69 @@ using std::chrono::milliseconds;
 
 constexpr auto kRevoked = "revoked", kLocked = "locked";
 // Longer than the rate limiter remembers requests.
-constexpr milliseconds kRequests = 1min;
+constexpr milliseconds kRequestCounterTtl = 1min;
 
-std::string failures_of(const std::string& who) {
-  return "failures:" + who;
+std::string failure_counter_key(const std::string& subject) {
+  return "failures:" + subject;
 }
 
 }  // namespace
 
-SharedLimits::SharedLimits(const redis::Servers& redis, const Settings& settings, identity::Lockout& lockout,
-                           service::RateLimiters& rates, std::function<void(const identity::RevokedTokens&)> revoke,
+DistributedLimits::DistributedLimits(const redis::ConnectOptions& redis, const Settings& settings, identity::Lockout& lockout,
+                           service::RateLimiterRegistry& rate_limiters, std::function<void(const identity::RevokedTokens&)> on_revoked,
                            const Clock& clock)
     : lockout_(lockout),
-      rates_(rates),
-      revoke_(std::move(revoke)),
+      rate_limiters_(rate_limiters),
+      on_revoked_(std::move(on_revoked)),
       clock_(clock),
       counters_(redis, {settings.cache.key_prefix},
-                {{.name = kRevoked, .keep = settings.security.jwt_expiration},
-                 {.name = kLocked, .keep = settings.security.login_lock}},
-                {.before = [this] { count_requests(); },
-                 .heard = [this](const redis::Notice& notice) { notice_received(notice); }},
+                {{.name = kRevoked, .ttl = settings.security.jwt_expiration},
+                 {.name = kLocked, .ttl = settings.security.login_lock}},
+                {.before_sync = [this] { sync_request_counts(); },
+                 .on_notice = [this](const redis::Notice& notice) { on_notice(notice); }},
                 clock) {
-  lockout_.observe(
-      {.failed = [this](const std::string& who, milliseconds keep, bool from_first) { failed(who, keep, from_first); },
-       .forgotten = [this](const std::string& who) { counters_.forget(failures_of(who)); },
-       .locked =
-           [this](const std::string& who, milliseconds left) {
-             counters_.announce({.list = kLocked, .about = who, .until = clock_.wall() + left});
+  lockout_.set_listener(
+      {.on_failure = [this](const std::string& subject, milliseconds ttl, bool fixed_window) { on_login_failed(subject, ttl, fixed_window); },
+       .on_reset = [this](const std::string& subject) { counters_.reset(failure_counter_key(subject)); },
+       .on_lock =
+           [this](const std::string& subject, milliseconds remaining) {
+             counters_.broadcast({.list = kLocked, .subject = subject, .expires_at = clock_.wall_time() + remaining});
            }});
 }
 
-void SharedLimits::announce(const identity::RevokedTokens& revoked) {
+void DistributedLimits::broadcast_revocations(const identity::RevokedTokens& revoked) {
   for (const auto& [token, expires] : revoked)
-    counters_.announce({.list = kRevoked, .about = token, .until = expires});
+    counters_.broadcast({.list = kRevoked, .subject = token, .expires_at = expires});
 }
 
-void SharedLimits::failed(const std::string& who, milliseconds keep, bool from_first) {
-  counters_.count(failures_of(who), 1, keep, from_first,
-                  [this, who](std::uint64_t total) { lockout_.set_failures(who, total); });
+void DistributedLimits::on_login_failed(const std::string& subject, milliseconds ttl, bool fixed_window) {
+  counters_.increment(failure_counter_key(subject), 1, ttl, fixed_window,
+                  [this, subject](std::uint64_t total) { lockout_.set_failures(subject, total); });
 }
 
-void SharedLimits::count_requests() {
-  rates_.for_each([this](const std::string& name, service::RateLimiter& rate) { count_requests_of(name, rate); });
-  std::erase_if(seen_, [now = clock_.now()](const auto& each) { return now - each.second.at > kRequests; });
+void DistributedLimits::sync_request_counts() {
+  rate_limiters_.for_each([this](const std::string& name, service::RateLimiter& limiter) { sync_request_count(name, limiter); });
+  std::erase_if(last_samples_, [now = clock_.now()](const auto& entry) { return now - entry.second.sampled_at > kRequestCounterTtl; });
 }
 
-void SharedLimits::count_requests_of(const std::string& name, service::RateLimiter& rate) {
-  const std::uint64_t admitted = rate.take_admitted();
+void DistributedLimits::sync_request_count(const std::string& name, service::RateLimiter& limiter) {
+  const std::uint64_t admitted = limiter.take_admitted_count();
   if (admitted == 0) return;
-  counters_.count("requests:" + sha256_hex(name), admitted, kRequests, false,
+  counters_.increment("requests:" + sha256_hex(name), admitted, kRequestCounterTtl, false,
                   [this, name, admitted](std::uint64_t total) {
-                    const Mono now = clock_.now();
-                    const auto [at, is_new] = seen_.try_emplace(name, Seen{.total = total, .at = now});
-                    const Seen before = std::exchange(at->second, {.total = total, .at = now});
+                    const SteadyTime now = clock_.now();
+                    const auto [it, is_new] = last_samples_.try_emplace(name, CounterSample{.total = total, .sampled_at = now});
+                    const CounterSample before = std::exchange(it->second, {.total = total, .sampled_at = now});
                     if (is_new || total < before.total + admitted) return;
-                    rates_.admitted_elsewhere(name, total - before.total - admitted, before.at);
+                    rate_limiters_.add_remote_requests(name, total - before.total - admitted, before.sampled_at);
                   });
 }
 
-void SharedLimits::notice_received(const redis::Notice& notice) {
-  const auto left = notice.until - clock_.wall();
-  if (left <= 0ms) return;
-  if (notice.list == kRevoked) return revoke_({{notice.about, notice.until}});
-  lockout_.lock(notice.about, left);
+void DistributedLimits::on_notice(const redis::Notice& notice) {
+  const auto remaining = notice.expires_at - clock_.wall_time();
+  if (remaining <= 0ms) return;
+  if (notice.list == kRevoked) return on_revoked_({{notice.subject, notice.expires_at}});
+  lockout_.apply_remote_lock(notice.subject, remaining);
 }
 
 }  // namespace cc::node

@@ -15,31 +15,31 @@
 
 namespace cc::node {
 
-class SharedLimits {
+class DistributedLimits {
  public:
-  // `revoke` is called for tokens that any node has revoked, on any thread. Arguments passed by reference must
+  // `on_revoked` is called for tokens that any node has revoked, on any thread. Arguments passed by reference must
   // outlive this object.
-  SharedLimits(const redis::Servers& redis, const Settings& settings, identity::Lockout& lockout,
-               service::RateLimiters& rates, std::function<void(const identity::RevokedTokens&)> revoke,
+  DistributedLimits(const redis::ConnectOptions& redis, const Settings& settings, identity::Lockout& lockout,
+               service::RateLimiterRegistry& rate_limiters, std::function<void(const identity::RevokedTokens&)> on_revoked,
                const Clock& clock);
 
-  void announce(const identity::RevokedTokens& revoked);  // thread-safe; does not block
+  void broadcast_revocations(const identity::RevokedTokens& revoked);  // thread-safe; does not block
 
  private:
-  void failed(const std::string& who, std::chrono::milliseconds keep, bool from_first);
-  void count_requests();
-  void count_requests_of(const std::string& name, service::RateLimiter& rate);
-  void notice_received(const redis::Notice& notice);
+  void on_login_failed(const std::string& subject, std::chrono::milliseconds ttl, bool fixed_window);
+  void sync_request_counts();
+  void sync_request_count(const std::string& name, service::RateLimiter& limiter);
+  void on_notice(const redis::Notice& notice);
 
   identity::Lockout& lockout_;
-  service::RateLimiters& rates_;
-  std::function<void(const identity::RevokedTokens&)> revoke_;
+  service::RateLimiterRegistry& rate_limiters_;
+  std::function<void(const identity::RevokedTokens&)> on_revoked_;
   const Clock& clock_;
-  struct Seen {
+  struct CounterSample {
     std::uint64_t total = 0;  // sum over all nodes
-    Mono at{};
+    SteadyTime sampled_at{};
   };
-  std::map<std::string, Seen> seen_;  // requests by client; used only on the thread of counters_
+  std::map<std::string, CounterSample> last_samples_;  // requests by client; used only on the thread of counters_
   redis::SharedCounters counters_;    // last member: its thread uses all of the above
 };
 

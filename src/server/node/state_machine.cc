@@ -11,105 +11,105 @@
 namespace cc::node {
 namespace {
 
-consensus::StateMachine::Applied applied_in(const state::Position& position) {
-  return {.index = position.applied, .crc = position.applied_crc};
+consensus::StateMachine::AppliedPosition to_applied_position(const state::Position& position) {
+  return {.index = position.applied_index, .crc = position.applied_crc};
 }
 
-class SnapshotOfState final : public consensus::StateMachine::Snapshot {
+class StateSnapshot final : public consensus::StateMachine::Snapshot {
  public:
-  explicit SnapshotOfState(std::unique_ptr<state::State::Snapshot> snapshot) : snapshot_(std::move(snapshot)) {}
-  consensus::StateMachine::Applied applied() const override { return applied_in(snapshot_->position()); }
-  std::uint64_t bytes() const override { return snapshot_->bytes(); }
+  explicit StateSnapshot(std::unique_ptr<state::State::Snapshot> snapshot) : snapshot_(std::move(snapshot)) {}
+  consensus::StateMachine::AppliedPosition last_applied() const override { return to_applied_position(snapshot_->position()); }
+  std::uint64_t size_bytes() const override { return snapshot_->size_bytes(); }
   Result<> write(const Path& file) override { return snapshot_->write(file); }
-  Result<> secure() override { return snapshot_->secure(); }
+  Result<> sync_in_place() override { return snapshot_->make_durable(); }
 
  private:
   std::unique_ptr<state::State::Snapshot> snapshot_;
 };
 
 // For a large state. More threads would wait for each other's allocations and for the disk.
-constexpr unsigned kMaxThreadsToLoad = 4;
+constexpr unsigned kMaxLoadThreads = 4;
 // So many are loaded in less than a tenth of a second. A node with more serves while it loads them.
-constexpr std::size_t kConfigsToWaitFor = 10'000;
+constexpr std::size_t kMaxEagerLoadConfigs = 10'000;
 
-Result<view::PackedPtr> pack_in_clear(const sealing::Keyring* keyring, Release& release, std::string_view frame) {
-  if (!release.gray && !is_sealed(release.content.unguarded()) &&
-      !sealing::has_sealed_values(release.content.unguarded()))
+Result<view::PackedReleasePtr> decrypt_and_pack(const sealing::Keyring* keyring, Release& release, std::string_view frame) {
+  if (!release.gray_releases && !is_encrypted(release.content.unchecked_bytes()) &&
+      !sealing::has_encrypted_values(release.content.unchecked_bytes()))
     return view::PackedRelease::pack(std::move(release), frame);
-  TRY(const ReleasePtr in_clear, sealing::open_release(keyring, std::make_shared<const Release>(std::move(release))));
-  return view::PackedRelease::pack(in_clear);
+  TRY(const ReleasePtr decrypted, sealing::decrypt_release(keyring, std::make_shared<const Release>(std::move(release))));
+  return view::PackedRelease::pack(decrypted);
 }
 
 }  // namespace
 
-Result<> StateMachine::start_serving(Broadcast broadcast, LoadFailed failed) {
+Result<> StateMachine::start_serving(BroadcastFunction broadcast, LoadErrorCallback on_load_error) {
   broadcast_ = std::move(broadcast);
-  return broadcast_everything(std::move(failed));
+  return broadcast_full_state(std::move(on_load_error));
 }
 
-Result<> StateMachine::broadcast_everything(LoadFailed failed) {
-  behind_ = true;
+Result<> StateMachine::broadcast_full_state(LoadErrorCallback on_load_error) {
+  needs_full_reload_ = true;
   TRYV(state_.commit());  // the following code reads the file
-  auto message = std::make_shared<Message>();
+  auto update = std::make_shared<StateUpdate>();
   TRYV(read_keyring());
-  TRYV(add_all_releases(*message, std::move(failed)));
-  message->everything = true;
-  message->keyring = keyring_;
-  TRY(message->directory, read_directory(true));
-  schemas_ = std::make_shared<const state::Schemas>();
-  TRY(message->schemas, read_schemas());
-  TRY(message->mappings, read_mappings());
-  TRY(const state::Forgotten forgotten, state_.forgotten());
-  message->forgotten_until = forgotten.revision;
-  const state::Position at = state_.position();
-  message->revision = at.revision;
-  message->version = at.version;
-  message->timeline = state_.timeline();
-  message->cluster_id = cluster_id_to_serve();
-  named_ = !message->cluster_id.empty();
-  broadcast_(std::move(message), {});
-  behind_ = false;
+  TRYV(add_all_releases(*update, std::move(on_load_error)));
+  update->full_reload = true;
+  update->keyring = keyring_;
+  TRY(update->user_directory, read_user_directory(true));
+  schemas_ = std::make_shared<const state::SchemaSet>();
+  TRY(update->schemas, read_schemas());
+  TRY(update->mappings, read_mappings());
+  TRY(const state::PurgeWatermark purged, state_.purge_watermark());
+  update->purged_revision = purged.revision;
+  const state::Position position = state_.position();
+  update->revision = position.revision;
+  update->command_version = position.command_version;
+  update->timeline = state_.timeline();
+  update->cluster_id = cluster_id_to_serve();
+  cluster_id_sent_ = !update->cluster_id.empty();
+  broadcast_(std::move(update), {});
+  needs_full_reload_ = false;
   return {};
 }
 
-Result<> StateMachine::add_all_releases(Message& message, LoadFailed failed) const {
-  const unsigned threads = std::min(parallel_threads(), kMaxThreadsToLoad);
-  TRY(const std::shared_ptr<state::ReleaseReader> reader, state_.read_releases(threads + 1));  // one for requests
-  if (reader->configs() <= kConfigsToWaitFor) failed = nullptr;
-  const auto load = [reader, keyring = keyring_, failed](std::size_t part) -> Result<view::ReleaseParts::Releases> {
-    view::ReleaseParts::Releases releases;
-    const Result<> read = reader->read(part, [&](Release& release, std::string_view frame) -> Result<> {
-      TRY(releases.emplace_back(), pack_in_clear(keyring.get(), release, frame));
+Result<> StateMachine::add_all_releases(StateUpdate& update, LoadErrorCallback on_load_error) const {
+  const unsigned threads = std::min(default_thread_count(), kMaxLoadThreads);
+  TRY(const std::shared_ptr<state::ReleaseReader> reader, state_.open_release_reader(threads + 1));  // one for requests
+  if (reader->config_count() <= kMaxEagerLoadConfigs) on_load_error = nullptr;
+  const auto load = [reader, keyring = keyring_, on_load_error](std::size_t part) -> Result<view::ShardLoader::Releases> {
+    view::ShardLoader::Releases releases;
+    const Result<> read = reader->read_shard(part, [&](Release& release, std::string_view frame) -> Result<> {
+      TRY(releases.emplace_back(), decrypt_and_pack(keyring.get(), release, frame));
       return {};
     });
     if (read) return releases;
-    if (failed) failed(read.error());
+    if (on_load_error) on_load_error(read.error());
     return fail(read.error());
   };
-  auto parts = std::make_shared<view::ReleaseParts>(reader->first_keys(), reader->configs(), load);
-  parts->load_in_background(threads);
-  if (failed) {
-    message.parts = std::move(parts);
+  auto release_parts = std::make_shared<view::ShardLoader>(reader->shard_starts(), reader->config_count(), load);
+  release_parts->load_in_background(threads);
+  if (on_load_error) {
+    update.release_parts = std::move(release_parts);
   } else {
-    TRY(message.releases, parts->get_all());
+    TRY(update.releases, release_parts->get_all());
   }
   return {};
 }
 
-Result<identity::UserDirectoryPtr> StateMachine::read_directory(bool everything) {
-  TRY(auto update, state_.take_identity_update(everything || !directory_ || keyring_of_directory_ != keyring_));
-  if (keyring_) service::open_credentials(*keyring_, update.rows);
-  directory_ = service::update_user_directory(std::move(update), policy_, directory_);
-  keyring_of_directory_ = keyring_;
-  return directory_;
+Result<identity::UserDirectoryPtr> StateMachine::read_user_directory(bool full_reload) {
+  TRY(auto identity_update, state_.take_identity_update(full_reload || !user_directory_ || user_directory_keyring_ != keyring_));
+  if (keyring_) service::decrypt_credentials(*keyring_, identity_update.rows);
+  user_directory_ = service::update_user_directory(std::move(identity_update), policy_, user_directory_);
+  user_directory_keyring_ = keyring_;
+  return user_directory_;
 }
 
 Result<> StateMachine::read_keyring() {
-  TRY(const std::string wrapped, state_.keyring());
+  TRY(const std::string wrapped, state_.read_keyring());
   if (wrapped.empty()) return {};
   auto keyring = sealing::Keyring::unwrap(wrapped, encryption_keys_);
   if (!keyring && keyring.error().code == Code::invalid_argument && !encryption_keys_.empty())
-    keyring = sealing::Keyring::unwrap_part(wrapped, encryption_keys_.front());
+    keyring = sealing::Keyring::unwrap_for_observer(wrapped, encryption_keys_.front());
   if (!keyring) return fail(std::move(keyring).error());
   const std::lock_guard lock(keyring_mutex_);
   keyring_ = std::make_shared<const sealing::Keyring>(*std::move(keyring));
@@ -118,12 +118,12 @@ Result<> StateMachine::read_keyring() {
 
 // Returns whether the views must be loaded again: they and the events have values of a retired key, or an observer
 // serves other environments.
-Result<bool> StateMachine::follow_keyring(const state::Changes& changes) {
-  if (!changes.keyring) return false;
+Result<bool> StateMachine::update_keyring(const state::ChangeSet& changes) {
+  if (!changes.keyring_changed) return false;
   const sealing::KeyringPtr before = keyring_;
   TRYV(read_keyring());
   if (!before) return !changes.events.empty();
-  return !keyring_->includes(*before) || (!before->is_complete() && !before->includes(*keyring_));
+  return !keyring_->contains_all_keys(*before) || (!before->has_root_keys() && !before->contains_all_keys(*keyring_));
 }
 
 sealing::KeyringPtr StateMachine::keyring() const {
@@ -135,94 +135,94 @@ std::string StateMachine::cluster_id_to_serve() const {
   return keyring_ && keyring_->size() == 0 ? "" : state_.position().cluster_id;
 }
 
-Result<std::shared_ptr<const state::Schemas>> StateMachine::read_schemas() {
-  TRY(state::Schemas schemas, state_.schemas(*schemas_));
-  schemas_ = std::make_shared<const state::Schemas>(std::move(schemas));
+Result<std::shared_ptr<const state::SchemaSet>> StateMachine::read_schemas() {
+  TRY(state::SchemaSet schemas, state_.read_schemas(*schemas_));
+  schemas_ = std::make_shared<const state::SchemaSet>(std::move(schemas));
   return schemas_;
 }
 
 Result<std::shared_ptr<const NameMappings>> StateMachine::read_mappings() {
-  TRY(NameMappings mappings, state_.mappings());
+  TRY(NameMappings mappings, state_.read_mappings());
   return std::make_shared<const NameMappings>(std::move(mappings));
 }
 
-StateMachine::Applied StateMachine::applied() const {
-  return applied_in(state_.position());
+StateMachine::AppliedPosition StateMachine::last_applied() const {
+  return to_applied_position(state_.position());
 }
 
 Result<std::string> StateMachine::apply(consensus::Index index, std::string_view command) {
   return state_.apply(index, command);
 }
 
-Result<> StateMachine::deliver(std::move_only_function<void()> then) {
-  state::Changes changes = state_.take_changes();
+Result<> StateMachine::deliver(std::move_only_function<void()> on_done) {
+  state::ChangeSet changes = state_.take_changes();
   // Events that were delivered before a rollback are produced again when the entries are applied again.
-  std::erase_if(changes.events, [&](const Event& event) { return event.revision <= delivered_; });
-  MessagePtr message;
+  std::erase_if(changes.events, [&](const ConfigEvent& event) { return event.revision <= delivered_revision_; });
+  StateUpdatePtr update;
   if (broadcast_) {
-    TRY(const bool loads_all, follow_keyring(changes));
-    if (behind_ || loads_all) TRYV(broadcast_everything());
-    TRY(message, message_of(changes, !loads_all));
+    TRY(const bool needs_reload, update_keyring(changes));
+    if (needs_full_reload_ || needs_reload) TRYV(broadcast_full_state());
+    TRY(update, build_update(changes, !needs_reload));
   }
   // Nothing can fail from here on. The counters are updated before the message is sent: a client may read the metrics
   // as soon as it has its response.
-  if (message && !message->cluster_id.empty()) named_ = true;
-  delivered_ = std::max(delivered_, changes.revision);
-  count(changes);
-  if (message) {
-    broadcast_(std::move(message), std::move(then));
+  if (update && !update->cluster_id.empty()) cluster_id_sent_ = true;
+  delivered_revision_ = std::max(delivered_revision_, changes.revision);
+  update_counters(changes);
+  if (update) {
+    broadcast_(std::move(update), std::move(on_done));
   } else {
-    then();
+    on_done();
   }
   return {};
 }
 
-Result<MessagePtr> StateMachine::message_of(state::Changes& changes, bool with_releases) {
-  auto message = std::make_shared<Message>();
-  if (changes.identity) {
-    TRY(message->directory, read_directory(false));
+Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, bool with_releases) {
+  auto update = std::make_shared<StateUpdate>();
+  if (changes.identity_changed) {
+    TRY(update->user_directory, read_user_directory(false));
   } else {
-    message->revoked_tokens = service::make_revoked(changes.revoked_tokens);
+    update->revoked_tokens = service::to_revoked_tokens(changes.revoked_tokens);
   }
-  if (changes.keyring) message->keyring = keyring_;
-  if (changes.schemas) {
-    TRY(message->schemas, read_schemas());
+  if (changes.keyring_changed) update->keyring = keyring_;
+  if (changes.schemas_changed) {
+    TRY(update->schemas, read_schemas());
   }
-  if (changes.mappings) {
-    TRY(message->mappings, read_mappings());
+  if (changes.mappings_changed) {
+    TRY(update->mappings, read_mappings());
   }
-  if (!changes.forgotten.empty()) {
-    TRY(const state::Forgotten forgotten, state_.forgotten());
-    message->forgotten_until = forgotten.revision;
-    message->forgotten = std::move(changes.forgotten);
+  if (!changes.purged_configs.empty()) {
+    TRY(const state::PurgeWatermark purged, state_.purge_watermark());
+    update->purged_revision = purged.revision;
+    update->purged_configs = std::move(changes.purged_configs);
   }
-  message->touched = std::make_shared<const TouchedSet>(std::move(changes.touched));
-  message->logins = changes.logins;
-  for (const Event& event : changes.events) {
+  update->touched = std::make_shared<const ChangedResourceSet>(std::move(changes.touched));
+  update->logins = changes.logins;
+  for (const ConfigEvent& event : changes.events) {
     if (!with_releases) break;
-    TRY(const ReleasePtr in_clear, sealing::open_release(keyring_.get(), event.release));
-    message->releases.push_back(view::PackedRelease::pack(in_clear));
+    TRY(const ReleasePtr decrypted, sealing::decrypt_release(keyring_.get(), event.release));
+    update->releases.push_back(view::PackedRelease::pack(decrypted));
   }
-  message->unlocked_users = changes.unlocked_users;
-  message->deleted_environments = changes.deleted_environments;
-  message->probes = changes.probes;
-  message->revision = changes.revision;
-  message->version = changes.version;
-  message->timeline = state_.timeline();
-  if (!named_) {
+  update->unlocked_users = changes.unlocked_users;
+  update->deleted_environments = changes.deleted_environments;
+  update->probes = changes.probe_ids;
+  update->revision = changes.revision;
+  update->command_version = changes.command_version;
+  update->timeline = state_.timeline();
+  if (!cluster_id_sent_) {
     TRYV(state_.commit());  // the position in the file must include everything that is committed
-    message->cluster_id = cluster_id_to_serve();
+    update->cluster_id = cluster_id_to_serve();
   }
-  return message;
+  return update;
 }
 
-void StateMachine::count(const state::Changes& changes) {
+void StateMachine::update_counters(const state::ChangeSet& changes) {
   if (changes.events.empty() && changes.deleted_environments.empty()) return;
   const std::lock_guard lock(counters_.mutex);
-  for (const Event& event : changes.events) {
+  for (const ConfigEvent& event : changes.events) {
     if (event.release->revision != event.revision) continue;  // only its gray releases have changed
     auto& counts = event.release->deleted ? counters_.deletes : counters_.publishes;
-    ++counts[event.release->key.environment];
+    ++counts[event.release->address.environment];
   }
   for (const std::string& name : changes.deleted_environments) {
     counters_.publishes.erase(name);
@@ -232,7 +232,7 @@ void StateMachine::count(const state::Changes& changes) {
 
 Result<> StateMachine::commit() {
   TRYV(state_.commit());
-  committed_.notify();
+  commit_notifier_.notify();
   return {};
 }
 
@@ -242,14 +242,14 @@ void StateMachine::roll_back() {
 
 Result<std::unique_ptr<StateMachine::Snapshot>> StateMachine::begin_snapshot() {
   TRY(auto snapshot, state_.begin_snapshot());
-  return std::make_unique<SnapshotOfState>(std::move(snapshot));
+  return std::make_unique<StateSnapshot>(std::move(snapshot));
 }
 
 Result<> StateMachine::restore(const Path& file) {
   TRYV(state_.restore(file));
-  committed_.notify();
-  delivered_ = state_.position().revision;
-  if (broadcast_) return broadcast_everything();
+  commit_notifier_.notify();
+  delivered_revision_ = state_.position().revision;
+  if (broadcast_) return broadcast_full_state();
   return {};
 }
 

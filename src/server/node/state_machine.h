@@ -27,98 +27,98 @@
 namespace cc::node {
 
 // A message to every I/O thread, in order. Contents are in plain text. Immutable, and shared between the threads.
-struct Message {
-  std::vector<view::PackedPtr> releases;      // the changed releases and tombstones, or all releases
-  bool everything = false;                    // replaces the whole view by `releases`
-  std::shared_ptr<view::ReleaseParts> parts;  // with `everything`, in place of `releases`: only in the first message
-  std::vector<state::ForgottenConfig> forgotten;  // their tombstones go, after `releases`
-  std::optional<Revision> forgotten_until;        // Forgotten::revision, if it has changed
-  std::shared_ptr<const TouchedSet> touched;      // by the commits since the last message; null with `everything`
-  identity::UserDirectoryPtr directory;           // set if it has changed
+struct StateUpdate {
+  std::vector<view::PackedReleasePtr> releases;      // the changed releases and tombstones, or all releases
+  bool full_reload = false;                    // replaces the whole view by `releases`
+  std::shared_ptr<view::ShardLoader> release_parts;  // with `full_reload`, in place of `releases`: only in the first message
+  std::vector<state::PurgedConfig> purged_configs;  // their tombstones go, after `releases`
+  std::optional<Revision> purged_revision;        // PurgeWatermark::revision, if it has changed
+  std::shared_ptr<const ChangedResourceSet> touched;      // by the commits since the last message; null with `full_reload`
+  identity::UserDirectoryPtr user_directory;           // set if it has changed
   sealing::KeyringPtr keyring;                    // set if it has changed
-  std::shared_ptr<const state::Schemas> schemas;  // set if they have changed
+  std::shared_ptr<const state::SchemaSet> schemas;  // set if they have changed
   std::shared_ptr<const NameMappings> mappings;   // set if they have changed
   identity::RevokedTokens revoked_tokens;         // tokens revoked since the newest directory
-  std::vector<state::LoginAddress> logins;        // see state::Changes, here and below
+  std::vector<state::LoginRecord> logins;        // see state::ChangeSet, here and below
   std::vector<std::string> unlocked_users, deleted_environments;
   std::vector<std::string> probes;
   Revision revision = 0;
-  std::uint32_t version = 0;            // version of the commands that the group may use
+  std::uint32_t command_version = 0;            // version of the commands that the group may use
   std::string cluster_id;               // set when the state belongs to this cluster and may be served
   std::optional<std::string> timeline;  // State::timeline()
 };
-using MessagePtr = std::shared_ptr<const Message>;
+using StateUpdatePtr = std::shared_ptr<const StateUpdate>;
 
-// Sends a message to all I/O threads. `then` (may be empty) runs once, after the last of them has handled it.
-using Broadcast = std::function<void(MessagePtr, std::move_only_function<void()> then)>;
+// Sends a message to all I/O threads. `on_done` (may be empty) runs once, after the last of them has handled it.
+using BroadcastFunction = std::function<void(StateUpdatePtr, std::move_only_function<void()> on_done)>;
 
 class StateMachine final : public consensus::StateMachine {
  public:
-  // `committed` is notified when the state file has new changes. The node gets no cluster id, and so does not
+  // `commit_notifier` is notified when the state file has new changes. The node gets no cluster id, and so does not
   // serve, until one of the `encryption_keys` decrypts the keyring, or the first decrypts the part for an observer.
-  StateMachine(state::State& state, Counters& counters, EventNotifier& committed, identity::Policy policy,
+  StateMachine(state::State& state, Counters& counters, EventNotifier& commit_notifier, identity::AuthPolicy policy,
                std::vector<std::string> encryption_keys = {})
       : state_(state),
         counters_(counters),
-        committed_(committed),
+        commit_notifier_(commit_notifier),
         policy_(std::move(policy)),
         encryption_keys_(std::move(encryption_keys)) {}
 
   // Broadcasts everything that exists now, and from then on every change (nothing while there is no cluster). Call it
   // once, on the log thread, after the log has been opened. A large state is still being loaded afterwards: if that
-  // fails, `failed` is called, on any thread.
-  using LoadFailed = std::function<void(const Error&)>;
-  Result<> start_serving(Broadcast broadcast, LoadFailed failed = {});
+  // fails, `on_load_error` is called, on any thread.
+  using LoadErrorCallback = std::function<void(const Error&)>;
+  Result<> start_serving(BroadcastFunction broadcast, LoadErrorCallback on_load_error = {});
 
   // As of the last delivered command; null if there is none. Any thread.
   sealing::KeyringPtr keyring() const;
 
-  Applied applied() const override;
-  std::string group() const override { return state_.position().cluster_id; }
-  Versions versions() const override { return {.known = state_.known_version(), .used = state_.position().version}; }
+  AppliedPosition last_applied() const override;
+  std::string cluster_id() const override { return state_.position().cluster_id; }
+  CommandVersions command_versions() const override { return {.supported = state_.supported_version(), .active = state_.position().command_version}; }
   Result<std::string> apply(consensus::Index index, std::string_view command) override;
   std::uint64_t running_hash() const override { return state_.running_hash(); }
-  bool essential(std::string_view command) const override { return state::is_essential(command); }
-  std::optional<std::string> with_leader_time(std::string_view command, Wall now) const override {
-    return state::with_leader_time(command, now);
+  bool is_essential(std::string_view command) const override { return state::is_allowed_on_full_disk(command); }
+  std::optional<std::string> with_leader_time(std::string_view command, Timestamp now) const override {
+    return state::correct_command_time(command, now);
   }
-  std::string stamp(const NodeId& node) const override { return state::stamp_of_node(node.text()); }
-  Result<std::string> from_observer(std::string_view command, const NodeId& observer, Wall now) const override {
-    return state::from_observer(command, observer.text(), now);
+  std::string origin_suffix(const NodeId& node) const override { return state::encode_proposer(node.text()); }
+  Result<std::string> sanitize_observer_command(std::string_view command, const NodeId& observer, Timestamp now) const override {
+    return state::sanitize_observer_command(command, observer.text(), now);
   }
-  Result<> deliver(std::move_only_function<void()> then) override;
+  Result<> deliver(std::move_only_function<void()> on_done) override;
   Result<> commit() override;
   void roll_back() override;
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override;
   Result<> restore(const Path& file) override;
 
  private:
-  // With `failed`, it does not wait for the releases of a large state.
-  Result<> broadcast_everything(LoadFailed failed = {});
-  Result<> add_all_releases(Message& message, LoadFailed failed) const;
-  Result<MessagePtr> message_of(state::Changes& changes, bool with_releases);
-  Result<identity::UserDirectoryPtr> read_directory(bool everything);
+  // With `on_load_error`, it does not wait for the releases of a large state.
+  Result<> broadcast_full_state(LoadErrorCallback on_load_error = {});
+  Result<> add_all_releases(StateUpdate& update, LoadErrorCallback on_load_error) const;
+  Result<StateUpdatePtr> build_update(state::ChangeSet& changes, bool with_releases);
+  Result<identity::UserDirectoryPtr> read_user_directory(bool full_reload);
   Result<> read_keyring();
-  Result<bool> follow_keyring(const state::Changes& changes);
+  Result<bool> update_keyring(const state::ChangeSet& changes);
   std::string cluster_id_to_serve() const;
-  Result<std::shared_ptr<const state::Schemas>> read_schemas();
+  Result<std::shared_ptr<const state::SchemaSet>> read_schemas();
   Result<std::shared_ptr<const NameMappings>> read_mappings();
-  void count(const state::Changes& changes);
+  void update_counters(const state::ChangeSet& changes);
 
   state::State& state_;
   Counters& counters_;
-  EventNotifier& committed_;
-  identity::Policy policy_;
+  EventNotifier& commit_notifier_;
+  identity::AuthPolicy policy_;
   std::vector<std::string> encryption_keys_;
   mutable std::mutex keyring_mutex_;
   sealing::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_
-  Broadcast broadcast_;          // empty until start_serving()
-  std::shared_ptr<const state::Schemas> schemas_;
-  identity::UserDirectoryPtr directory_;
-  sealing::KeyringPtr keyring_of_directory_;  // that has opened its credentials
-  Revision delivered_ = 0;                    // the newest delivered revision
-  bool behind_ = false;                       // the I/O threads lack changes: the next message contains everything
-  bool named_ = false;                        // the I/O threads have received the cluster id
+  BroadcastFunction broadcast_;          // empty until start_serving()
+  std::shared_ptr<const state::SchemaSet> schemas_;
+  identity::UserDirectoryPtr user_directory_;
+  sealing::KeyringPtr user_directory_keyring_;  // that has opened its credentials
+  Revision delivered_revision_ = 0;                    // the newest delivered revision
+  bool needs_full_reload_ = false;                       // the I/O threads lack changes: the next message contains everything
+  bool cluster_id_sent_ = false;                        // the I/O threads have received the cluster id
 };
 
 }  // namespace cc::node

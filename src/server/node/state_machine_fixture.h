@@ -14,18 +14,18 @@ namespace cc::node {
 class StateMachineFixture : public testing::Test {
  protected:
   // Applies the command as the next entry of the log.
-  void apply(const log::Command& command) { EXPECT_TRUE(machine_.apply(++index_, command.SerializeAsString())); }
+  void apply(const log::Command& command) { EXPECT_TRUE(state_machine_.apply(++index_, command.SerializeAsString())); }
   void deliver() {
-    EXPECT_TRUE(machine_.deliver([] {}));
+    EXPECT_TRUE(state_machine_.deliver([] {}));
   }
 
-  TempDirectory folder_;
-  state::Commands commands_;
-  std::unique_ptr<state::State> state_ = state::State::open(folder_.path() / "state.db").value();
+  TempDirectory directory_;
+  state::CommandFactory commands_;
+  std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
   Counters counters_;
-  EventNotifier committed_;
-  StateMachine machine_{
-      *state_, counters_, committed_, {.token_keys = {public_key_of_secret("a secret that is long enough for tests")}}};
+  EventNotifier commit_notifier_;
+  StateMachine state_machine_{
+      *state_, counters_, commit_notifier_, {.token_public_keys = {derive_public_key("a secret that is long enough for tests")}}};
 
  private:
   consensus::Index index_ = 0;

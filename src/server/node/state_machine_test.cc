@@ -9,10 +9,10 @@ namespace {
 
 class StateMachineTest : public StateMachineFixture {
  protected:
-  void start_serving(StateMachine& machine) {
-    EXPECT_TRUE(machine.start_serving([this](const MessagePtr& message, std::move_only_function<void()> then) {
+  void start_serving(StateMachine& state_machine) {
+    EXPECT_TRUE(state_machine.start_serving([this](const StateUpdatePtr& message, std::move_only_function<void()> on_done) {
       delivered_.push_back(message->cluster_id);
-      if (then) then();
+      if (on_done) on_done();
     }));
   }
   void deliver(const log::Command& command) {
@@ -23,10 +23,10 @@ class StateMachineTest : public StateMachineFixture {
   // The first message to the I/O threads.
   std::vector<std::string> contents_delivered() {
     std::vector<std::string> contents;
-    EXPECT_TRUE(machine_.start_serving([&](const MessagePtr& message, std::move_only_function<void()>) {
-      EXPECT_TRUE(message->everything);
-      for (const view::PackedPtr& release : message->releases)
-        contents.push_back(release->unpack()->content.unguarded());
+    EXPECT_TRUE(state_machine_.start_serving([&](const StateUpdatePtr& message, std::move_only_function<void()>) {
+      EXPECT_TRUE(message->full_reload);
+      for (const view::PackedReleasePtr& release : message->releases)
+        contents.push_back(release->unpack()->content.unchecked_bytes());
     }));
     return contents;
   }
@@ -35,7 +35,7 @@ class StateMachineTest : public StateMachineFixture {
 };
 
 TEST_F(StateMachineTest, TellsIoThreadsOfANewCluster) {
-  start_serving(machine_);
+  start_serving(state_machine_);
   EXPECT_THAT(delivered_, testing::ElementsAre(""));
   deliver(commands_.initialize());
   EXPECT_THAT(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
@@ -45,30 +45,30 @@ TEST_F(StateMachineTest, TellsIoThreadsOfANewCluster) {
 
 TEST_F(StateMachineTest, TellsIoThreadsOfAnExistingCluster) {
   deliver(commands_.initialize());
-  ASSERT_TRUE(machine_.commit());
-  start_serving(machine_);
+  ASSERT_TRUE(state_machine_.commit());
+  start_serving(state_machine_);
   EXPECT_THAT(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
 }
 
 TEST_F(StateMachineTest, RejectsASecondCluster) {
-  start_serving(machine_);
+  start_serving(state_machine_);
   deliver(commands_.initialize());
   log::Command second = commands_.initialize();
   second.mutable_initialize_cluster()->set_cluster_id("another");
   deliver(second);
   EXPECT_THAT(delivered_.back(), "");
-  ASSERT_TRUE(machine_.commit());
-  EXPECT_EQ(machine_.group(), commands_.initialize().initialize_cluster().cluster_id());
+  ASSERT_TRUE(state_machine_.commit());
+  EXPECT_EQ(state_machine_.cluster_id(), commands_.initialize().initialize_cluster().cluster_id());
 }
 
 TEST_F(StateMachineTest, TellsIoThreadsOfTheClusterInASnapshot) {
   deliver(commands_.initialize());
-  ASSERT_TRUE(machine_.commit());
-  const Path file = folder_.path() / "snapshot";
-  ASSERT_TRUE(machine_.begin_snapshot().value()->write(file));
+  ASSERT_TRUE(state_machine_.commit());
+  const Path file = directory_.path() / "snapshot";
+  ASSERT_TRUE(state_machine_.begin_snapshot().value()->write(file));
 
-  const auto fresh = state::State::open(folder_.path() / "other.db").value();
-  StateMachine other(*fresh, counters_, committed_, identity::Policy{});
+  const auto fresh = state::State::open(directory_.path() / "other.db").value();
+  StateMachine other(*fresh, counters_, commit_notifier_, identity::AuthPolicy{});
   start_serving(other);
   EXPECT_THAT(delivered_.back(), "");
   ASSERT_TRUE(other.restore(file));
@@ -86,7 +86,7 @@ TEST_F(StateMachineTest, BeginsWithAllReleasesInOrderOfKey) {
 TEST_F(StateMachineTest, CountsAChangeBeforeReportingIt) {
   deliver(commands_.initialize());
   std::uint64_t counted = 0;
-  EXPECT_TRUE(machine_.start_serving([&](const MessagePtr& message, std::move_only_function<void()>) {
+  EXPECT_TRUE(state_machine_.start_serving([&](const StateUpdatePtr& message, std::move_only_function<void()>) {
     if (message->releases.empty()) return;
     const std::lock_guard lock(counters_.mutex);
     counted = counters_.publishes["dev"];

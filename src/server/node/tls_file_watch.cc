@@ -6,28 +6,28 @@
 
 namespace cc::node {
 
-TlsFileWatch::TlsFileWatch(std::vector<Path> files) : files_(std::move(files)) {
+TlsFileWatcher::TlsFileWatcher(std::vector<Path> files) : files_(std::move(files)) {
   std::erase(files_, Path());
-  seen_ = reported_ = fingerprint();
+  last_fingerprint_ = reported_fingerprint_ = fingerprint();
 }
 
-TlsFileWatch::Due TlsFileWatch::check() {
-  const std::string before = std::exchange(seen_, fingerprint());
-  if (seen_ != before) return Due::nothing;
-  if (std::exchange(reported_, seen_) != seen_) return Due::reload;
-  if (until_retry_ <= 0) return Due::nothing;
-  return --until_retry_ == 0 ? Due::retry : Due::nothing;
+TlsFileWatcher::Action TlsFileWatcher::poll() {
+  const std::string before = std::exchange(last_fingerprint_, fingerprint());
+  if (last_fingerprint_ != before) return Action::none;
+  if (std::exchange(reported_fingerprint_, last_fingerprint_) != last_fingerprint_) return Action::reload;
+  if (polls_until_retry_ <= 0) return Action::none;
+  return --polls_until_retry_ == 0 ? Action::retry : Action::none;
 }
 
-void TlsFileWatch::loaded(bool accepted) {
-  until_retry_ = accepted ? 0 : kChecksUntilRetry;
+void TlsFileWatcher::record_load_result(bool succeeded) {
+  polls_until_retry_ = succeeded ? 0 : kPollsUntilRetry;
 }
 
-std::string TlsFileWatch::fingerprint() const {
-  std::string all;
+std::string TlsFileWatcher::fingerprint() const {
+  std::string hashes;
   for (const Path& file : files_)
-    all += sha256(read_file(file).value_or(""));
-  return all;
+    hashes += sha256(read_file(file).value_or(""));
+  return hashes;
 }
 
 }  // namespace cc::node

@@ -5,33 +5,33 @@
 namespace cc::node {
 namespace {
 
-using Due = TlsFileWatch::Due;
+using Due = TlsFileWatcher::Action;
 
-class TlsFileWatchTest : public testing::Test {
+class TlsFileWatcherTest : public testing::Test {
  protected:
-  TempDirectory folder_;
-  const Path certificate_ = folder_.path() / "tls.crt", key_ = folder_.path() / "tls.key";
-  TlsFileWatch watch_{{certificate_, key_, ""}};
+  TempDirectory directory_;
+  const Path certificate_ = directory_.path() / "tls.crt", key_ = directory_.path() / "tls.key";
+  TlsFileWatcher watch_{{certificate_, key_, ""}};
 };
 
-TEST_F(TlsFileWatchTest, ReportsAChangeOnceWhenTheFilesHaveStoppedChanging) {
-  EXPECT_EQ(watch_.check(), Due::nothing);
+TEST_F(TlsFileWatcherTest, ReportsAChangeOnceWhenTheFilesHaveStoppedChanging) {
+  EXPECT_EQ(watch_.poll(), Due::none);
   ASSERT_TRUE(write_file(certificate_, "new"));
-  EXPECT_EQ(watch_.check(), Due::nothing);
+  EXPECT_EQ(watch_.poll(), Due::none);
   ASSERT_TRUE(write_file(key_, "new"));
-  EXPECT_EQ(watch_.check(), Due::nothing);
-  EXPECT_EQ(watch_.check(), Due::reload);
-  watch_.loaded(true);
+  EXPECT_EQ(watch_.poll(), Due::none);
+  EXPECT_EQ(watch_.poll(), Due::reload);
+  watch_.record_load_result(true);
   ASSERT_TRUE(write_file(key_, "new"));
-  for (unsigned i = 0; i <= TlsFileWatch::kChecksUntilRetry; ++i)
-    EXPECT_EQ(watch_.check(), Due::nothing);
+  for (unsigned i = 0; i <= TlsFileWatcher::kPollsUntilRetry; ++i)
+    EXPECT_EQ(watch_.poll(), Due::none);
 }
 
-TEST_F(TlsFileWatchTest, TriesRefusedFilesAgain) {
-  watch_.loaded(false);
-  for (unsigned i = 1; i < TlsFileWatch::kChecksUntilRetry; ++i)
-    EXPECT_EQ(watch_.check(), Due::nothing);
-  EXPECT_EQ(watch_.check(), Due::retry);
+TEST_F(TlsFileWatcherTest, TriesRefusedFilesAgain) {
+  watch_.record_load_result(false);
+  for (unsigned i = 1; i < TlsFileWatcher::kPollsUntilRetry; ++i)
+    EXPECT_EQ(watch_.poll(), Due::none);
+  EXPECT_EQ(watch_.poll(), Due::retry);
 }
 
 }  // namespace

@@ -5,46 +5,46 @@
 namespace cc::node {
 namespace {
 
-Task<http::Response> answered(http::Response response) {
+Task<http::Response> respond_immediately(http::Response response) {
   co_return response;
 }
 
 }  // namespace
 
-Phrase waits_for(const consensus::Status& log, bool joins) {
-  if (log.majority_lost) return errors::WaitsForRecovery{.cause = *log.majority_lost};
-  if (!log.error.empty()) return errors::WaitsForWritableLog{.cause = log.error};
-  if (!log.leader_id.empty()) {
-    if (log.leader_id == log.node_id) return errors::WaitsForClusterCreation{};
-    return errors::WaitsForLeader{.node = log.leader_id.text()};
+LocalizedMessage not_ready_reason(const consensus::Status& status, bool is_joining) {
+  if (status.quorum_loss) return errors::WaitsForRecovery{.cause = *status.quorum_loss};
+  if (!status.error.empty()) return errors::WaitsForWritableLog{.cause = status.error};
+  if (!status.leader_id.empty()) {
+    if (status.leader_id == status.node_id) return errors::WaitsForClusterCreation{};
+    return errors::WaitsForLeader{.node = status.leader_id.text()};
   }
-  if (log.servers.empty()) {
-    if (joins) return errors::WaitsToBeAdded{.node = log.node_id.text()};
-    if (log.waits_for.empty()) return errors::WaitsForState{};
-    return errors::WaitsForPeers{.what = log.waits_for};
+  if (status.members.empty()) {
+    if (is_joining) return errors::WaitsToBeAdded{.node = status.node_id.text()};
+    if (status.wait_reason.empty()) return errors::WaitsForState{};
+    return errors::WaitsForPeers{.what = status.wait_reason};
   }
-  std::vector<Phrase> others;
-  for (const auto& server : log.servers) {
-    if (server.id != log.node_id)
+  std::vector<LocalizedMessage> others;
+  for (const auto& server : status.members) {
+    if (server.id != status.node_id)
       others.push_back(errors::WaitsForNode{.node = server.id.text(), .address = server.address});
   }
   return errors::WaitsForMajority{.others = others};
 }
 
-Error not_serving(const Phrase& waits_for) {
-  return errors::NodeNotReadyYet{.waits_for = waits_for};
+Error not_ready_error(const LocalizedMessage& reason) {
+  return errors::NodeNotReadyYet{.waits_for = reason};
 }
 
-void add_waiting_routes(http::Router& router, const std::function<Phrase()>& waits_for) {
+void add_not_ready_routes(http::Router& router, const std::function<LocalizedMessage()>& get_reason) {
   using http::Method;
-  router.add(Method::get, "/livez", [](http::Request&) { return answered(http::Response::text(200, "ok\n")); });
-  router.add(Method::get, "/readyz", [waits_for](http::Request&) {
-    return answered(http::Response::text(503, not_serving(waits_for()).message + "\n").header("Retry-After", "1"));
+  router.add(Method::get, "/livez", [](http::Request&) { return respond_immediately(http::Response::text(200, "ok\n")); });
+  router.add(Method::get, "/readyz", [get_reason](http::Request&) {
+    return respond_immediately(http::Response::text(503, not_ready_error(get_reason()).message + "\n").header("Retry-After", "1"));
   });
   for (const Method method : {Method::get, Method::put, Method::post, Method::delete_}) {
     for (const char* path : {"/", "/{path...}"}) {
-      router.add(method, path, [waits_for](http::Request& request) {
-        return answered(http::Response::error(not_serving(waits_for()), request.request_id));
+      router.add(method, path, [get_reason](http::Request& request) {
+        return respond_immediately(http::Response::error(not_ready_error(get_reason()), request.request_id));
       });
     }
   }

@@ -11,12 +11,12 @@
 
 namespace cc::node {
 
-// Why the node has no cluster yet, as text. `joins`: it waits to be added by an operator.
-Phrase waits_for(const consensus::Status& log, bool joins);
+// Why the node has no cluster yet, as text. `is_joining`: it waits to be added by an operator.
+LocalizedMessage not_ready_reason(const consensus::Status& status, bool is_joining);
 
-Error not_serving(const Phrase& waits_for);
+Error not_ready_error(const LocalizedMessage& reason);
 
 // /livez responds with 200, /readyz with 503 and the reason, everything else with unavailable.
-void add_waiting_routes(http::Router& router, const std::function<Phrase()>& waits_for);
+void add_not_ready_routes(http::Router& router, const std::function<LocalizedMessage()>& get_reason);
 
 }  // namespace cc::node

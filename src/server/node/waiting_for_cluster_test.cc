@@ -19,43 +19,43 @@ using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
-consensus::Status group_of_three() {
+consensus::Status three_node_status() {
   return {.node_id = 1,
-          .servers = {{.id = 1, .address = "a:1", .membership = Membership::voter},
+          .members = {{.id = 1, .address = "a:1", .membership = Membership::voter},
                       {.id = 2, .address = "b:1", .membership = Membership::voter},
                       {.id = 3, .address = "c:1", .membership = Membership::voter}}};
 }
 
 std::string waiting_text(const consensus::Status& log, bool joins) {
-  return sentence_of(waits_for(log, joins), ErrorLanguage::english);
+  return format_message(not_ready_reason(log, joins), ErrorLanguage::english);
 }
 
 TEST(WaitsFor, ReportsWhatTheLogWaitsFor) {
-  EXPECT_EQ(waiting_text({.node_id = 1, .waits_for = "node 2 at b:1"}, false), "waiting for node 2 at b:1");
+  EXPECT_EQ(waiting_text({.node_id = 1, .wait_reason = "node 2 at b:1"}, false), "waiting for node 2 at b:1");
 }
 
 TEST(WaitsFor, NodeThatGetsItsFirstSnapshotDoesNotKnowTheMembersYet) {
   for (const bool joins : {false, true})
     EXPECT_THAT(waiting_text({.node_id = 1, .leader_id = 2}, joins), HasReason("waits_for_leader", {{"node", 2}}));
-  EXPECT_EQ(waiting_text({.node_id = 1}, false), message_for(errors::WaitsForState{}));
+  EXPECT_EQ(waiting_text({.node_id = 1}, false), english_message(errors::WaitsForState{}));
 }
 
 TEST(WaitsFor, NamesTheOtherNodesWithoutALeader) {
-  EXPECT_THAT(waiting_text(group_of_three(), false),
+  EXPECT_THAT(waiting_text(three_node_status(), false),
               AllOf(HasReason("waits_for_majority"), HasSubstr("node 2 at b:1, node 3 at c:1"), Not(HasSubstr("a:1"))));
 }
 
 TEST(WaitsFor, NamesTheLeaderThatCreatesTheCluster) {
-  auto status = group_of_three();
+  auto status = three_node_status();
   status.leader_id = 2;
   EXPECT_THAT(waiting_text(status, false), HasSubstr("node 2"));
   status.leader_id = 1;
-  EXPECT_EQ(waiting_text(status, false), message_for(errors::WaitsForClusterCreation{}));
+  EXPECT_EQ(waiting_text(status, false), english_message(errors::WaitsForClusterCreation{}));
 }
 
 TEST(WaitsFor, ExplainsHowToAddAJoiningNode) {
   EXPECT_THAT(waiting_text({.node_id = 4}, true), AllOf(HasSubstr("4"), HasReason("waits_to_be_added")));
-  auto added = group_of_three();
+  auto added = three_node_status();
   added.leader_id = 2;
   EXPECT_THAT(waiting_text(added, true), HasSubstr("node 2"));
 }
@@ -64,7 +64,7 @@ TEST(WaitsFor, ReportsErrorsOfTheLog) {
   EXPECT_THAT(waiting_text({.node_id = 1, .error = "no room"}, false), HasSubstr("no room"));
 }
 
-http::Response ask(const http::Router& router, http::Method method, std::string target) {
+http::Response send_request(const http::Router& router, http::Method method, std::string target) {
   http::Request request;
   request.method = method;
   request.target = std::move(target);
@@ -72,26 +72,26 @@ http::Response ask(const http::Router& router, http::Method method, std::string 
   const auto match = router.match(request);
   if (match.handler == nullptr) return http::Response(match.status);
   boost::asio::io_context io;
-  auto answer = boost::asio::co_spawn(io, (*match.handler)(request), boost::asio::use_future);
+  auto response = boost::asio::co_spawn(io, (*match.handler)(request), boost::asio::use_future);
   io.run();
-  return answer.get();
+  return response.get();
 }
 
 TEST(WaitingRoutes, ReportALiveProcessThatIsNotReady) {
   http::Router router;
-  add_waiting_routes(router, [] { return waits_for({.node_id = 1, .waits_for = "node 2"}, false); });
-  EXPECT_EQ(ask(router, http::Method::get, "/livez").status, 200u);
-  const auto ready = ask(router, http::Method::get, "/readyz?for=writes");
+  add_not_ready_routes(router, [] { return not_ready_reason({.node_id = 1, .wait_reason = "node 2"}, false); });
+  EXPECT_EQ(send_request(router, http::Method::get, "/livez").status, 200u);
+  const auto ready = send_request(router, http::Method::get, "/readyz?for=writes");
   EXPECT_EQ(ready.status, 503u);
   EXPECT_THAT(std::string(ready.bytes()), HasSubstr("node 2"));
   for (const auto& [method, target] :
        {std::pair(http::Method::get, "/"), std::pair(http::Method::get, "/healthz"),
         std::pair(http::Method::post, "/v1/login"), std::pair(http::Method::put, "/v1/configs/a/b/c/d"),
         std::pair(http::Method::delete_, "/v1/keys/x")}) {
-    const auto answer = ask(router, method, target);
-    EXPECT_EQ(answer.status, 503u) << target;
-    EXPECT_EQ(answer.header("Retry-After"), "1") << target;
-    EXPECT_THAT(std::string(answer.bytes()), AllOf(HasSubstr("unavailable"), HasSubstr("node 2"))) << target;
+    const auto response = send_request(router, method, target);
+    EXPECT_EQ(response.status, 503u) << target;
+    EXPECT_EQ(response.header("Retry-After"), "1") << target;
+    EXPECT_THAT(std::string(response.bytes()), AllOf(HasSubstr("unavailable"), HasSubstr("node 2"))) << target;
   }
 }
 

@@ -4,17 +4,17 @@
 
 namespace cc::node {
 
-void WakeUpPolicy::note_request(Mono now, std::chrono::nanoseconds took) {
-  constexpr std::chrono::milliseconds kSlow{100};
-  constexpr std::chrono::seconds kPreemptsFor{10};
-  if (took >= kSlow) until_.store(now + kPreemptsFor, std::memory_order_relaxed);
+void PreemptionPolicy::record_request(SteadyTime now, std::chrono::nanoseconds elapsed) {
+  constexpr std::chrono::milliseconds kSlowRequestThreshold{100};
+  constexpr std::chrono::seconds kPreemptionDuration{10};
+  if (elapsed >= kSlowRequestThreshold) deadline_.store(now + kPreemptionDuration, std::memory_order_relaxed);
 }
 
-void WakeUpPolicy::apply(Mono now) {
-  const bool is_due = now < until_.load(std::memory_order_relaxed);
-  if (is_due == preempts_) return;
-  preempts_ = is_due;
-  set_preemption(preempts_);
+void PreemptionPolicy::apply(SteadyTime now) {
+  const bool should_preempt = now < deadline_.load(std::memory_order_relaxed);
+  if (should_preempt == preempting_) return;
+  preempting_ = should_preempt;
+  set_wakeup_preemption(preempting_);
 }
 
 }  // namespace cc::node

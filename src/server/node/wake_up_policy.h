@@ -12,20 +12,20 @@
 namespace cc::node {
 
 // One for each thread, and only that thread uses it.
-class WakeUpPolicy {
+class PreemptionPolicy {
  public:
-  using Shared = std::atomic<Mono>;  // until when the threads of a node preempt
+  using SharedDeadline = std::atomic<SteadyTime>;  // until when the threads of a node preempt
 
-  explicit WakeUpPolicy(Shared& until) : until_(until) {}
+  explicit PreemptionPolicy(SharedDeadline& deadline) : deadline_(deadline) {}
 
   // For each answered request that did not wait for a change.
-  void note_request(Mono now, std::chrono::nanoseconds took);
+  void record_request(SteadyTime now, std::chrono::nanoseconds elapsed);
   // Gives the calling thread the policy that is due.
-  void apply(Mono now);
+  void apply(SteadyTime now);
 
  private:
-  Shared& until_;
-  bool preempts_ = false;
+  SharedDeadline& deadline_;
+  bool preempting_ = false;
 };
 
 }  // namespace cc::node

@@ -13,16 +13,16 @@ TEST(WakeUpPolicy, PreemptsForAWhileAfterASlowRequestOfAnyThread) {
   std::jthread([] {
     const sched_param none{};
     ASSERT_EQ(::sched_setscheduler(0, SCHED_BATCH, &none), 0);
-    WakeUpPolicy::Shared until{};
-    WakeUpPolicy own(until), other(until);
-    const Mono now = Mono::clock::now();
-    const auto policy_at = [&](Mono time) {
+    PreemptionPolicy::SharedDeadline until{};
+    PreemptionPolicy own(until), other(until);
+    const SteadyTime now = SteadyTime::clock::now();
+    const auto policy_at = [&](SteadyTime time) {
       own.apply(time);
       return ::sched_getscheduler(0);
     };
-    other.note_request(now, milliseconds(10));
+    other.record_request(now, milliseconds(10));
     EXPECT_EQ(policy_at(now), SCHED_BATCH);
-    other.note_request(now, milliseconds(100));
+    other.record_request(now, milliseconds(100));
     EXPECT_EQ(policy_at(now + seconds(9)), SCHED_OTHER);
     EXPECT_EQ(policy_at(now + seconds(10)), SCHED_BATCH);
   }).join();

@@ -16,13 +16,13 @@
 namespace cc::notifications {
 namespace {
 
-constexpr std::size_t kLongestComment = 500, kLongestTitle = 120;
+constexpr std::size_t kMaxComment = 500, kMaxTitle = 120;
 
-struct Wording {
+struct ActionTemplate {
   AuditAction action;
   std::string_view english, chinese;  // {} is replaced by the target
 };
-constexpr auto kWordings = std::to_array<Wording>({
+constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
     {AuditAction::config_publish, "published {}", "发布了 {}"},
     {AuditAction::config_import, "imported {}", "导入了 {}"},
     {AuditAction::config_delete, "deleted {}", "删除了 {}"},
@@ -98,87 +98,87 @@ constexpr auto kWordings = std::to_array<Wording>({
     {AuditAction::subscription_retry, "retried messages of the subscription {}", "重发了订阅 {} 的消息"},
     {AuditAction::subscription_test, "tested the subscription {}", "测试了订阅 {}"},
 });
-constexpr Wording kGrayPaused{AuditAction::gray_change, "paused the gray release of {}", "暂停了 {} 的灰度发布"};
-constexpr Wording kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}", "恢复了 {} 的灰度发布"};
-constexpr Wording kRulesWeakened{AuditAction::environment_update, "weakened the rules of the environment {}",
+constexpr ActionTemplate kGrayPaused{AuditAction::gray_change, "paused the gray release of {}", "暂停了 {} 的灰度发布"};
+constexpr ActionTemplate kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}", "恢复了 {} 的灰度发布"};
+constexpr ActionTemplate kRulesWeakened{AuditAction::environment_update, "weakened the rules of the environment {}",
                                  "放宽了环境 {} 的规则"};
 
-constexpr Wording kRulesLeft{AuditAction::application_update,
+constexpr ActionTemplate kRulesLeft{AuditAction::application_update,
                              "moved the application {} out of its team, whose rules no longer apply",
                              "将应用 {} 移出了原团队，其规则不再适用"};
 
 // After a restore, the targets are applications.
-bool is_of_configs(const AuditRecord& record) {
+bool targets_configs(const AuditRecord& record) {
   return (record.action.starts_with("config.") && record.action != AuditAction::config_restore) ||
          record.action.starts_with("gray.") || record.action.starts_with("draft.");
 }
 
 // "a.yaml, b.yaml, …", each without its first `skipped` bytes.
-std::string targets_of(const Change& change, std::size_t skipped) {
-  std::string names = on_one_line(change.record.target.substr(skipped));
-  for (const std::string& each : change.other_targets)
-    names += ", " + on_one_line(each.substr(skipped));
-  return change.count > change.other_targets.size() + 1 ? names + ", …" : names;
+std::string format_targets(const ChangeEvent& change, std::size_t skipped) {
+  std::string names = to_single_line(change.record.target.substr(skipped));
+  for (const std::string& item : change.other_targets)
+    names += ", " + to_single_line(item.substr(skipped));
+  return change.record_count > change.other_targets.size() + 1 ? names + ", …" : names;
 }
 
 // "3 configs in prod/shop/default: a.yaml, b.yaml, c.yaml"
-std::string several_configs(const Change& change, Language language) {
-  const std::string common = change.record.target.substr(0, change.common_prefix);
+std::string format_config_list(const ChangeEvent& change, Language language) {
+  const std::string common = change.record.target.substr(0, change.common_prefix_length);
   const std::size_t slash = common.rfind('/');
   const bool chinese = language == Language::chinese;
   if (slash == std::string::npos) {
-    return chinese ? fmt::format("{} 个配置：{}", change.count, targets_of(change, 0))
-                   : fmt::format("{} configs: {}", change.count, targets_of(change, 0));
+    return chinese ? fmt::format("{} 个配置：{}", change.record_count, format_targets(change, 0))
+                   : fmt::format("{} configs: {}", change.record_count, format_targets(change, 0));
   }
-  const std::string where = on_one_line(common.substr(0, slash)), names = targets_of(change, slash + 1);
-  return chinese ? fmt::format("{} 中的 {} 个配置：{}", where, change.count, names)
-                 : fmt::format("{} configs in {}: {}", change.count, where, names);
+  const std::string scope = to_single_line(common.substr(0, slash)), names = format_targets(change, slash + 1);
+  return chinese ? fmt::format("{} 中的 {} 个配置：{}", scope, change.record_count, names)
+                 : fmt::format("{} configs in {}: {}", change.record_count, scope, names);
 }
 
-std::string version_text(const Change& change, Language language) {
+std::string format_release_suffix(const ChangeEvent& change, Language language) {
   const bool chinese = language == Language::chinese;
-  if (change.version == 0 || change.record.action == AuditAction::config_delete) return {};
+  if (change.release_number == 0 || change.record.action == AuditAction::config_delete) return {};
   if (change.rolled_back_from) {
-    return chinese ? fmt::format("，到版本 {}（新版本 {}）", *change.rolled_back_from, change.version)
-                   : fmt::format(" to release {}, as release {}", *change.rolled_back_from, change.version);
+    return chinese ? fmt::format("，到版本 {}（新版本 {}）", *change.rolled_back_from, change.release_number)
+                   : fmt::format(" to release {}, as release {}", *change.rolled_back_from, change.release_number);
   }
-  return chinese ? fmt::format("，版本 {}", change.version) : fmt::format(", release {}", change.version);
+  return chinese ? fmt::format("，版本 {}", change.release_number) : fmt::format(", release {}", change.release_number);
 }
 
 // Some actions have several wordings. Null if it has none.
-const Wording* wording_for(const AuditRecord& record) {
+const ActionTemplate* find_template(const AuditRecord& record) {
   if (weakens_rules(record) && record.action == kRulesWeakened.action) return &kRulesWeakened;
   if (weakens_rules(record) && record.action == kRulesLeft.action) return &kRulesLeft;
   // New content, as in an emergency, also pauses the steps.
-  if (record.action == AuditAction::gray_change && !emergency_of(record).is_one) {
-    const bool is_held = public_details(record.action, record.after).contains("held");
-    const bool was_held = public_details(record.action, record.before).contains("held");
+  if (record.action == AuditAction::gray_change && !parse_emergency_info(record).is_emergency) {
+    const bool is_held = filter_public_details(record.action, record.after).contains("held");
+    const bool was_held = filter_public_details(record.action, record.before).contains("held");
     if (is_held != was_held) return is_held ? &kGrayPaused : &kGrayResumed;
   }
   const auto* const found =
-      std::ranges::find_if(kWordings, [&](const Wording& each) { return record.action == each.action; });
-  return found == kWordings.end() ? nullptr : found;
+      std::ranges::find_if(kActionTemplates, [&](const ActionTemplate& item) { return record.action == item.action; });
+  return found == kActionTemplates.end() ? nullptr : found;
 }
 
 // "published prod/shop/default/a.yaml, version 7"
-std::string deed_of(const Change& change, Language language) {
+std::string describe_action(const ChangeEvent& change, Language language) {
   const AuditRecord& record = change.record;
-  const std::string what =
-      change.count > 1 && is_of_configs(record) ? several_configs(change, language) : targets_of(change, 0);
-  const Wording* const wording = wording_for(record);
-  const std::string done =
-      wording == nullptr
-          ? fmt::format("{} {}", on_one_line(record.action), what)
-          : fmt::format(fmt::runtime(language == Language::chinese ? wording->chinese : wording->english), what);
-  return change.count == 1 ? done + version_text(change, language) : done;
+  const std::string subject =
+      change.record_count > 1 && targets_configs(record) ? format_config_list(change, language) : format_targets(change, 0);
+  const ActionTemplate* const action_template = find_template(record);
+  const std::string text =
+      action_template == nullptr
+          ? fmt::format("{} {}", to_single_line(record.action), subject)
+          : fmt::format(fmt::runtime(language == Language::chinese ? action_template->chinese : action_template->english), subject);
+  return change.record_count == 1 ? text + format_release_suffix(change, language) : text;
 }
 
 // Which change of a commit gives the sentence: the one that has caused the others. 0 is the highest.
-int rank_of(const Change& change) {
+int headline_rank(const ChangeEvent& change) {
   const std::string& action = change.record.action;
   if (action == AuditAction::change_request_unschedule) return 3;
   if (action.starts_with("change_request.") || action == AuditAction::cluster_restore) return 0;
-  if (action.starts_with("config.") || makes_version(change.record)) return 1;
+  if (action.starts_with("config.") || creates_release(change.record)) return 1;
   if (action == AuditAction::application_create || action == AuditAction::cluster_create) return 4;
   return 2;
 }
@@ -192,18 +192,18 @@ std::string take_text(boost::json::object& details, std::string_view member) {
 }
 
 // The leader's reasons name instances. Anybody can choose such a name, and chats and mail programs make links of URLs.
-std::string without_links(std::string text) {
+std::string defang_links(std::string text) {
   for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at))
     text.replace(at, 1, "：");
   return text;
 }
 
 // The texts of people and guards, the most important one first.
-std::vector<std::string> take_remarks(const Change& change, boost::json::object& details) {
+std::vector<std::string> take_remarks(const ChangeEvent& change, boost::json::object& details) {
   std::vector<std::string> remarks;
   const auto add = [&](const std::string& text) {
-    std::string line = on_one_line(text, kLongestComment);
-    if (change.record.actor == "system") line = without_links(std::move(line));
+    std::string line = to_single_line(text, kMaxComment);
+    if (change.record.actor == "system") line = defang_links(std::move(line));
     if (!line.empty() && std::ranges::find(remarks, line) == remarks.end()) remarks.push_back(std::move(line));
   };
   add(change.comment);
@@ -214,37 +214,37 @@ std::vector<std::string> take_remarks(const Change& change, boost::json::object&
 }
 
 // `commit`: the changes of one commit.
-Entry entry_of(std::span<const Change> commit, Language language, std::string_view console_url) {
+MessageEntry build_entry(std::span<const ChangeEvent> commit, Language language, std::string_view console_url) {
   const bool chinese = language == Language::chinese;
-  const Change& main = *std::ranges::min_element(commit, {}, rank_of);
-  boost::json::object details = public_details(main.record.action, main.record.after);
-  Entry entry{.sentence = fmt::format("{} {}", on_one_line(main.record.actor), deed_of(main, language)),
-              .url = url_of(main.record, console_url)};
-  if (main.emergency.is_one) entry.sentence.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
-  if (const std::string title = take_text(details, "title"); !title.empty() && main.count == 1)
-    entry.sentence += (chinese ? "：" : ": ") + on_one_line(title);
+  const ChangeEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
+  boost::json::object details = filter_public_details(main.record.action, main.record.after);
+  MessageEntry entry{.headline = fmt::format("{} {}", to_single_line(main.record.actor), describe_action(main, language)),
+              .url = build_console_link(main.record, console_url)};
+  if (main.emergency.is_emergency) entry.headline.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
+  if (const std::string title = take_text(details, "title"); !title.empty() && main.record_count == 1)
+    entry.headline += (chinese ? "：" : ": ") + to_single_line(title);
   entry.details = take_remarks(main, details);
   if (!entry.details.empty()) {
     entry.comment = std::move(entry.details.front());
     entry.details.erase(entry.details.begin());
   }
-  std::ranges::move(detail_lines(main, language), std::back_inserter(entry.details));
-  for (const Change& other : commit) {
+  std::ranges::move(format_detail_lines(main, language), std::back_inserter(entry.details));
+  for (const ChangeEvent& other : commit) {
     if (&other == &main) continue;
-    entry.details.push_back(deed_of(other, language));
-    std::ranges::move(key_lines(other.keys, language), std::back_inserter(entry.details));
+    entry.details.push_back(describe_action(other, language));
+    std::ranges::move(format_key_lines(other.keys, language), std::back_inserter(entry.details));
   }
   return entry;
 }
 
 }  // namespace
 
-std::string url_of(const AuditRecord& record, std::string_view console_url) {
+std::string build_console_link(const AuditRecord& record, std::string_view console_url) {
   if (console_url.empty()) return {};
   while (console_url.ends_with('/'))
     console_url.remove_suffix(1);
-  const std::string_view group = group_of(record.action);
-  const KeyParts parts = parts_of(record.target);
+  const std::string_view group = find_event_group(record.action);
+  const AddressParts parts = split_address(record.target);
   if (record.action == AuditAction::release_fail) {  // the start page has the change, and offers its rollback
     return fmt::format("{}/console/?environment={}&application={}", console_url, percent_encode(parts.environment),
                        percent_encode(parts.application));
@@ -265,21 +265,21 @@ std::string url_of(const AuditRecord& record, std::string_view console_url) {
   return fmt::format("{}/console/audit?target={}", console_url, percent_encode(record.target));
 }
 
-Text text_of(std::span<const Change> changes, Language language, std::string_view console_url) {
+MessageText build_message_text(std::span<const ChangeEvent> changes, Language language, std::string_view console_url) {
   const bool chinese = language == Language::chinese;
-  Text text{.title = {}, .entries = {}, .link = chinese ? "在控制台中查看" : "Open in the console"};
+  MessageText text{.title = {}, .entries = {}, .link_label = chinese ? "在控制台中查看" : "Open in the console"};
   while (!changes.empty()) {
     const Revision revision = changes.front().record.revision;
     const auto end =
-        std::ranges::find_if(changes, [&](const Change& each) { return each.record.revision != revision; });
+        std::ranges::find_if(changes, [&](const ChangeEvent& item) { return item.record.revision != revision; });
     const auto count = static_cast<std::size_t>(end - changes.begin());
-    text.entries.push_back(entry_of(changes.first(count), language, console_url));
+    text.entries.push_back(build_entry(changes.first(count), language, console_url));
     changes = changes.subspan(count);
   }
-  const std::string what = text.entries.size() == 1 ? text.entries.front().sentence
+  const std::string subject = text.entries.size() == 1 ? text.entries.front().headline
                            : chinese                ? fmt::format("{} 次变更", text.entries.size())
                                                     : fmt::format("{} changes", text.entries.size());
-  text.title = printable("[config-center] " + what, kLongestTitle);
+  text.title = escape_unprintable("[config-center] " + subject, kMaxTitle);
   return text;
 }
 

@@ -22,58 +22,58 @@ json::object key_json(const ChangedKey& key) {
   return out;
 }
 
-void add_keys(json::object& data, const ChangedKeys& keys) {
-  if (keys.first.empty()) return;
-  json::array all;
-  for (const ChangedKey& each : keys.first)
-    all.push_back(key_json(each));
-  data["changed_keys"] = std::move(all);
-  data["more_changed_keys"] = keys.more;
+void add_keys(json::object& data, const ChangedKeyList& keys) {
+  if (keys.items.empty()) return;
+  json::array items;
+  for (const ChangedKey& item : keys.items)
+    items.push_back(key_json(item));
+  data["changed_keys"] = std::move(items);
+  data["more_changed_keys"] = keys.omitted_count;
 }
 
-json::array proposals_json(const std::vector<Proposal>& proposals) {
-  json::array all;
-  for (const Proposal& each : proposals) {
-    json::object one{{"key", each.key}, {"delete", each.remove}, {"new", each.is_new}, {"secret", each.secret}};
-    add_keys(one, each.keys);
-    all.push_back(std::move(one));
+json::array proposals_json(const std::vector<ProposedChange>& proposals) {
+  json::array items;
+  for (const ProposedChange& item : proposals) {
+    json::object entry{{"key", item.address}, {"delete", item.is_deletion}, {"new", item.is_new}, {"secret", item.secret}};
+    add_keys(entry, item.keys);
+    items.push_back(std::move(entry));
   }
-  return all;
+  return items;
 }
 
-void add_config(json::object& data, const Change& change) {
+void add_config(json::object& data, const ChangeEvent& change) {
   // After a restore, the target is an application: "prod/shop".
-  const std::string key = change.record.target + (change.record.action == AuditAction::config_restore ? "//" : "");
-  const KeyParts parts = parts_of(key);
+  const std::string address = change.record.target + (change.record.action == AuditAction::config_restore ? "//" : "");
+  const AddressParts parts = split_address(address);
   data["environment"] = std::string(parts.environment);
   data["application"] = std::string(parts.application);
   data["cluster"] = std::string(parts.cluster);
   data["name"] = std::string(parts.name);
   data["secret"] = change.secret;
   data["comment"] = change.comment;
-  if (change.version != 0) data["version"] = change.version;
+  if (change.release_number != 0) data["version"] = change.release_number;
   if (change.rolled_back_from) data["rolled_back_from"] = *change.rolled_back_from;
   add_keys(data, change.keys);
 }
 
 }  // namespace
 
-std::string cloud_event(const Change& change, std::string_view source, std::string_view id,
+std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view id,
                         std::string_view console_url) {
   const AuditRecord& record = change.record;
   json::object data{{"action", record.action},
                     {"target", record.target},
                     {"actor", record.actor},
                     {"revision", record.revision},
-                    {"emergency", change.emergency.is_one}};
+                    {"emergency", change.emergency.is_emergency}};
   if (!change.emergency.reason.empty()) data["reason"] = change.emergency.reason;
-  if (record.action.starts_with("config.") || makes_version(record)) add_config(data, change);
+  if (record.action.starts_with("config.") || creates_release(record)) add_config(data, change);
   if (!record.action.starts_with("config.")) {
-    json::object details = public_details(record.action, record.after);
+    json::object details = filter_public_details(record.action, record.after);
     if (!details.empty()) data["details"] = std::move(details);
   }
   if (!change.proposals.empty()) data["proposed"] = proposals_json(change.proposals);
-  if (const std::string url = url_of(record, console_url); !url.empty()) data["url"] = url;
+  if (const std::string url = build_console_link(record, console_url); !url.empty()) data["url"] = url;
   return json::serialize(json::object{{"specversion", "1.0"},
                                       {"id", id},
                                       {"source", source},

@@ -9,7 +9,7 @@
 namespace cc::notifications {
 
 // `source` identifies the installation. `id` is the same for all attempts.
-std::string cloud_event(const Change& change, std::string_view source, std::string_view id,
+std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view id,
                         std::string_view console_url);
 
 }  // namespace cc::notifications

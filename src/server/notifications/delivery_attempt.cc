@@ -15,37 +15,37 @@
 namespace cc::notifications {
 namespace {
 
-constexpr std::size_t kMaxRecipients = 50, kLongestAnswer = 200;
+constexpr std::size_t kMaxRecipients = 50, kMaxResponseExcerptBytes = 200;
 
 // A mail address that cannot inject a header.
 Result<> check_mail_address(std::string_view address) {
   const std::size_t at = address.find('@');
-  const auto is_wrong = [](char c) { return static_cast<unsigned char>(c) <= ' ' || c == '<' || c == '>' || c == ','; };
-  if (at != std::string_view::npos && at != 0 && at + 1 < address.size() && !std::ranges::any_of(address, is_wrong))
+  const auto is_invalid = [](char c) { return static_cast<unsigned char>(c) <= ' ' || c == '<' || c == '>' || c == ','; };
+  if (at != std::string_view::npos && at != 0 && at + 1 < address.size() && !std::ranges::any_of(address, is_invalid))
     return {};
   return fail(errors::MailAddressInvalid{.address = address});
 }
 
-std::vector<std::string> recipients_in(std::string_view list) {
-  std::vector<std::string> all;
-  for (const std::string_view each : split(list, ',')) {
-    if (!trim(each).empty()) all.emplace_back(trim(each));
+std::vector<std::string> parse_recipients(std::string_view list) {
+  std::vector<std::string> recipients;
+  for (const std::string_view recipient : split(list, ',')) {
+    if (!trim(recipient).empty()) recipients.emplace_back(trim(recipient));
   }
-  return all;
+  return recipients;
 }
 
 Result<> check_recipients(const Options& options, std::string_view list) {
-  if (options.mail.url.empty()) return fail(errors::MailServerRequired{});
-  const auto recipients = recipients_in(list);
+  if (options.mail_server.url.empty()) return fail(errors::MailServerRequired{});
+  const auto recipients = parse_recipients(list);
   if (recipients.empty() || recipients.size() > kMaxRecipients)
     return fail(errors::MailRecipientCount{.max = kMaxRecipients});
-  for (const std::string& each : recipients)
-    TRYV(check_mail_address(each));
+  for (const std::string& recipient : recipients)
+    TRYV(check_mail_address(recipient));
   return {};
 }
 
-bool takes_secret(MessageForm form) {
-  return form == MessageForm::webhook || form == MessageForm::dingtalk || form == MessageForm::feishu;
+bool supports_secret(ReceiverType receiver_type) {
+  return receiver_type == ReceiverType::webhook || receiver_type == ReceiverType::dingtalk || receiver_type == ReceiverType::feishu;
 }
 
 // The endpoint of the actuator, unless the address already has a path.
@@ -57,100 +57,100 @@ std::string actuator_url(const std::string& address, std::string_view endpoint) 
 
 }  // namespace
 
-Result<Receiver> open_receiver(const sealing::Keyring* keyring, const Subscription& subscription) {
+Result<Receiver> decrypt_receiver(const sealing::Keyring* keyring, const Subscription& subscription) {
   if (keyring == nullptr) return fail(errors::ReceiverKeysNotReady{});
-  Receiver receiver{.form = subscription.form, .language = subscription.language, .address = {}, .secret = {}};
-  TRY(auto address, keyring->open(place_of_receiver(subscription.name, "address"), subscription.address));
+  Receiver receiver{.receiver_type = subscription.receiver_type, .language = subscription.language, .address = {}, .secret = {}};
+  TRY(auto address, keyring->decrypt(receiver_encryption_context(subscription.name, "address"), subscription.address));
   receiver.address = std::move(address.content);
   if (subscription.secret.empty()) return receiver;
-  TRY(auto secret, keyring->open(place_of_receiver(subscription.name, "secret"), subscription.secret));
+  TRY(auto secret, keyring->decrypt(receiver_encryption_context(subscription.name, "secret"), subscription.secret));
   receiver.secret = std::move(secret.content);
   return receiver;
 }
 
-std::string seal_address(const sealing::Keyring& keyring, std::string_view subscription, std::string_view address) {
-  return keyring.seal(place_of_receiver(subscription, "address"), address);
+std::string encrypt_address(const sealing::Keyring& keyring, std::string_view subscription, std::string_view address) {
+  return keyring.encrypt(receiver_encryption_context(subscription, "address"), address);
 }
 
-std::string seal_secret(const sealing::Keyring& keyring, std::string_view subscription, std::string_view secret) {
-  return keyring.seal(place_of_receiver(subscription, "secret"), secret);
+std::string encrypt_secret(const sealing::Keyring& keyring, std::string_view subscription, std::string_view secret) {
+  return keyring.encrypt(receiver_encryption_context(subscription, "secret"), secret);
 }
 
-Result<> check_receiver(const Options& options, const Receiver& receiver) {
-  constexpr std::size_t kLongestAddress = 4096;
-  if (receiver.address.size() > kLongestAddress || find_invalid_utf8(receiver.address) != std::string::npos)
+Result<> validate_receiver(const Options& options, const Receiver& receiver) {
+  constexpr std::size_t kMaxAddress = 4096;
+  if (receiver.address.size() > kMaxAddress || find_invalid_utf8(receiver.address) != std::string::npos)
     return fail(errors::ReceiverAddressMalformed{});
-  if (receiver.form == MessageForm::email) {
+  if (receiver.receiver_type == ReceiverType::email) {
     TRYV(check_recipients(options, receiver.address));
   } else {
-    TRYV(check_url(options.outgoing, receiver.address));
+    TRYV(validate_url(options.outbound, receiver.address));
   }
   if (receiver.secret.empty()) return {};
-  if (!takes_secret(receiver.form)) return fail(errors::ReceiverTakesNoSecret{.form = to_string(receiver.form)});
-  return receiver.form == MessageForm::webhook ? check_webhook_secret(receiver.secret) : Result<>();
+  if (!supports_secret(receiver.receiver_type)) return fail(errors::ReceiverTakesNoSecret{.form = to_string(receiver.receiver_type)});
+  return receiver.receiver_type == ReceiverType::webhook ? validate_webhook_secret(receiver.secret) : Result<>();
 }
 
-std::string shown_address(MessageForm form, const std::string& address) {
-  if (form == MessageForm::email) return address;
-  return server_of(address) + "/…";
+std::string redact_address(ReceiverType receiver_type, const std::string& address) {
+  if (receiver_type == ReceiverType::email) return address;
+  return url_origin(address) + "/…";
 }
 
-Result<OutgoingAnswer> Sender::deliver(const Receiver& to, std::span<const Change> changes, const std::string& id,
+Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& id,
                                        const std::stop_token& stop) {
-  const Wall now = clock_.wall();
-  Post post{.url = to.address, .headers = {{"Content-Type", "application/json; charset=utf-8"}}, .body = {}};
-  if (to.form == MessageForm::webhook) {
-    post.body = cloud_event(changes.front(), "config-center:" + cluster_id_, id, options_.console_url);
-    post.headers = sign_webhook(to.secret, id, now, post.body);
+  const Timestamp now = clock_.wall_time();
+  PostRequest post{.url = receiver.address, .headers = {{"Content-Type", "application/json; charset=utf-8"}}, .body = {}};
+  if (receiver.receiver_type == ReceiverType::webhook) {
+    post.body = render_cloud_event(changes.front(), "config-center:" + cluster_id_, id, options_.console_url);
+    post.headers = sign_webhook(receiver.secret, id, now, post.body);
     post.headers.emplace_back("Content-Type", "application/cloudevents+json; charset=utf-8");
-    return outgoing_.post(post, stop);
+    return client_.post(post, stop);
   }
-  if (to.form == MessageForm::spring_refresh || to.form == MessageForm::spring_bus_refresh)
+  if (receiver.receiver_type == ReceiverType::spring_refresh || receiver.receiver_type == ReceiverType::spring_bus_refresh)
     post.headers = {{"Content-Type", "application/json"}};
-  if (to.form == MessageForm::spring_refresh) {
-    post.url = actuator_url(to.address, "refresh");
-    return outgoing_.post_to_each(post, stop);
+  if (receiver.receiver_type == ReceiverType::spring_refresh) {
+    post.url = actuator_url(receiver.address, "refresh");
+    return client_.post_to_all_addresses(post, stop);
   }
-  if (to.form == MessageForm::spring_bus_refresh) {
-    post.url = actuator_url(to.address, "busrefresh");
-    return outgoing_.post(post, stop);
+  if (receiver.receiver_type == ReceiverType::spring_bus_refresh) {
+    post.url = actuator_url(receiver.address, "busrefresh");
+    return client_.post(post, stop);
   }
-  const Text text = text_of(changes, to.language, options_.console_url);
-  if (to.form == MessageForm::email) {
-    if (options_.mail.url.empty()) return fail(errors::MailServerUnset{});
-    const auto recipients = recipients_in(to.address);
-    return outgoing_.mail(options_.mail,
+  const MessageText text = build_message_text(changes, receiver.language, options_.console_url);
+  if (receiver.receiver_type == ReceiverType::email) {
+    if (options_.mail_server.url.empty()) return fail(errors::MailServerUnset{});
+    const auto recipients = parse_recipients(receiver.address);
+    return client_.send_mail(options_.mail_server,
                           {.from = options_.mail_from,
                            .to = recipients,
-                           .text = mail_text(text, to.language, options_.mail_from,
+                           .text = render_mail(text, receiver.language, options_.mail_from,
                                              fmt::format("{}", fmt::join(recipients, ", ")), id, now)},
                           stop);
   }
-  if (to.form == MessageForm::slack) post.body = slack_body(text, to.language);
-  if (to.form == MessageForm::teams) post.body = teams_body(text, to.language);
-  if (to.form == MessageForm::wecom) post.body = wecom_body(text, to.language);
-  if (to.form == MessageForm::dingtalk) {
-    post.body = dingtalk_body(text, to.language);
-    if (!to.secret.empty()) post.url += sign_dingtalk(to.secret, now);
+  if (receiver.receiver_type == ReceiverType::slack) post.body = render_slack_body(text, receiver.language);
+  if (receiver.receiver_type == ReceiverType::teams) post.body = render_teams_body(text, receiver.language);
+  if (receiver.receiver_type == ReceiverType::wecom) post.body = render_wecom_body(text, receiver.language);
+  if (receiver.receiver_type == ReceiverType::dingtalk) {
+    post.body = render_dingtalk_body(text, receiver.language);
+    if (!receiver.secret.empty()) post.url += sign_dingtalk(receiver.secret, now);
   }
-  if (to.form == MessageForm::feishu) {
-    const FeishuSignature signature = sign_feishu(to.secret, now);
-    post.body = feishu_body(text, to.language, to.secret.empty() ? nullptr : &signature);
+  if (receiver.receiver_type == ReceiverType::feishu) {
+    const FeishuSignature signature = sign_feishu(receiver.secret, now);
+    post.body = render_feishu_body(text, receiver.language, receiver.secret.empty() ? nullptr : &signature);
   }
-  return outgoing_.post(post, stop);
+  return client_.post(post, stop);
 }
 
-Attempt Sender::send(const Receiver& receiver, std::span<const Change> changes, const std::string& id,
+DeliveryAttempt MessageSender::send(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& id,
                      const std::stop_token& stop) {
-  const Mono began = clock_.now();
-  const auto answer = deliver(receiver, changes, id, stop);
-  Attempt attempt{.judged = {}, .took = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - began)};
-  if (answer) {
-    attempt.judged = judge(receiver.form, *answer);
-    attempt.status = answer->status;
-    attempt.answer = on_one_line(answer->body, kLongestAnswer);
+  const SteadyTime started_at = clock_.now();
+  const auto response = deliver(receiver, changes, id, stop);
+  DeliveryAttempt attempt{.outcome = {}, .duration = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at)};
+  if (response) {
+    attempt.outcome = classify_response(receiver.receiver_type, *response);
+    attempt.http_status = response->status;
+    attempt.response_excerpt = to_single_line(response->body, kMaxResponseExcerptBytes);
   } else {
-    attempt.answer = on_one_line(answer.error().message, kLongestAnswer);
+    attempt.response_excerpt = to_single_line(response.error().message, kMaxResponseExcerptBytes);
   }
   return attempt;
 }

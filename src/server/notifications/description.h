@@ -21,37 +21,37 @@
 namespace cc::notifications {
 
 // How many configs or other targets a message names in one list.
-inline constexpr std::size_t kNamedTargets = 5;
+inline constexpr std::size_t kMaxListedTargets = 5;
 
-// None for secret configs. All that is not clearly harmless is kHiddenValue.
-struct ChangedKeys {
-  std::vector<ChangedKey> first{};
-  std::size_t more = 0;
+// None for secret configs. All that is not clearly harmless is kRedactedValue.
+struct ChangedKeyList {
+  std::vector<ChangedKey> items{};
+  std::size_t omitted_count = 0;
 };
 
 // What a change request would do to one config.
-struct Proposal {
-  std::string key{};
-  bool remove = false, is_new = false, secret = false;
-  ChangedKeys keys{};
+struct ProposedChange {
+  std::string address{};
+  bool is_deletion = false, is_new = false, secret = false;
+  ChangedKeyList keys{};
 };
 
-struct Change {
+struct ChangeEvent {
   AuditRecord record{};
   // In chats and mails it stands for all records of its commit with its action (message_batch.h):
-  std::size_t count = 1;
+  std::size_t record_count = 1;
   std::vector<std::string> other_targets{};       // the first ones after its own
-  std::size_t common_prefix = std::string::npos;  // number of bytes that all targets share with its own
+  std::size_t common_prefix_length = std::string::npos;  // number of bytes that all targets share with its own
 
-  Emergency emergency{};
+  EmergencyInfo emergency{};
   std::string comment{};  // of the release, or the description of a new change request
   // For changes of a config, if the node still has the release:
-  Version version = 0;  // 0: unknown
-  std::optional<Version> rolled_back_from{};
+  ReleaseNumber release_number = 0;  // 0: unknown
+  std::optional<ReleaseNumber> rolled_back_from{};
   bool secret = false;
-  ChangedKeys keys{};
+  ChangedKeyList keys{};
   // The first configs of a change request that was opened or updated, if it still has these contents.
-  std::vector<Proposal> proposals{};
+  std::vector<ProposedChange> proposals{};
 };
 
 // Thread-safe. It describes one change at a time, and compares contents once for all subscriptions, so that many
@@ -64,22 +64,22 @@ class ChangeDescriber {
 
   // Adds what the subscription may get, and removes what it may not. Comparing the keys takes some milliseconds for a
   // large config. Errors are those of reading the state file.
-  Result<> describe(Change& change, const Subscription& subscription, const Deadline& until) const;
+  Result<> describe(ChangeEvent& change, const Subscription& subscription, const Deadline& deadline) const;
 
  private:
   // These require: mutex_ is held
-  Result<> describe_release(Change& change, const Deadline& until) const;
+  Result<> describe_release(ChangeEvent& change, const Deadline& deadline) const;
   // `application`: only its configs; "": all.
-  Result<> describe_request(Change& change, const std::string& application, const Deadline& until) const;
-  Result<Proposal> proposal_of(const ChangeRequest& request, const ProposedConfig& config, const Deadline& until) const;
-  Result<ChangedKeys> compare_once(Revision revision, const std::string& key,
-                                   const std::function<Result<ChangedKeys>()>& compare) const;
+  Result<> describe_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const;
+  Result<ProposedChange> describe_proposal(const ChangeRequest& request, const ProposedConfig& config, const Deadline& deadline) const;
+  Result<ChangedKeyList> compare_cached(Revision revision, const std::string& address,
+                                   const std::function<Result<ChangedKeyList>()>& compare) const;
 
   const state::NotificationFeed& feed_;
   const std::function<Result<sealing::KeyringPtr>()> keyring_;
   mutable std::mutex mutex_;
   // The latest comparisons, by revision and key of the config. Guarded by mutex_.
-  mutable std::map<std::pair<Revision, std::string>, ChangedKeys> compared_;
+  mutable std::map<std::pair<Revision, std::string>, ChangedKeyList> comparison_cache_;
 };
 
 }  // namespace cc::notifications

@@ -25,88 +25,88 @@ constexpr auto kMembersWithoutLine = std::to_array<std::string_view>(
      "rolled_back_from", "secret", "size", "status", "text", "thread", "title", "version", "weakened", "why"});
 
 // The beginning of a list or of the values of an object.
-std::string value_text(const json::value& value, Language language) {
+std::string format_value(const json::value& value, Language language) {
   const bool chinese = language == Language::chinese;
-  if (value.is_string()) return on_one_line(std::string(value.get_string()));
+  if (value.is_string()) return to_single_line(std::string(value.get_string()));
   if (value.is_bool()) return value.get_bool() ? (chinese ? "是" : "yes") : (chinese ? "否" : "no");
   std::string text;
   if (value.is_object()) {
     for (const auto& member : value.get_object())
-      text += (text.empty() ? "" : " ") + value_text(member.value(), language);
+      text += (text.empty() ? "" : " ") + format_value(member.value(), language);
     return text;
   }
   if (!value.is_array()) return json::serialize(value);
-  for (const json::value& each : value.get_array() | std::views::take(kNamedTargets))
-    text += (text.empty() ? "" : ", ") + value_text(each, language);
+  for (const json::value& item : value.get_array() | std::views::take(kMaxListedTargets))
+    text += (text.empty() ? "" : ", ") + format_value(item, language);
   const std::size_t size = value.get_array().size();
-  return size > kNamedTargets ? fmt::format("{} {}", text, more_text(size - kNamedTargets, language)) : text;
+  return size > kMaxListedTargets ? fmt::format("{} {}", text, format_omitted_count(size - kMaxListedTargets, language)) : text;
 }
 
 // Audit records leave out members that are 0, false or empty. `other`: the value on the other side of the change.
 std::string text_or_none(const json::value* value, const json::value& other, Language language) {
-  std::string text = value != nullptr    ? value_text(*value, language)
+  std::string text = value != nullptr    ? format_value(*value, language)
                      : other.is_number() ? "0"
-                     : other.is_bool()   ? value_text(false, language)
+                     : other.is_bool()   ? format_value(false, language)
                                          : "";
   if (!text.empty()) return text;
   return language == Language::chinese ? "无" : "none";
 }
 
-std::string labelled(std::string_view member, const std::string& text, Language language) {
-  return label_of(member, language) + (language == Language::chinese ? "：" : ": ") + text;
+std::string format_labeled(std::string_view member, const std::string& text, Language language) {
+  return field_label(member, language) + (language == Language::chinese ? "：" : ": ") + text;
 }
 
 // "approvals: 1 of 2". requires: `details` has the member
 std::string member_line(const json::object& details, std::string_view member, Language language) {
   const bool chinese = language == Language::chinese;
-  std::string text = value_text(details.at(member), language);
+  std::string text = format_value(details.at(member), language);
   if (const json::value* const needed = details.if_contains("approvals_needed");
       needed != nullptr && member == "approvals")
-    text += (chinese ? " / " : " of ") + value_text(*needed, language);
+    text += (chinese ? " / " : " of ") + format_value(*needed, language);
   if (const json::value* const line = details.if_contains("line"); line != nullptr && member == "key")
-    text += ":" + value_text(*line, language);
+    text += ":" + format_value(*line, language);
   if (member == "waits_for" && text == "guard")
     text = chinese ? "检查服务的有效响应" : "a valid response from its guard";
   if (member == "waits_for" && text == "checks") text = chinese ? "下一步通过检查" : "its next step to be allowed";
-  return text.empty() ? text : labelled(member, text, language);
+  return text.empty() ? text : format_labeled(member, text, language);
 }
 
-bool has_line(const Change& change, std::string_view member) {
+bool has_line(const ChangeEvent& change, std::string_view member) {
   if (member == "applications" && change.record.after.contains(R"("configs":[)")) return false;
   if (member == "configs" && !change.proposals.empty()) return false;
   return std::ranges::find(kMembersWithoutLine, member) == kMembersWithoutLine.end();
 }
 
 // Of an object that existed before, only what has changed. A gray release always has its name and percentage.
-Lines member_lines(const Change& change, Language language) {
+Lines member_lines(const ChangeEvent& change, Language language) {
   const AuditRecord& record = change.record;
-  const bool of_gray = record.action == AuditAction::gray_change;
+  const bool is_gray_change = record.action == AuditAction::gray_change;
   const bool compares =
-      of_gray || (record.action.ends_with(".update") && !record.action.starts_with("change_request."));
-  const json::object before = compares ? public_details(record.action, record.before) : json::object();
+      is_gray_change || (record.action.ends_with(".update") && !record.action.starts_with("change_request."));
+  const json::object before = compares ? filter_public_details(record.action, record.before) : json::object();
   const bool removes = record.action == AuditAction::grant_revoke || record.action == AuditAction::team_revoke ||
                        record.action == AuditAction::team_remove_member;
-  const json::object after = public_details(record.action, removes ? record.before : record.after);
+  const json::object after = filter_public_details(record.action, removes ? record.before : record.after);
   Lines lines;
-  const auto add_difference = [&](std::string_view member, const json::value& any) {
+  const auto add_change = [&](std::string_view member, const json::value& any) {
     const std::string from = text_or_none(before.if_contains(member), any, language);
     const std::string to = text_or_none(after.if_contains(member), any, language);
-    lines.push_back(labelled(member, fmt::format("{} → {}", from, to), language));
+    lines.push_back(format_labeled(member, fmt::format("{} → {}", from, to), language));
   };
-  for (const auto& each : after) {
-    const std::string_view member = each.key();
+  for (const auto& item : after) {
+    const std::string_view member = item.key();
     if (!has_line(change, member)) continue;
     const json::value* const old = before.if_contains(member);
-    const bool is_same = old != nullptr && *old == each.value();
+    const bool is_same = old != nullptr && *old == item.value();
     const bool is_state = member != "change_request" && member != "password";  // these say how it was changed
     if (compares && !is_same && is_state) {
-      add_difference(member, each.value());
-    } else if (!compares || of_gray || !is_state) {
+      add_change(member, item.value());
+    } else if (!compares || is_gray_change || !is_state) {
       lines.push_back(member_line(after, member, language));
     }
   }
-  for (const auto& each : before) {
-    if (has_line(change, each.key()) && !after.contains(each.key())) add_difference(each.key(), each.value());
+  for (const auto& item : before) {
+    if (has_line(change, item.key()) && !after.contains(item.key())) add_change(item.key(), item.value());
   }
   std::erase(lines, std::string());
   return lines;
@@ -114,15 +114,15 @@ Lines member_lines(const Change& change, Language language) {
 
 Lines failure_lines(const AuditRecord& record, Language language) {
   const bool chinese = language == Language::chinese;
-  const json::object details = public_details(record.action, record.after);
+  const json::object details = filter_public_details(record.action, record.after);
   Lines lines;
   if (details.contains("inconclusive")) {
     lines.emplace_back(chinese ? "证据不充分：它来自匿名调用方，或者仅来自使用该共享配置的一个应用"
                                : "inconclusive: the evidence comes from anonymous callers or, for a shared config, "
                                  "from only one application");
   }
-  const std::string version = value_text(details.at("version"), language);
-  const std::string command = "config-center rollback --revision " + value_text(details.at("revision"), language);
+  const std::string version = format_value(details.at("version"), language);
+  const std::string command = "config-center rollback --revision " + format_value(details.at("revision"), language);
   lines.push_back(
       chinese ? fmt::format("版本 {} 不会自动回滚。回滚命令：{}", version, command)
               : fmt::format("release {} is not rolled back automatically. To roll it back: {}", version, command));
@@ -130,7 +130,7 @@ Lines failure_lines(const AuditRecord& record, Language language) {
 }
 
 std::string key_line(const ChangedKey& key) {
-  const std::string name = on_one_line(key.key);
+  const std::string name = to_single_line(key.key);
   if (key.kind == ChangedKey::Kind::moved) return fmt::format("{} → {}", *key.before, name);
   if (!key.before) return fmt::format("+ {}: {}", name, key.after.value_or(""));
   if (!key.after) return fmt::format("- {}: {}", name, *key.before);
@@ -138,64 +138,64 @@ std::string key_line(const ChangedKey& key) {
   return fmt::format("{}: {} → {}", name, *key.before, *key.after);
 }
 
-std::string proposal_line(const Proposal& proposal, Language language) {
+std::string proposal_line(const ProposedChange& proposal, Language language) {
   const bool chinese = language == Language::chinese;
-  std::string key = on_one_line(proposal.key);
-  if (proposal.remove) return key + (chinese ? "（删除）" : " (delete)");
+  std::string key = to_single_line(proposal.address);
+  if (proposal.is_deletion) return key + (chinese ? "（删除）" : " (delete)");
   if (proposal.is_new) return key + (chinese ? "（新建）" : " (new)");
   if (proposal.secret) return key + (chinese ? "（机密）" : " (secret)");
   return key;
 }
 
 // Each config with its first keys, so that about as many keys are shown as for one config.
-Lines proposal_lines(const Change& change, Language language) {
-  constexpr std::size_t kKeysOfEach = 3;
+Lines proposal_lines(const ChangeEvent& change, Language language) {
+  constexpr std::size_t kMaxKeysPerProposal = 3;
   Lines lines;
-  for (Proposal each : change.proposals) {
-    if (change.proposals.size() > 1 && each.keys.first.size() > kKeysOfEach) {
-      each.keys.more += each.keys.first.size() - kKeysOfEach;
-      each.keys.first.resize(kKeysOfEach);
+  for (ProposedChange item : change.proposals) {
+    if (change.proposals.size() > 1 && item.keys.items.size() > kMaxKeysPerProposal) {
+      item.keys.omitted_count += item.keys.items.size() - kMaxKeysPerProposal;
+      item.keys.items.resize(kMaxKeysPerProposal);
     }
-    lines.push_back(proposal_line(each, language));
-    std::ranges::move(key_lines(each.keys, language), std::back_inserter(lines));
+    lines.push_back(proposal_line(item, language));
+    std::ranges::move(format_key_lines(item.keys, language), std::back_inserter(lines));
   }
-  const json::object details = public_details(change.record.action, change.record.after);
+  const json::object details = filter_public_details(change.record.action, change.record.after);
   const json::value* const configs = details.if_contains("configs");
-  const std::size_t all = configs != nullptr && configs->is_array() ? configs->get_array().size() : 0;
-  if (all > change.proposals.size()) {
-    const std::size_t more = all - change.proposals.size();
+  const std::size_t total = configs != nullptr && configs->is_array() ? configs->get_array().size() : 0;
+  if (total > change.proposals.size()) {
+    const std::size_t more = total - change.proposals.size();
     lines.push_back(language == Language::chinese ? fmt::format("… 另有 {} 个配置", more)
-                                                  : fmt::format("… and {} more of {} configs", more, all));
+                                                  : fmt::format("… and {} more of {} configs", more, total));
   }
   return lines;
 }
 
 }  // namespace
 
-std::vector<std::string> detail_lines(const Change& change, Language language) {
+std::vector<std::string> format_detail_lines(const ChangeEvent& change, Language language) {
   if (change.record.action == AuditAction::release_fail) return failure_lines(change.record, language);
   // The gray releases of one commit have the same members. Those of other targets differ.
-  const bool has_members = change.count == 1 || change.record.action.starts_with("gray.");
+  const bool has_members = change.record_count == 1 || change.record.action.starts_with("gray.");
   Lines lines = has_members ? member_lines(change, language) : Lines();
-  std::ranges::move(change.proposals.empty() ? key_lines(change.keys, language) : proposal_lines(change, language),
+  std::ranges::move(change.proposals.empty() ? format_key_lines(change.keys, language) : proposal_lines(change, language),
                     std::back_inserter(lines));
   return lines;
 }
 
-std::vector<std::string> key_lines(const ChangedKeys& keys, Language language) {
+std::vector<std::string> format_key_lines(const ChangedKeyList& keys, Language language) {
   Lines lines;
-  std::ranges::transform(keys.first, std::back_inserter(lines), key_line);
-  if (keys.more != 0) lines.push_back(more_text(keys.more, language));
+  std::ranges::transform(keys.items, std::back_inserter(lines), key_line);
+  if (keys.omitted_count != 0) lines.push_back(format_omitted_count(keys.omitted_count, language));
   return lines;
 }
 
-std::string more_text(std::size_t count, Language language) {
+std::string format_omitted_count(std::size_t count, Language language) {
   return language == Language::chinese ? fmt::format("… 另有 {} 项", count) : fmt::format("… and {} more", count);
 }
 
-std::string on_one_line(std::string text, std::size_t longest) {
+std::string to_single_line(std::string text, std::size_t max_bytes) {
   std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  return printable(trim(text), longest);
+  return escape_unprintable(trim(text), max_bytes);
 }
 
 }  // namespace cc::notifications

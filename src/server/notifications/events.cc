@@ -39,11 +39,11 @@ constexpr auto kGroups = std::to_array<EventGroup>({
     {kAll, "all changes"},
 });
 
-struct Action {
-  std::string_view begins, group;
+struct ActionGroup {
+  std::string_view prefix, group;
 };
 // The first match decides.
-constexpr auto kActions = std::to_array<Action>({
+constexpr auto kActions = std::to_array<ActionGroup>({
     {"config.delete", "delete"},
     {"config.rollback", "rollback"},
     {"config.", "publish"},
@@ -66,85 +66,85 @@ constexpr auto kActions = std::to_array<Action>({
     {"encryption.", "operation"},
 });
 
-json::object object_in(const std::string& text) {
-  boost::system::error_code broken;
-  json::value value = text.empty() ? json::value() : json::parse(text, broken);
-  return !broken && value.is_object() ? std::move(value.get_object()) : json::object();
+json::object parse_details(const std::string& text) {
+  boost::system::error_code parse_error;
+  json::value value = text.empty() ? json::value() : json::parse(text, parse_error);
+  return !parse_error && value.is_object() ? std::move(value.get_object()) : json::object();
 }
 
-std::string text_in(const json::object& object, std::string_view member) {
+std::string get_string(const json::object& object, std::string_view member) {
   const json::value* const found = object.if_contains(member);
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
 }
 
 // The scope of a change; "": all environments or applications, or none.
-struct Place {
+struct EventScope {
   std::string environment, application;
 };
 
 // From the members of the changed object.
-Place place_in_details(const AuditRecord& record) {
-  const json::object details = object_in(record.after.empty() ? record.before : record.after);
-  return {.environment = text_in(details, "environment"), .application = text_in(details, "application")};
+EventScope scope_from_details(const AuditRecord& record) {
+  const json::object details = parse_details(record.after.empty() ? record.before : record.after);
+  return {.environment = get_string(details, "environment"), .application = get_string(details, "application")};
 }
 
-Place place_of(const AuditRecord& record, std::string_view group) {
+EventScope event_scope(const AuditRecord& record, std::string_view group) {
   const std::string& target = record.target;
   if (group == "environment") return {.environment = target, .application = {}};
   if (record.action.starts_with("application.")) return {.environment = {}, .application = target};
-  if (group == "access" || group == "key-expiry" || group == "subscription") return place_in_details(record);
+  if (group == "access" || group == "key-expiry" || group == "subscription") return scope_from_details(record);
   if (group == "operation" || group.empty()) return {};
   // A config, a cluster, a pattern of them, or a change request: "prod/12".
   const std::size_t first = target.find('/');
-  Place place{.environment = target.substr(0, first), .application = {}};
+  EventScope scope{.environment = target.substr(0, first), .application = {}};
   if (first != std::string::npos && group != "change-request")
-    place.application = target.substr(first + 1, target.find('/', first + 1) - first - 1);
-  for (std::string* const each : {&place.environment, &place.application}) {
-    if (*each == "*") each->clear();
+    scope.application = target.substr(first + 1, target.find('/', first + 1) - first - 1);
+  for (std::string* const item : {&scope.environment, &scope.application}) {
+    if (*item == "*") item->clear();
   }
-  return place;
+  return scope;
 }
 
 // Whether it concerns the applications of one team. The record does not say which these are.
-bool is_for_one_team(const AuditRecord& record, std::string_view group) {
+bool is_team_scoped(const AuditRecord& record, std::string_view group) {
   if (group != "access") return false;
   return record.action == AuditAction::team_rules ||
-         object_in(record.after.empty() ? record.before : record.after).contains("team");
+         parse_details(record.after.empty() ? record.before : record.after).contains("team");
 }
 
-bool is_in_place(const Subscription& to, const AuditRecord& record, std::string_view group) {
-  if (to.environment.empty() && to.application.empty()) return true;
-  if (!to.application.empty() && is_for_one_team(record, group)) return false;
-  const Place place = place_of(record, group);
-  if (const auto of_key =
-          record.action.starts_with("key.") ? applications_of_event(record.after) : std::set<std::string>();
-      !of_key.empty()) {
-    return (to.environment.empty() || place.environment.empty() || to.environment == place.environment) &&
-           (to.application.empty() || of_key.contains(to.application));
+bool is_in_scope(const Subscription& subscription, const AuditRecord& record, std::string_view group) {
+  if (subscription.environment.empty() && subscription.application.empty()) return true;
+  if (!subscription.application.empty() && is_team_scoped(record, group)) return false;
+  const EventScope scope = event_scope(record, group);
+  if (const auto key_applications =
+          record.action.starts_with("key.") ? parse_event_applications(record.after) : std::set<std::string>();
+      !key_applications.empty()) {
+    return (subscription.environment.empty() || scope.environment.empty() || subscription.environment == scope.environment) &&
+           (subscription.application.empty() || key_applications.contains(subscription.application));
   }
-  if (place.environment.empty() && place.application.empty() && group != "schema") return false;
-  const auto fits = [](const std::string& wanted, const std::string& given) {
-    return wanted.empty() || given.empty() || wanted == given;
+  if (scope.environment.empty() && scope.application.empty() && group != "schema") return false;
+  const auto fits = [](const std::string& filter, const std::string& actual) {
+    return filter.empty() || actual.empty() || filter == actual;
   };
-  if (!fits(to.environment, place.environment) || !fits(to.application, place.application)) return false;
-  return group != "change-request" || to.application.empty() ||
-         applications_of_event(record.after).contains(to.application);
+  if (!fits(subscription.environment, scope.environment) || !fits(subscription.application, scope.application)) return false;
+  return group != "change-request" || subscription.application.empty() ||
+         parse_event_applications(record.after).contains(subscription.application);
 }
 
 // Whether a change of a gray release has only paused or continued its steps.
 bool has_same_instances(const AuditRecord& record) {
   constexpr auto kMembers =
       std::to_array<std::string_view>({"percent", "labels", "addresses", "members", "format", "sha256"});
-  const json::object before = object_in(record.before), after = object_in(record.after);
+  const json::object before = parse_details(record.before), after = parse_details(record.after);
   if (!after.contains("sha256")) return false;  // a secret config: its content may have changed
   return std::ranges::all_of(kMembers, [&](std::string_view member) {
-    const json::value *const old = before.if_contains(member), *const now = after.if_contains(member);
-    return old == nullptr || now == nullptr ? old == now : *old == *now;
+    const json::value *const old = before.if_contains(member), *const current = after.if_contains(member);
+    return old == nullptr || current == nullptr ? old == current : *old == *current;
   });
 }
 
 // Whether applications may get other configs after the change.
-bool may_change_configs(const AuditRecord& record) {
+bool affects_configs(const AuditRecord& record) {
   constexpr auto kOthers = std::to_array(
       {AuditAction::change_request_publish, AuditAction::change_request_gray, AuditAction::cluster_restore});
   if (record.action == AuditAction::gray_change) return !has_same_instances(record);
@@ -156,11 +156,11 @@ bool may_change_configs(const AuditRecord& record) {
 // Whether the leader has chosen members, or has begun the next step, as the user has planned it.
 bool is_planned_step(const AuditRecord& record) {
   return record.action == AuditAction::gray_change && record.actor == "system" &&
-         !object_in(record.after).contains("held");
+         !parse_details(record.after).contains("held");
 }
 
-bool only_refreshes(MessageForm form) {
-  return form == MessageForm::spring_refresh || form == MessageForm::spring_bus_refresh;
+bool is_refresh_only(ReceiverType receiver_type) {
+  return receiver_type == ReceiverType::spring_refresh || receiver_type == ReceiverType::spring_bus_refresh;
 }
 
 }  // namespace
@@ -169,15 +169,15 @@ std::span<const EventGroup> event_groups() {
   return kGroups;
 }
 
-std::vector<std::string> usual_events() {
-  std::vector<std::string> usual;
+std::vector<std::string> default_events() {
+  std::vector<std::string> defaults;
   for (const EventGroup& group : kGroups) {
-    if (group.usual) usual.emplace_back(group.name);
+    if (group.is_default) defaults.emplace_back(group.name);
   }
-  return usual;
+  return defaults;
 }
 
-Result<> check_events(std::span<const std::string> events) {
+Result<> validate_events(std::span<const std::string> events) {
   std::vector<std::string_view> names;
   names.reserve(kGroups.size());
   for (const EventGroup& group : kGroups)
@@ -190,49 +190,49 @@ Result<> check_events(std::span<const std::string> events) {
   return {};
 }
 
-std::string_view group_of(std::string_view action) {
+std::string_view find_event_group(std::string_view action) {
   const auto found =
-      std::ranges::find_if(kActions, [&](const Action& each) { return action.starts_with(each.begins); });
+      std::ranges::find_if(kActions, [&](const ActionGroup& item) { return action.starts_with(item.prefix); });
   return found == kActions.end() ? std::string_view() : found->group;
 }
 
-Emergency emergency_of(const AuditRecord& record) {
+EmergencyInfo parse_emergency_info(const AuditRecord& record) {
   if (!record.after.contains("\"emergency\"")) return {};
-  const json::object details = object_in(record.after);
+  const json::object details = parse_details(record.after);
   const json::value* const mark = details.if_contains("emergency");
   if (mark == nullptr || (mark->is_bool() && !mark->get_bool())) return {};
-  return {.is_one = true, .reason = mark->is_string() ? std::string(mark->get_string()) : text_in(details, "reason")};
+  return {.is_emergency = true, .reason = mark->is_string() ? std::string(mark->get_string()) : get_string(details, "reason")};
 }
 
 bool weakens_rules(const AuditRecord& record) {
-  return record.after.contains(R"("weakened":)") && object_in(record.after).contains("weakened");
+  return record.after.contains(R"("weakened":)") && parse_details(record.after).contains("weakened");
 }
 
-bool makes_version(const AuditRecord& record) {
+bool creates_release(const AuditRecord& record) {
   // A gray release that ends with the publish of its change request has no version: that is in another record.
-  if (record.action == AuditAction::gray_promote) return object_in(record.after).contains("version");
+  if (record.action == AuditAction::gray_promote) return parse_details(record.after).contains("version");
   return record.action.starts_with("config.") && record.action != AuditAction::config_delete;
 }
 
-bool is_for(const Subscription& subscription, const AuditRecord& record) {
+bool matches_subscription(const Subscription& subscription, const AuditRecord& record) {
   if (subscription.paused) return false;
-  const std::string_view group = group_of(record.action);
-  const auto wants = [&](std::string_view name) {
+  const std::string_view group = find_event_group(record.action);
+  const auto subscribes_to = [&](std::string_view name) {
     return std::ranges::find(subscription.events, name) != subscription.events.end();
   };
-  const bool is_wanted = wants(kAll) || (!group.empty() && wants(group)) ||
-                         (wants("publish") && makes_version(record)) ||
-                         (wants(kEmergency) && (emergency_of(record).is_one || weakens_rules(record)));
-  if (!is_wanted) return false;
-  const bool is_news =
-      only_refreshes(subscription.form) ? may_change_configs(record) : wants(kAll) || !is_planned_step(record);
-  return is_news && is_in_place(subscription, record, group);
+  const bool is_subscribed = subscribes_to(kAll) || (!group.empty() && subscribes_to(group)) ||
+                         (subscribes_to("publish") && creates_release(record)) ||
+                         (subscribes_to(kEmergency) && (parse_emergency_info(record).is_emergency || weakens_rules(record)));
+  if (!is_subscribed) return false;
+  const bool is_relevant =
+      is_refresh_only(subscription.receiver_type) ? affects_configs(record) : subscribes_to(kAll) || !is_planned_step(record);
+  return is_relevant && is_in_scope(subscription, record, group);
 }
 
 bool includes_all_applications(const Subscription& subscription, const AuditRecord& record) {
   return subscription.application.empty() || !record.action.starts_with("key.") ||
-         std::ranges::all_of(applications_of_event(record.after),
-                             [&](const std::string& each) { return each == subscription.application; });
+         std::ranges::all_of(parse_event_applications(record.after),
+                             [&](const std::string& item) { return item == subscription.application; });
 }
 
 }  // namespace cc::notifications

@@ -13,33 +13,33 @@
 namespace cc::notifications {
 
 struct EventGroup {
-  std::string_view name, meaning;
-  bool usual = false;  // included by default
+  std::string_view name, description;
+  bool is_default = false;  // included by default
 };
 std::span<const EventGroup> event_groups();
-std::vector<std::string> usual_events();
+std::vector<std::string> default_events();
 // Returns invalid_argument with the list of groups if one is unknown, or `events` is empty.
-Result<> check_events(std::span<const std::string> events);
+Result<> validate_events(std::span<const std::string> events);
 
 // config.publish belongs to "publish"; "" for an action that belongs only to "all".
-std::string_view group_of(std::string_view action);
+std::string_view find_event_group(std::string_view action);
 
 // Whether the change has published a version for all instances. It then belongs to "publish" besides its own group.
-bool makes_version(const AuditRecord& record);
+bool creates_release(const AuditRecord& record);
 
 // Whether a change bypassed the rules of its environment, and the reason.
-struct Emergency {
-  bool is_one = false;
+struct EmergencyInfo {
+  bool is_emergency = false;
   std::string reason{};
 };
-Emergency emergency_of(const AuditRecord& record);
+EmergencyInfo parse_emergency_info(const AuditRecord& record);
 
 // Whether a change has made rules weaker. It belongs to the group "emergency", too.
 bool weakens_rules(const AuditRecord& record);
 
 // Whether the scope and the groups of the subscription include this change. Spring applications are only refreshed by
 // changes that can give them other configs. Other receivers get the automatic steps of gray releases only with "all".
-bool is_for(const Subscription& subscription, const AuditRecord& record);
+bool matches_subscription(const Subscription& subscription, const AuditRecord& record);
 
 // Whether the subscription includes all applications of an access key; true for other changes. If not, its users may be
 // unable to read the details.

@@ -11,7 +11,7 @@ namespace cc::notifications {
 namespace {
 
 // Lists of words, separated by blanks.
-// Keys with one of these words may have secrets that kind_of_value() does not recognise, so their values are hidden
+// Keys with one of these words may have secrets that classify_value() does not recognise, so their values are hidden
 // too. The first list also matches parts of words.
 constexpr std::string_view kSecretStems =
     "pass pwd secret token credential private apikey accesskey signature salt cipher crypt cookie licen mima";
@@ -33,42 +33,42 @@ constexpr std::string_view kCommonValues =
     "fatal";
 constexpr std::string_view kQuantityUnits = "ns us ms s m h d b k kb kib ki mb mib mi g gb gib gi %";
 // The keys of these maps are secrets.
-constexpr std::string_view kMapsOfSecrets = "tokens keys apikeys";
+constexpr std::string_view kSecretMapNames = "tokens keys apikeys";
 
-constexpr std::string_view kDecimalDigits = "0123456789", kSmallLetters = "abcdefghijklmnopqrstuvwxyz";
+constexpr std::string_view kDecimalDigits = "0123456789", kLowercaseLetters = "abcdefghijklmnopqrstuvwxyz";
 
-bool is_small_letter(char c) {
+bool is_lowercase_letter(char c) {
   return c >= 'a' && c <= 'z';
 }
-bool is_capital_letter(char c) {
+bool is_uppercase_letter(char c) {
   return c >= 'A' && c <= 'Z';
 }
 bool is_decimal_digit(char c) {
   return c >= '0' && c <= '9';
 }
-bool is_beyond_ascii(char c) {
+bool is_non_ascii(char c) {
   return static_cast<unsigned char>(c) >= 0x80;
 }
 bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
 }
 
-bool names_a_secret(const std::vector<std::string>& words) {
+bool has_secret_word(const std::vector<std::string>& words) {
   std::string letters;
   for (const std::string& word : words) {
-    if (is_word_in(word, kSecretWords)) return true;
+    if (is_in_word_list(word, kSecretWords)) return true;
     letters += word;
   }
   return std::ranges::any_of(split(kSecretStems, ' '), [&](std::string_view stem) { return letters.contains(stem); });
 }
 
 // "3", "0.75", "30s". A longer number can be a PIN, unless the key names a quantity.
-bool is_plain_quantity(std::string_view value, bool key_names_one) {
+bool is_plain_quantity(std::string_view value, bool is_quantity_key) {
   if (value.starts_with('-')) value.remove_prefix(1);
   const std::size_t digits = std::min(value.find_first_not_of("0123456789."), value.size());
   const std::string_view unit = trim(value.substr(digits));
-  if (digits == 0 || (!unit.empty() && !is_word_in(unit, kQuantityUnits))) return false;
-  if (key_names_one) return digits <= 10;
+  if (digits == 0 || (!unit.empty() && !is_in_word_list(unit, kQuantityUnits))) return false;
+  if (is_quantity_key) return digits <= 10;
   return digits <= (unit.empty() && !value.contains('.') ? 3u : 4u);
 }
 
@@ -79,8 +79,8 @@ bool has_only_plain_words(std::string_view text, std::string_view separators) {
     const std::string_view letters = part.substr(0, part.find_first_of(kDecimalDigits));
     const std::string_view digits = part.substr(letters.size());
     if (letters.size() > 16 || digits.size() > 3 || !consists_of(digits, kDecimalDigits)) return false;
-    if (!std::ranges::all_of(letters, is_capital_letter) &&
-        !(is_small_letter(lower(letters.front())) && consists_of(letters.substr(1), kSmallLetters)))
+    if (!std::ranges::all_of(letters, is_uppercase_letter) &&
+        !(is_lowercase_letter(to_ascii_lower(letters.front())) && consists_of(letters.substr(1), kLowercaseLetters)))
       return false;
     text.remove_prefix(std::min(part.size() + 1, text.size()));
   }
@@ -91,7 +91,7 @@ bool has_only_plain_words(std::string_view text, std::string_view separators) {
 bool is_plain_host(std::string_view text) {
   text = trim(text);
   if (const std::size_t end = text.find("://"); end != std::string_view::npos) {
-    if (!consists_of(text.substr(0, end), kSmallLetters)) return false;
+    if (!consists_of(text.substr(0, end), kLowercaseLetters)) return false;
     text.remove_prefix(end + 3);
     if (text.ends_with('/')) text.remove_suffix(1);
   }
@@ -108,10 +108,10 @@ bool is_plain_name(std::string_view name) {
   for (std::size_t at = name.find_first_of(kDecimalDigits); at != std::string_view::npos;) {
     const std::size_t end = std::min(name.find_first_not_of(kDecimalDigits, at), name.size());
     const std::string_view next = name.substr(end, 2);
-    if (++numbers > 2 || end - at > 3 || (next.size() == 2 && consists_of(next, kSmallLetters))) return false;
+    if (++numbers > 2 || end - at > 3 || (next.size() == 2 && consists_of(next, kLowercaseLetters))) return false;
     at = name.find_first_of(kDecimalDigits, end);
   }
-  const std::vector<std::string> words = words_of_key(name);
+  const std::vector<std::string> words = split_key_words(name);
   for (const std::string& word : words) {
     if (word.size() > 24) return false;
     letters += word.size();
@@ -120,7 +120,7 @@ bool is_plain_name(std::string_view name) {
 }
 
 // " (document 2)", which changed_keys() appends; otherwise "".
-std::string_view document_of_key(std::string_view key) {
+std::string_view find_document_suffix(std::string_view key) {
   constexpr std::string_view kBegin = "(document ";
   const std::size_t at = key.rfind(kBegin);
   if (at == std::string_view::npos || !key.ends_with(')')) return {};
@@ -131,52 +131,52 @@ std::string_view document_of_key(std::string_view key) {
 
 }  // namespace
 
-bool is_harmless(std::string_view key, std::string_view value) {
-  constexpr std::size_t kLongestKey = 1000, kLongestHarmless = 80, kLongestChoice = 40;
-  if (key.size() > kLongestKey || value.size() > kLongestHarmless) return false;
-  key.remove_suffix(document_of_key(key).size());
-  const std::vector<std::string> words = words_of_key(key);
+bool is_safe_to_show(std::string_view key, std::string_view value) {
+  constexpr std::size_t kMaxKey = 1000, kMaxValueLength = 80, kMaxChoice = 40;
+  if (key.size() > kMaxKey || value.size() > kMaxValueLength) return false;
+  key.remove_suffix(find_document_suffix(key).size());
+  const std::vector<std::string> words = split_key_words(key);
   if (words.empty()) return false;
   const std::string& last = words.back();
-  if (is_word_in(last, kSwitchKeys) && is_word_in(value, "true false")) return true;
-  if (kind_of_value(key, value) == ValueKind::secret) return false;
-  if (names_a_secret(words) || std::ranges::any_of(key, is_beyond_ascii)) return false;
-  if (value.empty() || is_word_in(value, kCommonValues)) return true;
+  if (is_in_word_list(last, kSwitchKeys) && is_in_word_list(value, "true false")) return true;
+  if (classify_value(key, value) == ValueKind::secret) return false;
+  if (has_secret_word(words) || std::ranges::any_of(key, is_non_ascii)) return false;
+  if (value.empty() || is_in_word_list(value, kCommonValues)) return true;
   // "max" comes first in "max-idle", but "rate.app" is no rate.
-  const std::vector<std::string> own = words_of_key(key.substr(key.rfind('.') + 1));
-  const bool is_quantity = is_word_in(last, kQuantityKeys) || (!own.empty() && is_word_in(own.front(), "max min"));
+  const std::vector<std::string> leaf_words = split_key_words(key.substr(key.rfind('.') + 1));
+  const bool is_quantity = is_in_word_list(last, kQuantityKeys) || (!leaf_words.empty() && is_in_word_list(leaf_words.front(), "max min"));
   if (is_plain_quantity(value, is_quantity)) return true;
-  if (is_word_in(last, kChoiceKeys) && value.size() <= kLongestChoice && has_only_plain_words(value, "-_./, "))
+  if (is_in_word_list(last, kChoiceKeys) && value.size() <= kMaxChoice && has_only_plain_words(value, "-_./, "))
     return true;
-  return is_word_in(last, kHostKeys) && std::ranges::all_of(split(value, ','), is_plain_host);
+  return is_in_word_list(last, kHostKeys) && std::ranges::all_of(split(value, ','), is_plain_host);
 }
 
-std::string harmless_key(std::string_view key) {
-  constexpr std::size_t kLongestShown = 200;
-  const std::string_view document = document_of_key(key);
+std::string redact_key(std::string_view key) {
+  constexpr std::size_t kMaxLength = 200;
+  const std::string_view document = find_document_suffix(key);
   key.remove_suffix(document.size());
-  const auto is_of_names = [](char c) {
-    return is_small_letter(lower(c)) || is_decimal_digit(c) || is_beyond_ascii(c) ||
+  const auto is_name_char = [](char c) {
+    return is_lowercase_letter(to_ascii_lower(c)) || is_decimal_digit(c) || is_non_ascii(c) ||
            std::string_view("-_/*$ ").contains(c);
   };
-  std::string shown;
-  bool in_map_of_secrets = false;
+  std::string redacted;
+  bool in_secret_map = false;
   while (!key.empty()) {
     const std::string_view part = key.substr(0, key.find_first_of(".[]"));
-    if (!std::ranges::all_of(part, is_of_names) || shown.size() > kLongestShown) {
-      shown += kHiddenValue;  // also for the rest: it can be an address with a dot in its password
+    if (!std::ranges::all_of(part, is_name_char) || redacted.size() > kMaxLength) {
+      redacted += kRedactedValue;  // also for the rest: it can be an address with a dot in its password
       break;
     }
     const bool is_index = part.size() <= 3 && consists_of(part, kDecimalDigits);
-    shown += is_index || (!in_map_of_secrets && is_plain_name(part)) ? part : kHiddenValue;
-    shown += key.substr(part.size(), 1);
+    redacted += is_index || (!in_secret_map && is_plain_name(part)) ? part : kRedactedValue;
+    redacted += key.substr(part.size(), 1);
     key.remove_prefix(std::min(part.size() + 1, key.size()));
     if (part.empty()) continue;
-    const std::vector<std::string> words = words_of_key(part);
-    in_map_of_secrets = !words.empty() && is_word_in(words.back(), kMapsOfSecrets);
+    const std::vector<std::string> words = split_key_words(part);
+    in_secret_map = !words.empty() && is_in_word_list(words.back(), kSecretMapNames);
   }
-  shown += document;
-  return shown;
+  redacted += document;
+  return redacted;
 }
 
 }  // namespace cc::notifications

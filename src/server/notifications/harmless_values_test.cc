@@ -27,7 +27,7 @@ TEST(HarmlessValues, AreSwitchesQuantitiesChoicesAndHosts) {
                                    {"kafka.bootstrap-servers", "kafka-1:9092, 10.0.0.7:9092"},
                                    {"payment.url", "https://pay.example.com/"}};
   for (const auto& [key, value] : harmless)
-    EXPECT_TRUE(is_harmless(key, value)) << key;
+    EXPECT_TRUE(is_safe_to_show(key, value)) << key;
 }
 
 TEST(HarmlessValues, ExcludeAllOtherValues) {
@@ -45,28 +45,28 @@ TEST(HarmlessValues, ExcludeAllOtherValues) {
                                  {"server.port", "SEALED(abc)"},
                                  {"server.port", "${PORT:8080}"}};
   for (const auto& [key, value] : others)
-    EXPECT_FALSE(is_harmless(key, value)) << key << ": " << value;
+    EXPECT_FALSE(is_safe_to_show(key, value)) << key << ": " << value;
 }
 
 TEST(HarmlessValues, ExcludeEverythingUnderAKeyThatNamesASecret) {
   for (const char* key : {"mail.pass", "encrypt.key", "DB_PASSWORD", "simPIN", "headers.Authorization", "env[0].value",
                           "passwords.server", "数据库.密码", "db.密码.port"}) {
     for (const char* value : {"123", "default", "true", ""})
-      EXPECT_FALSE(is_harmless(key, value)) << key << ": " << value;
+      EXPECT_FALSE(is_safe_to_show(key, value)) << key << ": " << value;
   }
 }
 
 TEST(HarmlessKeys, KeepNames) {
   for (const char* key : {"a", "db.password", "resilience4j.retry.instances[0].maxAttempts", "oauth2Client.x509",
                           "SPRING_DATASOURCE_URL", "cors.mappings[/**].max-age (document 2)", "api-keys[12]", "超时"})
-    EXPECT_EQ(harmless_key(key), key);
+    EXPECT_EQ(redact_key(key), key);
 }
 
 TEST(HarmlessKeys, HidePartsThatCanBeSecrets) {
-  EXPECT_EQ(harmless_key("tokens.opensesame.role"), "tokens.***.role");
-  EXPECT_EQ(harmless_key("clients.3f9a1c77e2b04d58.name"), "clients.***.name");
-  EXPECT_EQ(harmless_key("MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7"), "***");
-  EXPECT_EQ(harmless_key("weights.https://shop:open.sesame@db (document 2)"), "weights.*** (document 2)");
+  EXPECT_EQ(redact_key("tokens.opensesame.role"), "tokens.***.role");
+  EXPECT_EQ(redact_key("clients.3f9a1c77e2b04d58.name"), "clients.***.name");
+  EXPECT_EQ(redact_key("MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7"), "***");
+  EXPECT_EQ(redact_key("weights.https://shop:open.sesame@db (document 2)"), "weights.*** (document 2)");
 }
 
 }  // namespace

@@ -14,159 +14,159 @@
 namespace cc::notifications {
 namespace {
 
-constexpr std::size_t kKeptOfAnswer = 4u << 10, kLargestAnswer = 1u << 20;
-constexpr std::chrono::hours kLongestWait{1};
+constexpr std::size_t kRetainedBodyBytes = 4u << 10, kMaxResponseBytes = 1u << 20;
+constexpr std::chrono::hours kMaxRetryAfter{1};
 // If the response still arrives, the next leader does not send the message again.
-constexpr std::chrono::milliseconds kGraceAtStop{500};
+constexpr std::chrono::milliseconds kShutdownGracePeriod{500};
 
 // Like NO_PROXY of curl and others: a host, or a domain with all its subdomains.
 bool is_listed(std::string_view host, std::string_view list) {
-  return std::ranges::any_of(split(list, ','), [&](std::string_view each) {
-    each = trim(each);
-    if (each == "*") return true;
-    if (each.starts_with('.')) each.remove_prefix(1);
-    if (each.empty() || host.size() < each.size()) return false;
-    const std::string_view end = host.substr(host.size() - each.size());
-    return equal_ignoring_case(end, each) && (end.size() == host.size() || host[host.size() - end.size() - 1] == '.');
+  return std::ranges::any_of(split(list, ','), [&](std::string_view entry) {
+    entry = trim(entry);
+    if (entry == "*") return true;
+    if (entry.starts_with('.')) entry.remove_prefix(1);
+    if (entry.empty() || host.size() < entry.size()) return false;
+    const std::string_view end = host.substr(host.size() - entry.size());
+    return equals_ignore_case(end, entry) && (end.size() == host.size() || host[host.size() - end.size() - 1] == '.');
   });
 }
 
-Result<curl::Url> permitted_url(const OutgoingOptions& options, const std::string& text) {
+Result<curl::Url> parse_permitted_url(const OutboundOptions& options, const std::string& text) {
   TRY(curl::Url url, curl::parse_url(text));
-  if (identity::is_address(url.host)) TRYV(check_address(options.address_policy, url.host));
+  if (identity::is_ip_address(url.host)) TRYV(check_address(options.address_policy, url.host));
   return url;
 }
 
-curl::Options without_proxy(const OutgoingOptions& options, const std::stop_token& stop) {
+curl::Options direct_curl_options(const OutboundOptions& options, const std::stop_token& stop) {
   return {.ca_file = options.ca_file,
-          .trust = curl::Trust::file_and_system,
+          .trust = curl::TrustPolicy::file_and_system,
           .proxy = "",
           .timeout = options.timeout,
-          .max_body = kLargestAnswer,
-          .resolves_dots = true,
+          .max_body_bytes = kMaxResponseBytes,
+          .normalize_path = true,
           .stop = stop,
-          .grace_at_stop = kGraceAtStop};
+          .stop_grace_period = kShutdownGracePeriod};
 }
 
 // A request or a mail, after its end.
-struct Sent {
-  curl::Transfer transfer{};
+struct SendResult {
+  curl::TransferResult transfer{};
   std::string address{};           // the last that was connected to
-  std::optional<Error> refused{};  // an address that is not permitted
+  std::optional<Error> policy_error{};  // an address that is not permitted
 };
 
 // Connects only to permitted addresses that are not in `skipped`.
-Sent send_checked(curl::Client& client, const curl::Request& request, curl::Options how, AddressPolicy policy,
+SendResult send_checked(curl::Client& client, const curl::Request& request, curl::Options curl_options, AddressPolicy policy,
                   const std::vector<std::string>& skipped = {}) {
-  Sent sent;
-  how.may_connect = [&](const std::string& address) {
+  SendResult sent;
+  curl_options.can_connect = [&](const std::string& address) {
     if (std::ranges::find(skipped, address) != skipped.end()) return false;
     if (auto permitted = check_address(policy, address); !permitted) {
-      sent.refused = std::move(permitted).error();
+      sent.policy_error = std::move(permitted).error();
       return false;
     }
     sent.address = address;
     return true;
   };
-  sent.transfer = client.transfer(request, how);
+  sent.transfer = client.transfer(request, curl_options);
   return sent;
 }
 
-Result<Sent> send_request(curl::Client& client, const OutgoingOptions& options, const curl::Request& request,
+Result<SendResult> send_request(curl::Client& client, const OutboundOptions& options, const curl::Request& request,
                           const std::stop_token& stop) {
-  TRY(const curl::Url url, permitted_url(options, request.url));
-  curl::Options how = without_proxy(options, stop);
+  TRY(const curl::Url url, parse_permitted_url(options, request.url));
+  curl::Options curl_options = direct_curl_options(options, stop);
   if (options.proxy.empty() || is_listed(url.host, options.no_proxy))
-    return send_checked(client, request, how, options.address_policy);
-  how.proxy = options.proxy;
-  return Sent{.transfer = client.transfer(request, how)};
+    return send_checked(client, request, curl_options, options.address_policy);
+  curl_options.proxy = options.proxy;
+  return SendResult{.transfer = client.transfer(request, curl_options)};
 }
 
-Result<OutgoingAnswer> answer_of(const Sent& sent, const OutgoingOptions& options, const std::stop_token& stop,
-                                 std::size_t kept = kKeptOfAnswer) {
+Result<OutboundResponse> to_response(const SendResult& sent, const OutboundOptions& options, const std::stop_token& stop,
+                                 std::size_t max_body_bytes = kRetainedBodyBytes) {
   const auto& [response, failure, cause, recipients] = sent.transfer;
-  if (failure == curl::Failure::none || failure == curl::Failure::too_large) {
+  if (failure == curl::TransferFailure::none || failure == curl::TransferFailure::too_large) {
     const std::chrono::seconds wait = response.retry_after();
-    return OutgoingAnswer{.status = response.status,
-                          .body = response.body.substr(0, kept),
-                          .retry_after = wait <= kLongestWait ? wait : std::chrono::seconds(0)};
+    return OutboundResponse{.status = response.status,
+                          .body = response.body.substr(0, max_body_bytes),
+                          .retry_after = wait <= kMaxRetryAfter ? wait : std::chrono::seconds(0)};
   }
   if (stop.stop_requested()) return fail(errors::DeliveryStopped{});
-  if (sent.refused && sent.address.empty()) return fail(Code::permission_denied, *sent.refused);
-  if (failure == curl::Failure::timeout) return fail(errors::ReceiverTimeout{.time = format_duration(options.timeout)});
-  if (failure == curl::Failure::unreadable_ca_file) return fail(errors::ReceiverCaFileUnreadable{});
+  if (sent.policy_error && sent.address.empty()) return fail(Code::permission_denied, *sent.policy_error);
+  if (failure == curl::TransferFailure::timeout) return fail(errors::ReceiverTimeout{.time = format_duration(options.timeout)});
+  if (failure == curl::TransferFailure::unreadable_ca_file) return fail(errors::ReceiverCaFileUnreadable{});
   return fail(errors::ReceiverUnreachable{.cause = cause});
 }
 
 // The addresses come first, because the end of a long answer is cut off.
-std::string refusal_text(const std::vector<curl::RefusedRecipient>& refused, std::size_t recipients) {
+std::string format_rejected_recipients(const std::vector<curl::RejectedRecipient>& rejected, std::size_t recipients) {
   std::string addresses;
-  for (const curl::RefusedRecipient& each : refused)
-    addresses += (addresses.empty() ? "" : ", ") + each.address;
-  return fmt::format("{} of {} recipients refused: {} ({})", refused.size(), recipients, addresses,
-                     refused.front().reply);
+  for (const curl::RejectedRecipient& entry : rejected)
+    addresses += (addresses.empty() ? "" : ", ") + entry.address;
+  return fmt::format("{} of {} recipients refused: {} ({})", rejected.size(), recipients, addresses,
+                     rejected.front().reply);
 }
 
-curl::Request request_of(const Post& post) {
+curl::Request to_curl_request(const PostRequest& post) {
   return {.method = "POST", .url = post.url, .headers = post.headers, .body = post.body};
 }
 
 }  // namespace
 
-Result<> check_url(const OutgoingOptions& options, const std::string& url) {
-  TRYV(permitted_url(options, url));
+Result<> validate_url(const OutboundOptions& options, const std::string& url) {
+  TRYV(parse_permitted_url(options, url));
   return {};
 }
 
-std::string server_of(const std::string& url) {
+std::string url_origin(const std::string& url) {
   const auto parsed = curl::parse_url(url);
   return parsed ? parsed->origin : std::string();
 }
 
-Result<OutgoingAnswer> Outgoing::post(const Post& request, const std::stop_token& stop) {
-  TRY(const Sent sent, send_request(client_, options_, request_of(request), stop));
-  return answer_of(sent, options_, stop);
+Result<OutboundResponse> OutboundClient::post(const PostRequest& request, const std::stop_token& stop) {
+  TRY(const SendResult sent, send_request(client_, options_, to_curl_request(request), stop));
+  return to_response(sent, options_, stop);
 }
 
-Result<OutgoingAnswer> Outgoing::get(const std::string& url, const std::stop_token& stop, const std::string& bearer) {
+Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::stop_token& stop, const std::string& bearer_token) {
   curl::Request request{.url = url};
-  if (!bearer.empty()) request.headers.emplace_back("Authorization", "Bearer " + bearer);
-  TRY(const Sent sent, send_request(client_, options_, request, stop));
-  if (sent.transfer.failure == curl::Failure::too_large)
-    return fail(errors::ReceiverAnswerTooLarge{.size = format_size(kLargestAnswer)});
-  return answer_of(sent, options_, stop, kLargestAnswer);
+  if (!bearer_token.empty()) request.headers.emplace_back("Authorization", "Bearer " + bearer_token);
+  TRY(const SendResult sent, send_request(client_, options_, request, stop));
+  if (sent.transfer.failure == curl::TransferFailure::too_large)
+    return fail(errors::ReceiverAnswerTooLarge{.size = format_size(kMaxResponseBytes)});
+  return to_response(sent, options_, stop, kMaxResponseBytes);
 }
 
-Result<OutgoingAnswer> Outgoing::post_to_each(const Post& request, const std::stop_token& stop) {
+Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest& request, const std::stop_token& stop) {
   constexpr std::size_t kMaxAddresses = 1000;
-  TRYV(check_url(options_, request.url));
-  curl::Options how = without_proxy(options_, stop);
-  how.own_connection = true;
-  how.ip_version = curl::IpVersion::v4;  // an instance with an IPv4 and an IPv6 address gets the request once
-  std::vector<std::string> done;
+  TRYV(validate_url(options_, request.url));
+  curl::Options curl_options = direct_curl_options(options_, stop);
+  curl_options.fresh_connection = true;
+  curl_options.ip_version = curl::IpVersion::v4;  // an instance with an IPv4 and an IPv6 address gets the request once
+  std::vector<std::string> visited;
   const auto send_to_next = [&] {
-    return send_checked(client_, request_of(request), how, options_.address_policy, done);
+    return send_checked(client_, to_curl_request(request), curl_options, options_.address_policy, visited);
   };
-  Sent sent = send_to_next();
-  if (sent.transfer.failure == curl::Failure::unknown_host) {
-    how.ip_version = curl::IpVersion::v6;
+  SendResult sent = send_to_next();
+  if (sent.transfer.failure == curl::TransferFailure::unknown_host) {
+    curl_options.ip_version = curl::IpVersion::v6;
     sent = send_to_next();
   }
-  Result<OutgoingAnswer> first = answer_of(sent, options_, stop);
-  while (!sent.address.empty() && done.size() + 1 < kMaxAddresses) {
-    done.push_back(sent.address);
+  Result<OutboundResponse> first = to_response(sent, options_, stop);
+  while (!sent.address.empty() && visited.size() + 1 < kMaxAddresses) {
+    visited.push_back(sent.address);
     sent = send_to_next();
-    if (!sent.address.empty() && first && first->good()) first = answer_of(sent, options_, stop);
+    if (!sent.address.empty() && first && first->is_success()) first = to_response(sent, options_, stop);
   }
   return first;
 }
 
-Result<OutgoingAnswer> Outgoing::mail(const MailServer& server, const Mail& mail, const std::stop_token& stop) {
-  Sent sent{.transfer = client_.mail(server, mail, without_proxy(options_, stop))};
-  curl::Transfer& transfer = sent.transfer;
-  if (!transfer.refused.empty()) transfer.response.body = refusal_text(transfer.refused, mail.to.size());
-  if (transfer.refused.size() == mail.to.size()) transfer.cause = transfer.response.body;
-  return answer_of(sent, options_, stop);
+Result<OutboundResponse> OutboundClient::send_mail(const MailServer& server, const Mail& mail, const std::stop_token& stop) {
+  SendResult sent{.transfer = client_.send_mail(server, mail, direct_curl_options(options_, stop))};
+  curl::TransferResult& transfer = sent.transfer;
+  if (!transfer.rejected_recipients.empty()) transfer.response.body = format_rejected_recipients(transfer.rejected_recipients, mail.to.size());
+  if (transfer.rejected_recipients.size() == mail.to.size()) transfer.cause = transfer.response.body;
+  return to_response(sent, options_, stop);
 }
 
 }  // namespace cc::notifications

@@ -13,15 +13,15 @@
 
 namespace cc::notifications {
 
-struct OutgoingOptions {
-  AddressPolicy address_policy = AddressPolicy::private_networks;
+struct OutboundOptions {
+  AddressPolicy address_policy = AddressPolicy::allow_private;
   std::string ca_file{};   // PEM; empty: the system's CA certificates
   std::string proxy{};     // http://host:port, which then controls the permitted addresses; empty: none
   std::string no_proxy{};  // hosts and domains that do not use the proxy, separated by commas
   std::chrono::milliseconds timeout{10'000};
 };
 
-struct Post {
+struct PostRequest {
   std::string url{};  // http or https; can contain a user name and a password
   curl::Headers headers{};
   std::string body{};
@@ -30,36 +30,36 @@ struct Post {
 using curl::Mail;
 using curl::MailServer;
 
-struct OutgoingAnswer {
+struct OutboundResponse {
   unsigned status = 0;
   std::string body{};  // the first 4 KiB of the body; for get(), the whole body
   std::chrono::seconds retry_after{0};
-  bool good() const { return status >= 200 && status < 300; }
+  bool is_success() const { return status >= 200 && status < 300; }
 };
 
 // Checks for http:// or https:// and a host. A host that is an IP address must be permitted.
-Result<> check_url(const OutgoingOptions& options, const std::string& url);
+Result<> validate_url(const OutboundOptions& options, const std::string& url);
 // "https://hooks.example.com" for https://hooks.example.com/path.
-std::string server_of(const std::string& url);
+std::string url_origin(const std::string& url);
 
 // Reuses its connection for the next request. Not thread-safe.
-class Outgoing {
+class OutboundClient {
  public:
-  explicit Outgoing(OutgoingOptions options) : options_(std::move(options)) {}
+  explicit OutboundClient(OutboundOptions options) : options_(std::move(options)) {}
 
   // Returns a response with any status as a value. Returns `unavailable` soon after a stop request.
-  Result<OutgoingAnswer> post(const Post& request, const std::stop_token& stop);
-  // Returns exhausted if the response has more than 1 MiB. `bearer`: a token for the header Authorization.
-  Result<OutgoingAnswer> get(const std::string& url, const std::stop_token& stop, const std::string& bearer = {});
+  Result<OutboundResponse> post(const PostRequest& request, const std::stop_token& stop);
+  // Returns exhausted if the response has more than 1 MiB. `bearer_token`: a token for the header Authorization.
+  Result<OutboundResponse> get(const std::string& url, const std::stop_token& stop, const std::string& bearer_token = {});
   // Sends the request to each IP address of the host, one after the other, and so to all instances behind it. Returns
   // the first error or unsuccessful response.
-  Result<OutgoingAnswer> post_to_each(const Post& request, const std::stop_token& stop);
+  Result<OutboundResponse> post_to_all_addresses(const PostRequest& request, const std::stop_token& stop);
   // The operator configures the server, so its address is not checked. If it refuses only some recipients, the answer
   // is good, and its body names them.
-  Result<OutgoingAnswer> mail(const MailServer& server, const Mail& mail, const std::stop_token& stop);
+  Result<OutboundResponse> send_mail(const MailServer& server, const Mail& mail, const std::stop_token& stop);
 
  private:
-  OutgoingOptions options_;
+  OutboundOptions options_;
   curl::Client client_;
 };
 

@@ -8,39 +8,39 @@
 namespace cc::notifications {
 namespace {
 
-constexpr std::size_t kWebhooksAtOnce = 50;  // records that a run holds while it waits for its receiver
+constexpr std::size_t kMaxWebhooksPerBatch = 50;  // records that a run holds while it waits for its receiver
 
 // The change with the commit and the action of the record; null if there is none.
-Change* find_similar(std::vector<Change>& changes, const AuditRecord& record) {
-  for (Change& each : changes | std::views::reverse) {
-    if (each.record.revision != record.revision) break;
-    if (each.record.action == record.action) return &each;
+ChangeEvent* find_similar(std::vector<ChangeEvent>& changes, const AuditRecord& record) {
+  for (ChangeEvent& change : changes | std::views::reverse) {
+    if (change.record.revision != record.revision) break;
+    if (change.record.action == record.action) return &change;
   }
   return nullptr;
 }
 
-void add_target(Change& change, std::string target) {
-  const std::string& own = change.record.target;
-  const auto shared = static_cast<std::size_t>(std::ranges::mismatch(own, target).in1 - own.begin());
-  change.common_prefix = std::min(change.common_prefix, shared);
-  if (++change.count <= kNamedTargets) change.other_targets.push_back(std::move(target));
+void add_target(ChangeEvent& change, std::string target) {
+  const std::string& first_target = change.record.target;
+  const auto shared = static_cast<std::size_t>(std::ranges::mismatch(first_target, target).in1 - first_target.begin());
+  change.common_prefix_length = std::min(change.common_prefix_length, shared);
+  if (++change.record_count <= kMaxListedTargets) change.other_targets.push_back(std::move(target));
 }
 
 }  // namespace
 
-bool MessageBatch::add(AuditRecord record) {
+bool MessageBatch::try_add(AuditRecord record) {
   if (max_commits_ == 1 || messages_.empty()) {
-    if (messages_.size() == kWebhooksAtOnce) return false;
+    if (messages_.size() == kMaxWebhooksPerBatch) return false;
     messages_.emplace_back();
   }
   Message& message = messages_.back();
   if (max_commits_ != 1 && (message.changes.empty() || message.changes.back().record.revision != record.revision)) {
-    if (commits_ == max_commits_) return false;
-    ++commits_;
+    if (commit_count_ == max_commits_) return false;
+    ++commit_count_;
   }
-  message.last = record.id;
-  ++message.records;
-  if (Change* const similar = find_similar(message.changes, record)) {
+  message.last_record_id = record.id;
+  ++message.record_count;
+  if (ChangeEvent* const similar = find_similar(message.changes, record)) {
     add_target(*similar, std::move(record.target));
   } else {
     message.changes.push_back({.record = std::move(record)});

@@ -18,28 +18,28 @@ namespace {
 namespace json = boost::json;
 using namespace std::chrono_literals;
 
-// Renders the text in at most `max` bytes. If it is longer, it omits the changed keys, then the comments, then the
+// Renders the text in at most `max_bytes` bytes. If it is longer, it omits the changed keys, then the comments, then the
 // links, then entries.
 template <class Render>
-std::string fitted(Text text, std::size_t max, Language language, const Render& render) {
+std::string render_within_limit(MessageText text, std::size_t max_bytes, Language language, const Render& render) {
   std::string out = render(text);
-  for (const auto shorten : {+[](Entry& entry) { entry.details.clear(); }, +[](Entry& entry) { entry.comment.clear(); },
-                             +[](Entry& entry) { entry.url.clear(); }}) {
-    if (out.size() <= max) return out;
+  for (const auto shorten : {+[](MessageEntry& entry) { entry.details.clear(); }, +[](MessageEntry& entry) { entry.comment.clear(); },
+                             +[](MessageEntry& entry) { entry.url.clear(); }}) {
+    if (out.size() <= max_bytes) return out;
     std::ranges::for_each(text.entries, shorten);
     out = render(text);
   }
-  const std::size_t all = text.entries.size();
-  for (std::size_t kept = all - 1; out.size() > max && kept > 0; --kept) {
-    text.entries.resize(kept);
-    text.entries.push_back({.sentence = more_text(all - kept, language), .comment = {}, .details = {}, .url = {}});
+  const std::size_t total = text.entries.size();
+  for (std::size_t count = total - 1; out.size() > max_bytes && count > 0; --count) {
+    text.entries.resize(count);
+    text.entries.push_back({.headline = format_omitted_count(total - count, language), .comment = {}, .details = {}, .url = {}});
     out = render(text);
   }
   return out;
 }
 
 // Escapes the special characters of Slack's mrkdwn.
-std::string escaped_for_slack(std::string_view text) {
+std::string escape_slack(std::string_view text) {
   std::string out;
   for (const char c : text) {
     if (c == '&') {
@@ -56,7 +56,7 @@ std::string escaped_for_slack(std::string_view text) {
 }
 
 // For robots whose Markdown has no escapes: replaces characters that would create a link, a tag or a mention.
-std::string plain_in_markdown(std::string_view text) {
+std::string sanitize_markdown(std::string_view text) {
   std::string out;
   // "+ key" and "- key" would be shown as items of a list, without the sign.
   if (text.starts_with("+ ") || text.starts_with("- ")) {
@@ -78,15 +78,15 @@ std::string plain_in_markdown(std::string_view text) {
 }
 
 // Markdown for DingTalk and WeCom.
-std::string markdown_of(const Text& text, std::string_view between_lines) {
+std::string render_markdown(const MessageText& text, std::string_view line_separator) {
   std::string out;
-  for (const Entry& entry : text.entries) {
+  for (const MessageEntry& entry : text.entries) {
     if (!out.empty()) out += "\n\n";
-    out += fmt::format("**{}**", plain_in_markdown(entry.sentence));
-    if (!entry.comment.empty()) out += fmt::format("{}> {}", between_lines, plain_in_markdown(entry.comment));
+    out += fmt::format("**{}**", sanitize_markdown(entry.headline));
+    if (!entry.comment.empty()) out += fmt::format("{}> {}", line_separator, sanitize_markdown(entry.comment));
     for (const std::string& detail : entry.details)
-      out += fmt::format("{}{}", between_lines, plain_in_markdown(detail));
-    if (!entry.url.empty()) out += fmt::format("{}[{}]({})", between_lines, text.link, entry.url);
+      out += fmt::format("{}{}", line_separator, sanitize_markdown(detail));
+    if (!entry.url.empty()) out += fmt::format("{}[{}]({})", line_separator, text.link_label, entry.url);
   }
   return out;
 }
@@ -95,15 +95,15 @@ json::object plain_text(std::string_view text) {
   return {{"tag", "plain_text"}, {"content", text}};
 }
 
-std::string lines_of(const Entry& entry) {
-  std::string out = entry.sentence;
+std::string render_plain_entry(const MessageEntry& entry) {
+  std::string out = entry.headline;
   if (!entry.comment.empty()) out += fmt::format("\n“{}”", entry.comment);
   for (const std::string& detail : entry.details)
     out += "\n" + detail;
   return out;
 }
 
-std::string encoded_header(std::string_view text) {
+std::string encode_mail_header(std::string_view text) {
   // RFC 2047: words of at most 75 characters, each whole characters.
   constexpr std::size_t kBytesPerWord = 42;
   std::string out;
@@ -118,7 +118,7 @@ std::string encoded_header(std::string_view text) {
 }
 
 // RFC 5322: "Thu, 24 Dec 2026 06:00:00 +0000".
-std::string mail_date(Wall now) {
+std::string mail_date(Timestamp now) {
   const auto seconds = std::chrono::floor<std::chrono::seconds>(now);
   const auto day = std::chrono::floor<std::chrono::days>(seconds);
   const std::chrono::year_month_day date(day);
@@ -132,12 +132,12 @@ std::string mail_date(Wall now) {
 }
 
 // The result code in the body of a response; 0 means success.
-std::optional<std::int64_t> code_in(const std::string& body, std::initializer_list<std::string_view> members) {
-  boost::system::error_code broken;
-  const json::value answer = json::parse(body, broken);
-  if (broken || !answer.is_object()) return std::nullopt;
+std::optional<std::int64_t> parse_result_code(const std::string& body, std::initializer_list<std::string_view> members) {
+  boost::system::error_code parse_error;
+  const json::value response = json::parse(body, parse_error);
+  if (parse_error || !response.is_object()) return std::nullopt;
   for (const std::string_view member : members) {
-    const json::value* const code = answer.get_object().if_contains(member);
+    const json::value* const code = response.get_object().if_contains(member);
     if (code != nullptr && code->is_int64()) return code->get_int64();
   }
   return std::nullopt;
@@ -145,96 +145,96 @@ std::optional<std::int64_t> code_in(const std::string& body, std::initializer_li
 
 // Result codes of robots that do not mean a wrong address or secret.
 struct ResultCode {
-  MessageForm form;
+  ReceiverType receiver_type;
   std::int64_t code;
-  Judged judged;
+  DeliveryOutcome outcome;
 };
-constexpr Judged kTooMany{.verdict = Verdict::refused, .wait = 60s},
-    kRefusedContent{.verdict = Verdict::message_refused};
+constexpr DeliveryOutcome kRateLimited{.verdict = DeliveryVerdict::receiver_failed, .retry_after = 60s},
+    kContentRejected{.verdict = DeliveryVerdict::message_rejected};
 constexpr auto kResultCodes = std::to_array<ResultCode>({
-    {MessageForm::dingtalk, 130101, kTooMany},
-    {MessageForm::dingtalk, 410100, kTooMany},
-    {MessageForm::dingtalk, 430101, kRefusedContent},  // a link
-    {MessageForm::dingtalk, 430102, kRefusedContent},  // the text
-    {MessageForm::dingtalk, 430104, kRefusedContent},
-    {MessageForm::wecom, 45009, kTooMany},
-    {MessageForm::wecom, 40058, kRefusedContent},
-    {MessageForm::feishu, 11232, kTooMany},
+    {ReceiverType::dingtalk, 130101, kRateLimited},
+    {ReceiverType::dingtalk, 410100, kRateLimited},
+    {ReceiverType::dingtalk, 430101, kContentRejected},  // a link
+    {ReceiverType::dingtalk, 430102, kContentRejected},  // the text
+    {ReceiverType::dingtalk, 430104, kContentRejected},
+    {ReceiverType::wecom, 45009, kRateLimited},
+    {ReceiverType::wecom, 40058, kContentRejected},
+    {ReceiverType::feishu, 11232, kRateLimited},
     // "Bad Request" for an invalid message, but also "too many request".
-    {MessageForm::feishu, 9499, {.verdict = Verdict::message_refused, .wait = 60s}},
+    {ReceiverType::feishu, 9499, {.verdict = DeliveryVerdict::message_rejected, .retry_after = 60s}},
 });
 
-Judged judge_status(const OutgoingAnswer& answer) {
-  if (answer.good()) return {.verdict = Verdict::accepted};
-  const bool of_message = answer.status == 400 || answer.status == 413 || answer.status == 422;
-  return {.verdict = of_message ? Verdict::message_refused : Verdict::refused, .wait = answer.retry_after};
+DeliveryOutcome classify_status(const OutboundResponse& response) {
+  if (response.is_success()) return {.verdict = DeliveryVerdict::accepted};
+  const bool is_message_error = response.status == 400 || response.status == 413 || response.status == 422;
+  return {.verdict = is_message_error ? DeliveryVerdict::message_rejected : DeliveryVerdict::receiver_failed, .retry_after = response.retry_after};
 }
 
 }  // namespace
 
-FormLimits limits_of(MessageForm form) noexcept {
+MessageLimits message_limits(ReceiverType receiver_type) noexcept {
   constexpr std::size_t kCommits = 10;
-  switch (form) {
-    case MessageForm::webhook:
+  switch (receiver_type) {
+    case ReceiverType::webhook:
       return {};
-    case MessageForm::slack:
-    case MessageForm::feishu:
-      return {.commits = kCommits, .apart = 1s};
-    case MessageForm::teams:  // 25 in 5 minutes; a workflow accepts more, but does not post them
-      return {.commits = kCommits, .apart = 12s};
-    case MessageForm::dingtalk:  // 20 a minute
-    case MessageForm::wecom:
-      return {.commits = kCommits, .apart = 3s};
-    case MessageForm::email:
-      return {.commits = kCommits, .apart = 10s};
-    case MessageForm::spring_refresh:
-    case MessageForm::spring_bus_refresh:
+    case ReceiverType::slack:
+    case ReceiverType::feishu:
+      return {.max_commits = kCommits, .min_interval = 1s};
+    case ReceiverType::teams:  // 25 in 5 minutes; a workflow accepts more, but does not post them
+      return {.max_commits = kCommits, .min_interval = 12s};
+    case ReceiverType::dingtalk:  // 20 a minute
+    case ReceiverType::wecom:
+      return {.max_commits = kCommits, .min_interval = 3s};
+    case ReceiverType::email:
+      return {.max_commits = kCommits, .min_interval = 10s};
+    case ReceiverType::spring_refresh:
+    case ReceiverType::spring_bus_refresh:
       break;
   }
-  return {.commits = 1000};  // an application reads all changes at once
+  return {.max_commits = 1000};  // an application reads all changes at once
 }
 
-std::string slack_body(const Text& text, Language language) {
+std::string render_slack_body(const MessageText& text, Language language) {
   // Slack allows 3000 characters in a section, and refuses messages with more than about 12,000 in all sections.
-  constexpr std::size_t kLongestSection = 2900, kMax = 10'000;
-  return fitted(text, kMax, language, [](const Text& it) {
+  constexpr std::size_t kMaxSection = 2900, kMax = 10'000;
+  return render_within_limit(text, kMax, language, [](const MessageText& message) {
     json::array blocks;
-    for (const Entry& entry : it.entries) {
-      std::string lines = fmt::format("*{}*", escaped_for_slack(entry.sentence));
-      if (!entry.comment.empty()) lines += "\n>" + escaped_for_slack(entry.comment);
+    for (const MessageEntry& entry : message.entries) {
+      std::string lines = fmt::format("*{}*", escape_slack(entry.headline));
+      if (!entry.comment.empty()) lines += "\n>" + escape_slack(entry.comment);
       for (const std::string& detail : entry.details)
-        lines += "\n" + escaped_for_slack(detail);
+        lines += "\n" + escape_slack(detail);
       if (!entry.url.empty()) {
-        const std::string link = fmt::format("\n<{}|{}>", entry.url, it.link);
-        if (lines.size() + link.size() <= kLongestSection) lines += link;
+        const std::string link = fmt::format("\n<{}|{}>", entry.url, message.link_label);
+        if (lines.size() + link.size() <= kMaxSection) lines += link;
       }
-      if (lines.size() > kLongestSection) lines = fmt::format("*{}*", escaped_for_slack(entry.sentence));
+      if (lines.size() > kMaxSection) lines = fmt::format("*{}*", escape_slack(entry.headline));
       // Without `verbatim`, Slack converts names of channels and some mentions in the text of users.
       blocks.push_back(json::object{{"type", "section"},
                                     {"text", json::object{{"type", "mrkdwn"}, {"text", lines}, {"verbatim", true}}}});
     }
-    return json::serialize(json::object{{"text", escaped_for_slack(it.title)}, {"blocks", std::move(blocks)}});
+    return json::serialize(json::object{{"text", escape_slack(message.title)}, {"blocks", std::move(blocks)}});
   });
 }
 
-std::string teams_body(const Text& text, Language language) {
+std::string render_teams_body(const MessageText& text, Language language) {
   constexpr std::size_t kMax = 20'000;  // Teams allows 28 KB after its own conversion
-  return fitted(text, kMax, language, [](const Text& it) {
-    const auto run = [](std::string_view words, bool bold) -> json::object {
+  return render_within_limit(text, kMax, language, [](const MessageText& message) {
+    const auto run = [](std::string_view content, bool bold) -> json::object {
       // A TextRun shows plain text; a TextBlock would interpret Markdown.
       return {{"type", "RichTextBlock"},
               {"inlines", json::array{json::object{
-                              {"type", "TextRun"}, {"text", words}, {"weight", bold ? "Bolder" : "Default"}}}}};
+                              {"type", "TextRun"}, {"text", content}, {"weight", bold ? "Bolder" : "Default"}}}}};
     };
     json::array body, actions;
-    for (const Entry& entry : it.entries) {
-      body.push_back(run(entry.sentence, true));
+    for (const MessageEntry& entry : message.entries) {
+      body.push_back(run(entry.headline, true));
       if (!entry.comment.empty()) body.push_back(run(fmt::format("“{}”", entry.comment), false));
       for (const std::string& detail : entry.details)
         body.push_back(run(detail, false));
       // Buttons are below the whole text. With several entries, it would not be clear which one a button opens.
-      if (!entry.url.empty() && it.entries.size() == 1)
-        actions.push_back(json::object{{"type", "Action.OpenUrl"}, {"title", it.link}, {"url", entry.url}});
+      if (!entry.url.empty() && message.entries.size() == 1)
+        actions.push_back(json::object{{"type", "Action.OpenUrl"}, {"title", message.link_label}, {"url", entry.url}});
     }
     json::object card{{"$schema", "http://adaptivecards.io/schemas/adaptive-card.json"},
                       {"type", "AdaptiveCard"},
@@ -250,36 +250,36 @@ std::string teams_body(const Text& text, Language language) {
   });
 }
 
-std::string dingtalk_body(const Text& text, Language language) {
+std::string render_dingtalk_body(const MessageText& text, Language language) {
   constexpr std::size_t kMax = 15'000;
-  return fitted(text, kMax, language, [](const Text& it) {
+  return render_within_limit(text, kMax, language, [](const MessageText& message) {
     const std::string markdown =
-        fmt::format("#### {}\n\n{}", plain_in_markdown("config-center"), markdown_of(it, "\n\n"));
+        fmt::format("#### {}\n\n{}", sanitize_markdown("config-center"), render_markdown(message, "\n\n"));
     return json::serialize(
-        json::object{{"msgtype", "markdown"}, {"markdown", json::object{{"title", it.title}, {"text", markdown}}}});
+        json::object{{"msgtype", "markdown"}, {"markdown", json::object{{"title", message.title}, {"text", markdown}}}});
   });
 }
 
-std::string wecom_body(const Text& text, Language language) {
+std::string render_wecom_body(const MessageText& text, Language language) {
   constexpr std::size_t kMax = 4096;  // of the content
   const std::string content =
-      fitted(text, kMax, language, [](const Text& it) { return "config-center\n" + markdown_of(it, "\n"); });
+      render_within_limit(text, kMax, language, [](const MessageText& message) { return "config-center\n" + render_markdown(message, "\n"); });
   return json::serialize(json::object{{"msgtype", "markdown"}, {"markdown", json::object{{"content", content}}}});
 }
 
 // The card has the JSON structure 1.0: clients of Feishu before 7.20 do not show cards with the structure 2.0.
-std::string feishu_body(const Text& text, Language language, const FeishuSignature* signature) {
+std::string render_feishu_body(const MessageText& text, Language language, const FeishuSignature* signature) {
   constexpr std::size_t kMax = 18'000;  // 20 KB are allowed
-  return fitted(text, kMax, language, [&](const Text& it) {
+  return render_within_limit(text, kMax, language, [&](const MessageText& message) {
     json::array elements;
-    for (const Entry& entry : it.entries) {
-      elements.push_back(json::object{{"tag", "div"}, {"text", plain_text(lines_of(entry))}});
+    for (const MessageEntry& entry : message.entries) {
+      elements.push_back(json::object{{"tag", "div"}, {"text", plain_text(render_plain_entry(entry))}});
       if (entry.url.empty()) continue;
       elements.push_back(json::object{
           {"tag", "action"},
           {"actions",
            json::array{json::object{
-               {"tag", "button"}, {"text", plain_text(it.link)}, {"type", "default"}, {"url", entry.url}}}}});
+               {"tag", "button"}, {"text", plain_text(message.link_label)}, {"type", "default"}, {"url", entry.url}}}}});
     }
     json::object body;
     if (signature != nullptr) {
@@ -288,20 +288,20 @@ std::string feishu_body(const Text& text, Language language, const FeishuSignatu
     }
     body["msg_type"] = "interactive";
     body["card"] = json::object{{"config", json::object{{"wide_screen_mode", true}}},
-                                {"header", json::object{{"title", plain_text(it.title)}, {"template", "blue"}}},
+                                {"header", json::object{{"title", plain_text(message.title)}, {"template", "blue"}}},
                                 {"elements", std::move(elements)}};
     return json::serialize(body);
   });
 }
 
-std::string mail_text(const Text& text, Language language, const std::string& from, const std::string& to,
-                      std::string_view id, Wall now) {
+std::string render_mail(const MessageText& text, Language language, const std::string& from, const std::string& to,
+                      std::string_view id, Timestamp now) {
   constexpr std::size_t kMax = 100'000, kEncodedLine = 76;
-  const std::string body = fitted(text, kMax, language, [](const Text& it) {
+  const std::string body = render_within_limit(text, kMax, language, [](const MessageText& message) {
     std::string lines;
-    for (const Entry& entry : it.entries) {
+    for (const MessageEntry& entry : message.entries) {
       if (!lines.empty()) lines += "\n\n";
-      lines += lines_of(entry);
+      lines += render_plain_entry(entry);
       if (!entry.url.empty()) lines += "\n" + entry.url;
     }
     return lines + "\n";
@@ -310,24 +310,24 @@ std::string mail_text(const Text& text, Language language, const std::string& fr
       "From: {}\r\nTo: {}\r\nSubject: {}\r\nDate: {}\r\nMessage-ID: <{}@config-center>\r\nAuto-Submitted: "
       "auto-generated\r\nMIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: "
       "base64\r\n\r\n",
-      from, to, encoded_header(text.title), mail_date(now), id);
+      from, to, encode_mail_header(text.title), mail_date(now), id);
   const std::string encoded = to_base64(body);
   for (std::size_t at = 0; at < encoded.size(); at += kEncodedLine)
     out += encoded.substr(at, kEncodedLine) + "\r\n";
   return out;
 }
 
-Judged judge(MessageForm form, const OutgoingAnswer& answer) {
-  const bool tells_code = form == MessageForm::dingtalk || form == MessageForm::wecom || form == MessageForm::feishu;
-  if (!tells_code) return judge_status(answer);
+DeliveryOutcome classify_response(ReceiverType receiver_type, const OutboundResponse& response) {
+  const bool has_result_code = receiver_type == ReceiverType::dingtalk || receiver_type == ReceiverType::wecom || receiver_type == ReceiverType::feishu;
+  if (!has_result_code) return classify_status(response);
   // These services put the result in the body, usually with the status 200.
   const auto code =
-      form == MessageForm::feishu ? code_in(answer.body, {"code", "StatusCode"}) : code_in(answer.body, {"errcode"});
-  if (answer.good() && code == 0) return {.verdict = Verdict::accepted};
+      receiver_type == ReceiverType::feishu ? parse_result_code(response.body, {"code", "StatusCode"}) : parse_result_code(response.body, {"errcode"});
+  if (response.is_success() && code == 0) return {.verdict = DeliveryVerdict::accepted};
   const auto known = std::ranges::find_if(
-      kResultCodes, [&](const ResultCode& each) { return each.form == form && each.code == code; });
-  if (known != kResultCodes.end()) return known->judged;
-  return answer.good() ? Judged{.verdict = Verdict::refused} : judge_status(answer);
+      kResultCodes, [&](const ResultCode& entry) { return entry.receiver_type == receiver_type && entry.code == code; });
+  if (known != kResultCodes.end()) return known->outcome;
+  return response.is_success() ? DeliveryOutcome{.verdict = DeliveryVerdict::receiver_failed} : classify_status(response);
 }
 
 }  // namespace cc::notifications

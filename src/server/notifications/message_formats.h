@@ -15,32 +15,32 @@
 namespace cc::notifications {
 
 // Limits of a service.
-struct FormLimits {
-  std::size_t commits = 1;             // maximum number per message; 1: one message per change
-  std::chrono::milliseconds apart{0};  // minimum interval between messages
+struct MessageLimits {
+  std::size_t max_commits = 1;             // maximum number per message; 1: one message per change
+  std::chrono::milliseconds min_interval{0};  // minimum interval between messages
 };
-FormLimits limits_of(MessageForm form) noexcept;
+MessageLimits message_limits(ReceiverType receiver_type) noexcept;
 
 // JSON for the webhook of a chat. If it is too large, the least important parts are omitted.
-std::string slack_body(const Text& text, Language language);
-std::string teams_body(const Text& text, Language language);
-std::string dingtalk_body(const Text& text, Language language);
-std::string wecom_body(const Text& text, Language language);
-std::string feishu_body(const Text& text, Language language, const FeishuSignature* signature);  // null: not signed
+std::string render_slack_body(const MessageText& text, Language language);
+std::string render_teams_body(const MessageText& text, Language language);
+std::string render_dingtalk_body(const MessageText& text, Language language);
+std::string render_wecom_body(const MessageText& text, Language language);
+std::string render_feishu_body(const MessageText& text, Language language, const FeishuSignature* signature);  // null: not signed
 
 // Header and text of a mail. `id` is the same for all attempts.
-std::string mail_text(const Text& text, Language language, const std::string& from, const std::string& to,
-                      std::string_view id, Wall now);
+std::string render_mail(const MessageText& text, Language language, const std::string& from, const std::string& to,
+                      std::string_view id, Timestamp now);
 
-enum class Verdict {
+enum class DeliveryVerdict {
   accepted,
-  refused,          // retry: the receiver is unavailable, or its address or secret is wrong
-  message_refused,  // this message is invalid for the receiver; others can be accepted
+  receiver_failed,          // retry: the receiver is unavailable, or its address or secret is wrong
+  message_rejected,  // this message is invalid for the receiver; others can be accepted
 };
-struct Judged {
-  Verdict verdict = Verdict::refused;
-  std::chrono::seconds wait{0};  // minimum time before a retry
+struct DeliveryOutcome {
+  DeliveryVerdict verdict = DeliveryVerdict::receiver_failed;
+  std::chrono::seconds retry_after{0};  // minimum time before a retry
 };
-Judged judge(MessageForm form, const OutgoingAnswer& answer);
+DeliveryOutcome classify_response(ReceiverType receiver_type, const OutboundResponse& response);
 
 }  // namespace cc::notifications

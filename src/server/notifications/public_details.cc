@@ -78,25 +78,25 @@ bool is_public(std::string_view action, std::string_view member) {
 
 }  // namespace
 
-boost::json::object public_details(std::string_view action, const std::string& details) {
-  boost::json::object kept;
-  if (details.empty() || action.starts_with("draft.")) return kept;
-  boost::system::error_code broken;
-  const boost::json::value all = boost::json::parse(details, broken);
-  if (broken || !all.is_object()) return kept;
-  for (const auto& member : all.get_object()) {
+boost::json::object filter_public_details(std::string_view action, const std::string& details_json) {
+  boost::json::object filtered;
+  if (details_json.empty() || action.starts_with("draft.")) return filtered;
+  boost::system::error_code parse_error;
+  const boost::json::value parsed = boost::json::parse(details_json, parse_error);
+  if (parse_error || !parsed.is_object()) return filtered;
+  for (const auto& member : parsed.get_object()) {
     const boost::json::value& value = member.value();
-    if (value.is_bool() || value.is_number() || is_public(action, member.key())) kept[member.key()] = value;
+    if (value.is_bool() || value.is_number() || is_public(action, member.key())) filtered[member.key()] = value;
   }
-  return kept;
+  return filtered;
 }
 
-std::string label_of(std::string_view member, Language language) {
+std::string field_label(std::string_view member, Language language) {
   const auto known = std::ranges::find(kPublicMembers, member, &PublicMember::name);
   if (language == Language::chinese && known != kPublicMembers.end()) return std::string(known->chinese);
-  std::string words(member);
-  std::ranges::replace(words, '_', ' ');
-  return words;
+  std::string label(member);
+  std::ranges::replace(label, '_', ' ');
+  return label;
 }
 
 }  // namespace cc::notifications

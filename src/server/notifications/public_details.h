@@ -12,9 +12,9 @@ namespace cc::notifications {
 
 // Of AuditRecord::before or after: numbers, switches, names, and texts that were written for other people. Other texts
 // are left out: an error can quote a value of a config, and with a checksum a password can be guessed offline.
-boost::json::object public_details(std::string_view action, const std::string& details);
+boost::json::object filter_public_details(std::string_view action, const std::string& details_json);
 
 // The name of a member for people.
-std::string label_of(std::string_view member, Language language);
+std::string field_label(std::string_view member, Language language);
 
 }  // namespace cc::notifications

@@ -35,122 +35,122 @@
 namespace cc::notifications {
 
 // The progress of a subscription.
-struct Progress {
+struct SubscriptionProgress {
   std::string subscription{};
-  Revision made = 0;
+  Revision created_revision = 0;
   std::uint64_t position = 0;
   std::vector<Delivery> deliveries{};  // since the previous report; the one that is failing now is waiting
   Subscription::Failure failure{};
 };
 
-class RetryingSender {
+class Dispatcher {
  public:
   // The interface to the node. All functions can block for seconds, and return early when a stop is requested.
-  struct Source {
+  struct Dependencies {
     Path state_file;
-    EventNotifier& committed;  // notified when the file has new commits
+    EventNotifier& commit_notifier;  // notified when the file has new commits
     // Waits until the file contains everything that earlier leaders have recorded.
     std::function<Result<>(const std::stop_token& stop)> catch_up;
     std::function<Result<sealing::KeyringPtr>()> keyring;
     std::function<std::string()> cluster_id;  // "" until there is a cluster
     // Writes the progress to the log; fails after `timeout`.
-    std::function<Result<>(const std::vector<Progress>& progress, std::chrono::milliseconds timeout,
+    std::function<Result<>(const std::vector<SubscriptionProgress>& progress, std::chrono::milliseconds timeout,
                            const std::stop_token& stop)>
-        record;
+        record_progress;
     // Waits until a receiver can read all that the file contains at the other nodes of this site, too.
-    std::function<void(const std::stop_token& stop)> await_settled = [](const std::stop_token&) {};
+    std::function<void(const std::stop_token& stop)> wait_for_propagation = [](const std::stop_token&) {};
   };
   // `clock` must outlive the sender.
-  RetryingSender(Options options, Source source, const Clock& clock);
-  ~RetryingSender();
+  Dispatcher(Options options, Dependencies dependencies, const Clock& clock);
+  ~Dispatcher();
 
   // Runs until a stop is requested, and returns about a second later.
   void run(const std::stop_token& stop);
 
   // Counted since the start of the node. Thread-safe.
-  struct Status {
-    std::uint64_t delivered = 0, refused = 0 /* attempts */, given_up = 0;
-    std::uint64_t failing = 0;  // receivers whose latest attempt failed
+  struct Stats {
+    std::uint64_t delivered = 0, failed_attempts = 0 /* attempts */, abandoned = 0;
+    std::uint64_t failing_receivers = 0;  // receivers whose latest attempt failed
   };
-  Status status() const;
+  Stats stats() const;
   const Options& options() const { return options_; }
 
  private:
   // The result of one thread for one receiver.
-  struct Run {
+  struct RunResult {
     std::uint64_t position = 0;
-    bool all = false;      // no messages are left to send
-    bool repeats = false;  // a user has requested this run
+    bool reached_end = false;      // no messages are left to send
+    bool is_manual_retry = false;  // a user has requested this run
     std::vector<Delivery> deliveries{};
     Subscription::Failure failure{};
-    std::optional<Delivery> failing{};   // the message that the receiver does not accept
-    std::chrono::milliseconds pause{0};  // delay before the next run
+    std::optional<Delivery> failing_delivery{};   // the message that the receiver does not accept
+    std::chrono::milliseconds next_delay{0};  // delay before the next run
   };
-  struct Pending {
+  struct PendingMessages {
     std::vector<Message> messages{};
-    std::uint64_t until = 0;  // they cover the audit records up to this id
-    bool all = false;         // there are no further records
+    std::uint64_t last_record_id = 0;  // they cover the audit records up to this id
+    bool reached_end = false;         // there are no further records
   };
   struct Channel {
     Subscription subscription{};  // with the current position and failure
     Result<Receiver> receiver;
     std::string server{};       // of the receiver
-    bool has_news = false;      // there can be records after its position
-    bool repeats = false;       // a user has requested a retry
-    Mono due{};                 // nothing is sent before this time
+    bool has_pending = false;      // there can be records after its position
+    bool retry_requested = false;       // a user has requested a retry
+    SteadyTime next_run_at{};                 // nothing is sent before this time
     std::stop_source cancel{};  // ends its run
-    std::future<Run> running;
+    std::future<RunResult> active_run;
     std::vector<Delivery> deliveries{};  // not recorded yet
-    std::optional<Delivery> failing{};   // as in Run
+    std::optional<Delivery> failing_delivery{};   // as in Run
     std::uint64_t recorded_position = 0;
     std::uint64_t recorded_attempts = 0;  // of the failing message
-    Mono recorded{};
+    SteadyTime recorded_at{};
   };
   // Deliveries for which a user has requested a retry: those that are waiting, up to this audit record. A later one is
   // the message that is failing now.
-  using Repeated = std::optional<std::uint64_t>;
+  using RetryBound = std::optional<std::uint64_t>;
 
-  Result<> follow(const std::stop_token& stop);
-  Result<> look_for_changes_of_subscriptions(const std::stop_token& stop);
-  void update(Subscription subscription, const sealing::Keyring* keyring);
+  Result<> dispatch_loop(const std::stop_token& stop);
+  Result<> sync_subscriptions(const std::stop_token& stop);
+  void update_channel(Subscription subscription, const sealing::Keyring* keyring);
   Result<> read_records(const std::stop_token& stop);
   void start_runs(const std::stop_token& stop);
   void start_run(Channel& channel, const std::stop_token& stop);
   void collect_runs();
-  void take(Channel& channel, Run run);
-  static void drop_surplus(Channel& channel);
-  std::chrono::milliseconds next_look() const;
-  bool is_worth_recording(const Channel& channel, Mono now) const;
-  void record(const std::stop_token& stop, bool last);
+  void apply_run_result(Channel& channel, RunResult run);
+  static void trim_deliveries(Channel& channel);
+  std::chrono::milliseconds next_poll_delay() const;
+  bool should_record(const Channel& channel, SteadyTime now) const;
+  void flush_progress(const std::stop_token& stop, bool is_final);
 
   // Runs on its own thread.
-  Run run_for(const Subscription& subscription, const Receiver& receiver, Repeated repeated,
+  RunResult execute_run(const Subscription& subscription, const Receiver& receiver, RetryBound retry_bound,
               const std::stop_token& stop);
-  Result<> send_next(Sender& sender, const Subscription& subscription, const Receiver& receiver, Run& run,
+  Result<> send_next(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, RunResult& run,
                      const std::stop_token& stop);
-  Result<> send_again(Sender& sender, const Subscription& subscription, const Receiver& receiver, std::uint64_t until,
-                      Run& run, const std::stop_token& stop);
-  Result<bool> is_given_up(const Attempt& attempt, std::uint64_t record, const Deadline& until) const;
+  Result<> resend_deliveries(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, std::uint64_t last_record_id,
+                      RunResult& run, const std::stop_token& stop);
+  Result<bool> should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id, const Deadline& deadline) const;
   // The next messages, for audit records after the id `after` and up to the id `last`.
-  Result<Pending> read_messages(const Subscription& subscription, std::uint64_t after, std::uint64_t last,
+  Result<PendingMessages> read_messages(const Subscription& subscription, std::uint64_t after, std::uint64_t last,
                                 const std::stop_token& stop) const;
-  Result<> describe(Message& message, const Subscription& subscription, const Deadline& until) const;
-  std::string message_id(std::uint64_t record) const;
-  Deadline reading(const std::stop_token& stop) const;
+  Result<> describe(Message& message, const Subscription& subscription, const Deadline& deadline) const;
+  std::string message_id(std::uint64_t record_id) const;
+  Deadline read_deadline(const std::stop_token& stop) const;
 
   const Options options_;
-  const Source source_;
+  const Dependencies dependencies_;
   const Clock& clock_;
   const std::size_t max_runs_;
   const state::NotificationFeed feed_;
-  ChangeDescriber describer_{feed_, source_.keyring};
+  ChangeDescriber describer_{feed_, dependencies_.keyring};
   std::string cluster_id_;
   state::NotificationFeed::Generation generation_;
   std::map<std::string, Channel> channels_;  // by name of the subscription
-  std::vector<std::future<Run>> leftover_;   // of deleted subscriptions
-  std::uint64_t read_until_ = 0;             // all channels have seen the audit records up to this id
-  Mono last_recorded_{};
-  std::atomic<std::uint64_t> delivered_{0}, refused_{0}, given_up_{0}, failing_{0};
+  std::vector<std::future<RunResult>> orphaned_runs_;   // of deleted subscriptions
+  std::uint64_t read_position_ = 0;             // all channels have seen the audit records up to this id
+  SteadyTime last_recorded_at_{};
+  std::atomic<std::uint64_t> delivered_{0}, failed_attempts_{0}, abandoned_{0}, failing_receivers_{0};
 };
 
 }  // namespace cc::notifications

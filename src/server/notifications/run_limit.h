@@ -13,23 +13,23 @@
 namespace cc::notifications {
 
 // The number of concurrent runs in a process that may open so many files.
-std::size_t max_runs_for(std::uint64_t open_files);
+std::size_t max_concurrent_runs(std::uint64_t max_open_files);
 
-class RunLimit {
+class RunLimiter {
  public:
   // The texts must outlive the limit.
   struct Run {
     std::string_view server, application;
     bool failing;  // the latest attempt has failed
   };
-  explicit RunLimit(std::size_t max) : max_(max) {}
+  explicit RunLimiter(std::size_t max_runs) : max_runs_(max_runs) {}
 
-  bool allows(const Run& run) const;
+  bool can_start(const Run& run) const;
   void add(const Run& run);
 
  private:
-  std::size_t max_, all_ = 0, failing_ = 0;
-  std::map<std::string_view, std::size_t> of_server_, of_application_;
+  std::size_t max_runs_, total_ = 0, failing_ = 0;
+  std::map<std::string_view, std::size_t> runs_by_server_, runs_by_application_;
 };
 
 }  // namespace cc::notifications

@@ -12,20 +12,20 @@
 namespace cc::notifications {
 
 // Standard Webhooks (standardwebhooks.com): webhook-id, webhook-timestamp and webhook-signature, HMAC-SHA256 over
-// "id.timestamp.body". requires: check_webhook_secret()
-std::vector<std::pair<std::string, std::string>> sign_webhook(std::string_view secret, std::string_view id, Wall now,
+// "id.timestamp.body". requires: validate_webhook_secret()
+std::vector<std::pair<std::string, std::string>> sign_webhook(std::string_view secret, std::string_view id, Timestamp now,
                                                               std::string_view body);
 // "whsec_" and 24 to 64 bytes in Base64.
 std::string make_webhook_secret();
-Result<> check_webhook_secret(std::string_view secret);
+Result<> validate_webhook_secret(std::string_view secret);
 
 // The query parameters for DingTalk: "&timestamp=…&sign=…".
-std::string sign_dingtalk(std::string_view secret, Wall now);
+std::string sign_dingtalk(std::string_view secret, Timestamp now);
 
 // Members of the message body for Feishu.
 struct FeishuSignature {
   std::string timestamp{}, sign{};
 };
-FeishuSignature sign_feishu(std::string_view secret, Wall now);
+FeishuSignature sign_feishu(std::string_view secret, Timestamp now);
 
 }  // namespace cc::notifications

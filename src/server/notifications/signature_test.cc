@@ -8,21 +8,21 @@ namespace {
 using testing::ElementsAre;
 using testing::Pair;
 
-constexpr Wall kNow{std::chrono::milliseconds(1'767'225'600'000)};  // 2026-01-01T00:00:00Z
+constexpr Timestamp kNow{std::chrono::milliseconds(1'767'225'600'000)};  // 2026-01-01T00:00:00Z
 
 // The example of the specification's libraries.
 TEST(Signature, FollowsStandardWebhooks) {
   EXPECT_THAT(sign_webhook("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", "msg_p5jXN8AQM9LWM0D4loKWxJek",
-                           Wall(std::chrono::seconds(1'614'265'330)), R"({"test": 2432232314})"),
+                           Timestamp(std::chrono::seconds(1'614'265'330)), R"({"test": 2432232314})"),
               ElementsAre(Pair("webhook-id", "msg_p5jXN8AQM9LWM0D4loKWxJek"), Pair("webhook-timestamp", "1614265330"),
                           Pair("webhook-signature", "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=")));
 }
 
 TEST(Signature, ValidatesAndGeneratesSecretsOfWebhooks) {
-  EXPECT_TRUE(check_webhook_secret(make_webhook_secret()));
-  EXPECT_TRUE(check_webhook_secret("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"));
-  EXPECT_FALSE(check_webhook_secret("whsec_c2hvcnQ="));
-  EXPECT_FALSE(check_webhook_secret("a long enough secret without the prefix"));
+  EXPECT_TRUE(validate_webhook_secret(make_webhook_secret()));
+  EXPECT_TRUE(validate_webhook_secret("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"));
+  EXPECT_FALSE(validate_webhook_secret("whsec_c2hvcnQ="));
+  EXPECT_FALSE(validate_webhook_secret("a long enough secret without the prefix"));
 }
 
 // Calculated with the Python examples in the documentation of both services.

@@ -10,47 +10,47 @@ namespace cc::redis {
 namespace {
 
 // Redis checks permissions, memory and replicas when it queues a command. The transaction is never executed.
-Result<> check_commands(Redis& redis, const Keys& keys) {
-  const std::string key = keys.filling(), channel = keys.changes();
-  redis.add({"WATCH", key});
-  TRYV(redis.ask({"MULTI"}));
-  redis.add({"GET", key});
-  redis.add({"HMGET", key, "a"});
-  redis.add({"SCAN", "0"});
-  redis.add({"SET", key, ""});
-  redis.add({"HSET", key, "a", ""});
-  redis.add({"INCRBY", key, "0"});
-  redis.add({"ZADD", key, "0", "a"});
-  redis.add({"ZRANGEBYSCORE", key, "0", "0"});
-  redis.add({"ZREMRANGEBYSCORE", key, "0", "0"});
-  redis.add({"PEXPIRE", key, "1"});
-  redis.add({"DEL", key});
-  redis.add({"UNLINK", key});
-  redis.add({"PUBLISH", channel, ""});
-  TRY(const std::vector<Reply> replies, redis.exchange());
+Result<> check_commands(Connection& redis, const KeyBuilder& keys) {
+  const std::string key = keys.sync_lock_key(), channel = keys.changes_channel();
+  redis.queue({"WATCH", key});
+  TRYV(redis.execute({"MULTI"}));
+  redis.queue({"GET", key});
+  redis.queue({"HMGET", key, "a"});
+  redis.queue({"SCAN", "0"});
+  redis.queue({"SET", key, ""});
+  redis.queue({"HSET", key, "a", ""});
+  redis.queue({"INCRBY", key, "0"});
+  redis.queue({"ZADD", key, "0", "a"});
+  redis.queue({"ZRANGEBYSCORE", key, "0", "0"});
+  redis.queue({"ZREMRANGEBYSCORE", key, "0", "0"});
+  redis.queue({"PEXPIRE", key, "1"});
+  redis.queue({"DEL", key});
+  redis.queue({"UNLINK", key});
+  redis.queue({"PUBLISH", channel, ""});
+  TRY(const std::vector<Reply> replies, redis.execute_pipeline());
   for (const Reply& reply : replies) {
     if (reply.kind != Reply::Kind::error) continue;
     return fail(errors::RedisCommandRefused{
-        .server = to_string(redis.address()), .reply = printable(reply.text, 300), .prefix = keys.prefix});
+        .server = to_string(redis.address()), .reply = escape_unprintable(reply.text, 300), .prefix = keys.prefix});
   }
   return {};
 }
 
 }  // namespace
 
-Result<CheckedAccess> check_access(const Servers& servers, std::string_view key_prefix, const Clock& clock) {
-  TRY(PrimaryConnection primary, find_primary(servers, {.clock = clock}));
-  CheckedAccess checked{.primary = to_string(primary.redis.address()), .warning = {}};
+Result<AccessCheckResult> check_access(const ConnectOptions& options, std::string_view key_prefix, const Clock& clock) {
+  TRY(PrimaryConnection primary, connect_to_primary(options, {.clock = clock}));
+  AccessCheckResult result{.primary = to_string(primary.redis.address()), .warning = {}};
   // Some managed services do not permit INFO, which the nodes do not need.
-  const auto info = primary.redis.ask({"INFO"});
+  const auto info = primary.redis.execute({"INFO"});
   if (info && info->text.contains("cluster_enabled:1")) {
-    return fail(errors::RedisClusterMode{.server = checked.primary});
+    return fail(errors::RedisClusterMode{.server = result.primary});
   }
   if (info && info->text.contains("maxmemory_policy:allkeys")) {
-    checked.warning = errors::RedisEvictsConfigs{.server = checked.primary};
+    result.warning = errors::RedisEvictsConfigs{.server = result.primary};
   }
-  TRYV(check_commands(primary.redis, Keys{std::string(key_prefix)}));
-  return checked;
+  TRYV(check_commands(primary.redis, KeyBuilder{std::string(key_prefix)}));
+  return result;
 }
 
 }  // namespace cc::redis

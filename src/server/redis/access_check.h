@@ -11,13 +11,13 @@
 
 namespace cc::redis {
 
-struct CheckedAccess {
+struct AccessCheckResult {
   std::string primary;  // host:port
-  std::optional<Phrase> warning;
+  std::optional<LocalizedMessage> warning;
 };
 
 // Logs in at the primary, and checks that it accepts the commands of a node for keys with this prefix. Errors say what
 // to do. Blocks for some seconds.
-Result<CheckedAccess> check_access(const Servers& servers, std::string_view key_prefix, const Clock& clock);
+Result<AccessCheckResult> check_access(const ConnectOptions& options, std::string_view key_prefix, const Clock& clock);
 
 }  // namespace cc::redis

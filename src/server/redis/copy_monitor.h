@@ -16,29 +16,29 @@
 
 namespace cc::redis {
 
-class CopyMonitor {
+class EdgeCopyMonitor {
  public:
   // Starts immediately. Arguments passed by reference must outlive this object.
-  CopyMonitor(Servers servers, Keys keys, const Path& state_file, Status& status, const Clock& clock);
-  ~CopyMonitor();  // stops soon, and joins the thread
+  EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status, const Clock& clock);
+  ~EdgeCopyMonitor();  // stops soon, and joins the thread
 
  private:
   void run(const std::stop_token& stop);
-  Result<> look(const std::stop_token& stop);
-  Result<MaybePosition> look_at_redis(const std::stop_token& stop);
-  Result<std::chrono::milliseconds> lag_behind(const Position& state, const Deadline& until);
+  Result<> poll(const std::stop_token& stop);
+  Result<OptionalPosition> fetch_position(const std::stop_token& stop);
+  Result<std::chrono::milliseconds> compute_lag(const EdgeCopyPosition& state, const Deadline& deadline);
   void report_endpoints(const std::string& error);
 
-  Servers servers_;
-  Keys keys_;
-  Status& status_;
+  ConnectOptions options_;
+  KeyBuilder keys_;
+  StatusTracker& status_;
   const Clock& clock_;
   state::ChangeFeed feed_;
   std::optional<PrimaryConnection> primary_;
   std::string address_;  // last known address of the primary
-  Position seen_;        // last known position
-  Wall nothing_since_;   // start of the time without a complete copy
-  state::ProjectionStall stall_;
+  EdgeCopyPosition last_position_;        // last known position
+  Timestamp missing_since_;   // start of the time without a complete copy
+  state::StallDetector stall_;
   std::jthread thread_;
 };
 

@@ -27,42 +27,42 @@
 
 namespace cc::redis {
 
-class CopyWriter {
+class EdgeCopyWriter {
  public:
   // The source of the copy.
   struct Source {
     Path state_file;
-    EventNotifier& committed;  // notified after each commit to the state
+    EventNotifier& commit_notifier;  // notified after each commit to the state
     // Waits until the state has everything that any node may have written to Redis; false if that is not possible
     // now.
     std::function<bool()> catch_up;
   };
-  CopyWriter(Servers servers, Keys keys, Source source, Status& status, const Clock& clock);
+  EdgeCopyWriter(ConnectOptions options, KeyBuilder keys, Source source, StatusTracker& status, const Clock& clock);
 
   // Runs until `stop` is requested, and returns soon after that. `term` must be greater than in earlier calls.
   void run(const std::stop_token& stop, std::uint64_t term);
 
  private:
   // Returns after an error of the connection or of the data.
-  Result<> follow(const std::stop_token& stop, std::uint64_t term);
+  Result<> write_loop(const std::stop_token& stop, std::uint64_t term);
   Result<> wait_for_cluster(const std::stop_token& stop);
-  Result<> look(Redis& redis, const std::stop_token& stop, std::uint64_t term);
-  Result<> accept(Redis& redis, const MaybePosition& found, const std::stop_token& stop, std::uint64_t term);
-  Result<bool> is_of_this_history(const Position& found, const Deadline& until);
-  // Returns whether there was something to write; then at_ is the new position.
-  Result<bool> write_next(Redis& redis, const std::stop_token& stop, std::uint64_t term);
-  Result<bool> write(Redis& redis, const state::FeedBatch& batch, const Position& position);
+  Result<> refresh_position(Connection& redis, const std::stop_token& stop, std::uint64_t term);
+  Result<> reconcile_position(Connection& redis, const OptionalPosition& stored, const std::stop_token& stop, std::uint64_t term);
+  Result<bool> matches_local_history(const EdgeCopyPosition& stored, const Deadline& deadline);
+  // Returns whether there was something to write; then position_ is the new position.
+  Result<bool> write_next_batch(Connection& redis, const std::stop_token& stop, std::uint64_t term);
+  Result<bool> write_batch(Connection& redis, const state::FeedBatch& batch, const EdgeCopyPosition& position);
   void report_written(const state::FeedBatch& batch);
 
-  Servers servers_;
-  Keys keys_;
+  ConnectOptions options_;
+  KeyBuilder keys_;
   Source source_;
-  Status& status_;
+  StatusTracker& status_;
   const Clock& clock_;
   state::ChangeFeed feed_;
-  Position at_;                      // the position in Redis, as last known
-  std::uint64_t newest_ = 0;         // the newest release at the last batch
-  std::optional<Position> reached_;  // the latest position that this process has written or found
+  EdgeCopyPosition position_;                      // the position in Redis, as last known
+  std::uint64_t latest_release_id_ = 0;         // the newest release at the last batch
+  std::optional<EdgeCopyPosition> max_position_;  // the latest position that this process has written or found
 };
 
 }  // namespace cc::redis

@@ -25,43 +25,43 @@ class RedisCopyTest : public state::StateTest {
  protected:
   struct Leader {
     Leader(RedisCopyTest& test, std::uint64_t term)
-        : copy(test.servers, test.keys,
+        : copy(test.options, test.keys,
                {.state_file = test.file,
-                .committed = test.committed,
+                .commit_notifier = test.committed,
                 .catch_up = [&test] { return test.caught_up.load(); }},
                status, test.clock),
           thread([this, term](const std::stop_token& stop) { copy.run(stop, term); }) {}
-    Status status;
-    CopyWriter copy;
+    StatusTracker status;
+    EdgeCopyWriter copy;
     std::jthread thread;
   };
   Leader& lead(std::uint64_t term = 1) { return leaders.emplace_back(*this, term); }
 
   void publish(const std::string& key, const std::string& content) {
-    done(commands.publish(key, content));
+    run_ok(commands.publish(key, content));
     committed.notify();
   }
   void remove(const std::string& key) {
-    done(commands.remove(key));
+    run_ok(commands.remove(key));
     committed.notify();
   }
 
-  std::string content(const std::string& key) { return redis.ask({"GET", keys.content(key)})->text; }
-  MaybePosition position() { return read_position(redis, keys).value(); }
+  std::string content(const std::string& key) { return redis.execute({"GET", keys.content_key(key)})->text; }
+  OptionalPosition position() { return read_position(redis, keys).value(); }
   // Waits until the copy is complete.
-  void settle() {
+  void wait_for_sync() {
     ASSERT_TRUE(eventually([&] {
-      const MaybePosition now = position();  // there is none while the copy is filled again
+      const OptionalPosition now = position();  // there is none while the copy is filled again
       return now && now->revision == revision();
     }));
   }
 
   // The messages that a subscriber receives, up to the one for `last`.
-  static std::vector<std::string> messages_until(Redis& subscriber, const std::string& last) {
+  static std::vector<std::string> messages_until(Connection& subscriber, const std::string& last) {
     std::vector<std::string> messages;
     while (messages.empty() || !messages.back().contains(last)) {
       // While subscribed, messages are mixed with the replies.
-      const auto reply = subscriber.ask({"PING"});
+      const auto reply = subscriber.execute({"PING"});
       if (!reply) break;
       if (reply->items.size() == 3 && reply->items[0].text == "message") messages.push_back(reply->items[2].text);
     }
@@ -69,10 +69,10 @@ class RedisCopyTest : public state::StateTest {
   }
 
   SystemClock clock;
-  RedisServer server;
-  Redis redis = server.connect().value();
-  Servers servers{.address = server.address()};
-  Keys keys{"test:"};
+  TestRedisServer server;
+  Connection redis = server.connect().value();
+  ConnectOptions options{.address = server.address()};
+  KeyBuilder keys{"test:"};
   EventNotifier committed;
   std::atomic<bool> caught_up = true;
   std::list<Leader> leaders;
@@ -83,46 +83,46 @@ TEST_F(RedisCopyTest, CopiesPublishedConfigsAndEachChange) {
   publish(kOther, "b: 1\n");
   remove(kOther);
   lead();
-  settle();
+  wait_for_sync();
   EXPECT_EQ(content(kKey), "a: 1\n");
-  EXPECT_EQ(redis.ask({"EXISTS", keys.content(kOther), keys.meta(kOther)})->number, 0);
+  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kOther), keys.meta_key(kOther)})->number, 0);
   publish(kKey, "a: 2\n");
-  settle();
+  wait_for_sync();
   EXPECT_EQ(content(kKey), "a: 2\n");
-  EXPECT_EQ(redis.ask({"HGET", keys.meta(kKey), "version"})->text, "2");
+  EXPECT_EQ(redis.execute({"HGET", keys.meta_key(kKey), "version"})->text, "2");
   remove(kKey);
-  settle();
-  EXPECT_EQ(redis.ask({"EXISTS", keys.content(kKey), keys.meta(kKey)})->number, 0);
+  wait_for_sync();
+  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kKey), keys.meta_key(kKey)})->number, 0);
 }
 
 TEST_F(RedisCopyTest, ContainsSecretConfigsWithoutTheirContent) {
   const auto publish_secret = [&](const std::string& key) {
     auto command = commands.publish(key, "pin: 1234\n");
     command.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
-    done(command);
+    run_ok(command);
     committed.notify();
   };
   const auto is_hidden = [&](const std::string& key) {
-    EXPECT_EQ(redis.ask({"EXISTS", keys.content(key)})->number, 0);
-    EXPECT_EQ(redis.ask({"HMGET", keys.meta(key), "md5", "sha256", "size"})->items[0].text, "");
+    EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(key)})->number, 0);
+    EXPECT_EQ(redis.execute({"HMGET", keys.meta_key(key), "md5", "sha256", "size"})->items[0].text, "");
     std::vector<std::string> fields;
-    for (const Reply& field : redis.ask({"HKEYS", keys.meta(key)})->items)
+    for (const Reply& field : redis.execute({"HKEYS", keys.meta_key(key)})->items)
       fields.push_back(field.text);
     EXPECT_THAT(fields,
                 testing::UnorderedElementsAre("version", "revision", "format", "time", "author", "comment", "secret"));
   };
   publish_secret(kKey);
   lead();
-  settle();
+  wait_for_sync();
   is_hidden(kKey);  // a full copy
 
   publish(kOther, "a: 1\n");
-  settle();
+  wait_for_sync();
   EXPECT_EQ(content(kOther), "a: 1\n");
-  Redis subscriber = server.connect().value();
-  ASSERT_TRUE(subscriber.ask({"SUBSCRIBE", keys.changes()}));
+  Connection subscriber = server.connect().value();
+  ASSERT_TRUE(subscriber.execute({"SUBSCRIBE", keys.changes_channel()}));
   publish_secret(kOther);  // earlier data is removed
-  settle();
+  wait_for_sync();
   is_hidden(kOther);
   EXPECT_THAT(messages_until(subscriber, kOther),
               ElementsAre(fmt::format(R"({{"key":"{}","revision":{},"version":2,"deleted":false,"secret":true}})",
@@ -130,19 +130,19 @@ TEST_F(RedisCopyTest, ContainsSecretConfigsWithoutTheirContent) {
 
   auto command = commands.publish(kOther, "a: 2\n");
   command.mutable_publish_configs()->mutable_configs(0)->set_secret(false);
-  done(command);
+  run_ok(command);
   committed.notify();
-  settle();
+  wait_for_sync();
   EXPECT_EQ(content(kOther), "a: 2\n");
-  EXPECT_EQ(redis.ask({"HEXISTS", keys.meta(kOther), "secret"})->number, 0);
+  EXPECT_EQ(redis.execute({"HEXISTS", keys.meta_key(kOther), "secret"})->number, 0);
 }
 
 TEST_F(RedisCopyTest, IsWrittenOnceWithTwoLeaders) {
   lead(1);
-  settle();
+  wait_for_sync();
   lead(2);
-  Redis subscriber = server.connect().value();
-  ASSERT_TRUE(subscriber.ask({"SUBSCRIBE", keys.changes()}));
+  Connection subscriber = server.connect().value();
+  ASSERT_TRUE(subscriber.execute({"SUBSCRIBE", keys.changes_channel()}));
   std::vector<std::string> expected;
   for (int i = 0; i < 200; ++i) {
     publish(i % 2 == 0 ? kKey : kOther, "n: " + std::to_string(i) + "\n");
@@ -150,7 +150,7 @@ TEST_F(RedisCopyTest, IsWrittenOnceWithTwoLeaders) {
                                    i % 2 == 0 ? kKey : kOther, revision(), i / 2 + 1));
   }
   EXPECT_EQ(messages_until(subscriber, fmt::format("\"revision\":{},", revision())), expected);
-  settle();
+  wait_for_sync();
   EXPECT_EQ(content(kKey), "n: 198\n");
   EXPECT_EQ(content(kOther), "n: 199\n");
 }
@@ -158,7 +158,7 @@ TEST_F(RedisCopyTest, IsWrittenOnceWithTwoLeaders) {
 TEST_F(RedisCopyTest, IsFilledByTheNewerOfTwoLeaders) {
   publish(kKey, "a: 1\n");
   const state::ChangeFeed feed(file);
-  ASSERT_TRUE(redis.ask({"SET", keys.filling(), "7 of another"}));
+  ASSERT_TRUE(redis.execute({"SET", keys.sync_lock_key(), "7 of another"}));
   const auto older = full_sync(redis, keys, feed, std::nullopt, 6, clock, {});
   ASSERT_FALSE(older);
   EXPECT_EQ(older.error().code, Code::conflict);
@@ -173,69 +173,69 @@ TEST_F(RedisCopyTest, IsFilledByTheNewerOfTwoLeaders) {
 TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
   publish(kKey, "a: 1\n");
   caught_up = false;
-  ASSERT_TRUE(redis.ask({"SET", keys.content(kKey), "of a leader that knew more"}));
-  add_write_position(redis, keys,
+  ASSERT_TRUE(redis.execute({"SET", keys.content_key(kKey), "of a leader that knew more"}));
+  queue_write_position(redis, keys,
                      {.cluster_id = state::ChangeFeed(file).read({}, {}, {})->cluster_id,
-                      .release = 50,
+                      .release_id = 50,
                       .release_revision = 50,
                       .revision = 50});
-  ASSERT_TRUE(redis.exchange());
+  ASSERT_TRUE(redis.execute_pipeline());
   Leader& leader = lead();
-  ASSERT_TRUE(eventually([&] { return HasReason("edge_copy_node_behind").matches(leader.status.read().error); }));
+  ASSERT_TRUE(eventually([&] { return HasReason("edge_copy_node_behind").matches(leader.status.get().error); }));
   EXPECT_EQ(content(kKey), "of a leader that knew more");
   caught_up = true;
-  settle();
+  wait_for_sync();
   EXPECT_EQ(content(kKey), "a: 1\n") << "of another history, then";
 }
 
 TEST_F(RedisCopyTest, KeepsTheCopyOfAnotherCluster) {
   publish(kKey, "a: 1\n");
-  add_write_position(redis, keys, {.cluster_id = "another", .release = 1, .release_revision = 1, .revision = 1});
-  ASSERT_TRUE(redis.exchange());
+  queue_write_position(redis, keys, {.cluster_id = "another", .release_id = 1, .release_revision = 1, .revision = 1});
+  ASSERT_TRUE(redis.execute_pipeline());
   Leader& leader = lead();
-  ASSERT_TRUE(eventually([&] { return !leader.status.read().error.empty(); }));
-  EXPECT_THAT(leader.status.read().error, HasReason("edge_copy_of_other_cluster"));
-  EXPECT_EQ(redis.ask({"DBSIZE"})->number, 1);
+  ASSERT_TRUE(eventually([&] { return !leader.status.get().error.empty(); }));
+  EXPECT_THAT(leader.status.get().error, HasReason("edge_copy_of_other_cluster"));
+  EXPECT_EQ(redis.execute({"DBSIZE"})->number, 1);
 }
 
 TEST_F(RedisCopyTest, ContinuesFromAnOlderPosition) {
   Leader& leader = lead();
   publish(kKey, "a: 1\n");
-  settle();
-  const Position before = *position();
+  wait_for_sync();
+  const EdgeCopyPosition before = *position();
   publish(kKey, "a: 2\n");
   publish(kOther, "b: 1\n");
-  settle();
-  redis.begin();  // like a replica without the last two
-  redis.add({"SET", keys.content(kKey), "a: 1\n"});
-  redis.add({"DEL", keys.content(kOther), keys.meta(kOther)});
-  add_write_position(redis, keys, before);
+  wait_for_sync();
+  redis.begin_transaction();  // like a replica without the last two
+  redis.queue({"SET", keys.content_key(kKey), "a: 1\n"});
+  redis.queue({"DEL", keys.content_key(kOther), keys.meta_key(kOther)});
+  queue_write_position(redis, keys, before);
   ASSERT_TRUE(redis.commit().value());
-  settle();
+  wait_for_sync();
   EXPECT_EQ(content(kKey), "a: 2\n");
   EXPECT_EQ(content(kOther), "b: 1\n");
-  EXPECT_EQ(leader.status.read().went_back, 1u);
+  EXPECT_EQ(leader.status.get().rewinds, 1u);
 }
 
 TEST_F(RedisCopyTest, DeletesOnlyItsOwnKeysWithAnyPrefix) {
-  keys = Keys{"a*[b]?\\:"};
+  keys = KeyBuilder{"a*[b]?\\:"};
   for (const std::string& left :
-       {keys.content(kOther), keys.meta(kOther), keys.prefix + "else", std::string("ax[b]y\\:content:z")})
-    ASSERT_TRUE(redis.ask({"SET", left, "left"}));
+       {keys.content_key(kOther), keys.meta_key(kOther), keys.prefix + "else", std::string("ax[b]y\\:content:z")})
+    ASSERT_TRUE(redis.execute({"SET", left, "left"}));
   publish(kKey, "a: 1\n");
   lead();
-  settle();
-  EXPECT_EQ(redis.ask({"EXISTS", keys.content(kOther), keys.meta(kOther)})->number, 0);
-  EXPECT_EQ(redis.ask({"EXISTS", keys.content(kKey), keys.prefix + "else", "ax[b]y\\:content:z"})->number, 3);
+  wait_for_sync();
+  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kOther), keys.meta_key(kOther)})->number, 0);
+  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kKey), keys.prefix + "else", "ax[b]y\\:content:z"})->number, 3);
 }
 
 TEST_F(RedisCopyTest, IsCompleteAfterManyPublishes) {
   for (int i = 0; i < 1200; ++i)
-    done(commands.publish(fmt::format("prod/shop/default/{}.txt", i), std::string(3000, 'x') + std::to_string(i),
+    run_ok(commands.publish(fmt::format("prod/shop/default/{}.txt", i), std::string(3000, 'x') + std::to_string(i),
                           "text"));
   lead();
-  settle();
-  EXPECT_EQ(redis.ask({"DBSIZE"})->number, 2 * 1200 + 1);
+  wait_for_sync();
+  EXPECT_EQ(redis.execute({"DBSIZE"})->number, 2 * 1200 + 1);
   EXPECT_TRUE(content("prod/shop/default/1199.txt").ends_with("x1199"));
 }
 

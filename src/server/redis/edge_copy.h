@@ -15,20 +15,20 @@ namespace cc::redis {
 class EdgeCopy {
  public:
   // Starts to monitor the copy; nodes that do not lead do nothing else.
-  EdgeCopy(const Servers& servers, const std::string& key_prefix, const CopyWriter::Source& source, const Clock& clock)
-      : copy_(servers, {key_prefix}, source, status_, clock),
-        watcher_(servers, {key_prefix}, source.state_file, status_, clock) {}
+  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix, const EdgeCopyWriter::Source& source, const Clock& clock)
+      : writer_(options, {key_prefix}, source, status_, clock),
+        monitor_(options, {key_prefix}, source.state_file, status_, clock) {}
 
   // Called on the leader: writes the copy until `stop` is requested.
-  void write(const std::stop_token& stop, std::uint64_t term) { copy_.run(stop, term); }
+  void run_writer(const std::stop_token& stop, std::uint64_t term) { writer_.run(stop, term); }
 
   // Thread-safe; does not block.
-  ProjectionStatus status() const { return status_.read(); }
+  ProjectionStatus status() const { return status_.get(); }
 
  private:
-  Status status_;
-  CopyWriter copy_;
-  CopyMonitor watcher_;
+  StatusTracker status_;
+  EdgeCopyWriter writer_;
+  EdgeCopyMonitor monitor_;
 };
 
 }  // namespace cc::redis

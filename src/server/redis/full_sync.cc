@@ -15,15 +15,15 @@ namespace cc::redis {
 namespace {
 
 // A writer that makes no progress in this time has failed.
-constexpr std::string_view kMarkMs = "30000";
-constexpr std::size_t kReleasesAtOnce = 500;
-constexpr std::uint64_t kBytesAtOnce = 1 << 20;
-constexpr auto kReadingState = std::chrono::minutes(10);
+constexpr std::string_view kLockTtlMs = "30000";
+constexpr std::size_t kMaxBatchReleases = 500;
+constexpr std::uint64_t kMaxBatchBytes = 1 << 20;
+constexpr auto kFullSyncTimeout = std::chrono::minutes(10);
 
-using Published = std::unordered_set<Hash128, Hash128::Hasher>;
+using AddressHashSet = std::unordered_set<Hash128, Hash128::Hasher>;
 
 // A pattern for SCAN: keys that begin with `prefix`.
-std::string pattern_of(std::string_view prefix) {
+std::string make_scan_pattern(std::string_view prefix) {
   std::string pattern;
   for (const char c : prefix) {
     if (std::string_view("*?[]\\^-").contains(c)) pattern.push_back('\\');
@@ -34,138 +34,138 @@ std::string pattern_of(std::string_view prefix) {
 
 class FullSync {
  public:
-  FullSync(Redis& redis, const Keys& keys, std::uint64_t term)
-      : redis_(redis), keys_(keys), term_(term), mark_(fmt::format("{} {}", term, random_id())) {}
+  FullSync(Connection& redis, const KeyBuilder& keys, std::uint64_t term)
+      : redis_(redis), keys_(keys), term_(term), lock_token_(fmt::format("{} {}", term, random_id())) {}
 
-  Result<> take_mark(const MaybePosition& found) {
-    redis_.add({"WATCH", keys_.position(), keys_.filling()});
-    add_read_position(redis_, keys_);
-    redis_.add({"GET", keys_.filling()});
-    TRY(const auto replies, redis_.exchange());
-    TRY(const auto position, position_of(replies[1], keys_));
+  Result<> acquire_lock(const OptionalPosition& expected) {
+    redis_.queue({"WATCH", keys_.position_key(), keys_.sync_lock_key()});
+    queue_read_position(redis_, keys_);
+    redis_.queue({"GET", keys_.sync_lock_key()});
+    TRY(const auto replies, redis_.execute_pipeline());
+    TRY(const auto position, decode_position(replies[1], keys_));
     const std::string& other = replies[2].text;
     const auto term = parse_uint(std::string_view(other).substr(0, other.find(' ')), "the term");
-    if (position != found) return moved();
+    if (position != expected) return concurrent_write_error();
     if (term && *term > term_) return fail(errors::EdgeCopyNewerLeader{});
-    redis_.begin();
-    redis_.add({"DEL", keys_.position()});
-    redis_.add({"SET", keys_.filling(), mark_, "PX", kMarkMs});
+    redis_.begin_transaction();
+    redis_.queue({"DEL", keys_.position_key()});
+    redis_.queue({"SET", keys_.sync_lock_key(), lock_token_, "PX", kLockTtlMs});
     return commit();
   }
 
   Result<> add(const Release& release) {
-    published_.insert(hash128(release.key_text));
-    if (held_ == 0) TRYV(begin());
-    ++held_;
+    published_.insert(hash128(release.address_text));
+    if (pending_ == 0) TRYV(begin());
+    ++pending_;
     bytes_ += release.content.size();
-    add_release(redis_, keys_, release);
-    return held_ < kReleasesAtOnce && bytes_ < kBytesAtOnce ? Result<>() : write();
+    queue_release_write(redis_, keys_, release);
+    return pending_ < kMaxBatchReleases && bytes_ < kMaxBatchBytes ? Result<>() : flush();
   }
 
   // Writes the releases that were collected.
-  Result<> write() {
-    if (held_ == 0) return {};
-    held_ = 0;
+  Result<> flush() {
+    if (pending_ == 0) return {};
+    pending_ = 0;
     bytes_ = 0;
-    redis_.add({"PEXPIRE", keys_.filling(), kMarkMs});
+    redis_.queue({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});
     return commit();
   }
 
   // Removes keys under the prefix that are not published.
   Result<std::size_t> sweep() {
-    const std::string pattern = pattern_of(keys_.prefix);
+    const std::string pattern = make_scan_pattern(keys_.prefix);
     std::size_t removed = 0;
     std::string cursor = "0";
     do {
-      redis_.add({"PEXPIRE", keys_.filling(), kMarkMs});  // scanning may take long
-      TRY(const Reply reply, redis_.ask({"SCAN", cursor, "MATCH", pattern, "COUNT", "1000"}));
+      redis_.queue({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});  // scanning may take long
+      TRY(const Reply reply, redis_.execute({"SCAN", cursor, "MATCH", pattern, "COUNT", "1000"}));
       if (reply.items.size() != 2) return fail(Code::internal, "unexpected reply from Redis to SCAN");
       cursor = reply.items[0].text;
-      std::vector<std::string> gone;
+      std::vector<std::string> stale_keys;
       for (const Reply& key : reply.items[1].items) {
-        if (is_left_over(key.text)) gone.push_back(key.text);
+        if (is_stale_key(key.text)) stale_keys.push_back(key.text);
       }
-      TRYV(remove(gone));
-      removed += gone.size();
+      TRYV(remove(stale_keys));
+      removed += stale_keys.size();
     } while (cursor != "0");
     return removed;
   }
 
-  Result<> finish(const Position& position) {
+  Result<> finish(const EdgeCopyPosition& position) {
     TRYV(begin());
-    add_write_position(redis_, keys_, position);
-    redis_.add({"DEL", keys_.filling()});
-    add_message_of_everything(redis_, keys_, position.revision);
+    queue_write_position(redis_, keys_, position);
+    redis_.queue({"DEL", keys_.sync_lock_key()});
+    queue_resync_message(redis_, keys_, position.revision);
     return commit();
   }
 
   std::size_t count() const { return published_.size(); }
 
  private:
-  static std::unexpected<Error> moved() { return fail(errors::EdgeCopyWrittenByOther{}); }
+  static std::unexpected<Error> concurrent_write_error() { return fail(errors::EdgeCopyWrittenByOther{}); }
 
   // Begins a transaction that succeeds only if the mark has not changed.
   Result<> begin() {
-    redis_.add({"WATCH", keys_.filling()});
-    TRY(const Reply mark, redis_.ask({"GET", keys_.filling()}));
-    if (mark.text != mark_) return moved();
-    redis_.begin();
+    redis_.queue({"WATCH", keys_.sync_lock_key()});
+    TRY(const Reply token, redis_.execute({"GET", keys_.sync_lock_key()}));
+    if (token.text != lock_token_) return concurrent_write_error();
+    redis_.begin_transaction();
     return {};
   }
   Result<> commit() {
     TRY(const bool done, redis_.commit());
-    if (!done) return moved();
+    if (!done) return concurrent_write_error();
     return {};
   }
 
-  bool is_left_over(std::string_view key) const {
-    for (const std::string& start : {keys_.content(""), keys_.meta("")}) {
+  bool is_stale_key(std::string_view key) const {
+    for (const std::string& start : {keys_.content_key(""), keys_.meta_key("")}) {
       if (key.starts_with(start)) return !published_.contains(hash128(key.substr(start.size())));
     }
     return false;
   }
-  Result<> remove(const std::vector<std::string>& gone) {
-    if (gone.empty()) return {};
+  Result<> remove(const std::vector<std::string>& stale_keys) {
+    if (stale_keys.empty()) return {};
     TRYV(begin());
-    for (const std::string& key : gone)
-      redis_.add({"UNLINK", key});
-    redis_.add({"PEXPIRE", keys_.filling(), kMarkMs});
+    for (const std::string& key : stale_keys)
+      redis_.queue({"UNLINK", key});
+    redis_.queue({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});
     return commit();
   }
 
-  Redis& redis_;
-  const Keys& keys_;
+  Connection& redis_;
+  const KeyBuilder& keys_;
   std::uint64_t term_;
-  std::string mark_;
-  Published published_;
-  std::size_t held_ = 0;
+  std::string lock_token_;
+  AddressHashSet published_;
+  std::size_t pending_ = 0;
   std::uint64_t bytes_ = 0;
 };
 
 }  // namespace
 
-Result<Position> full_sync(Redis& redis, const Keys& keys, const state::ChangeFeed& feed, const MaybePosition& found,
+Result<EdgeCopyPosition> full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed, const OptionalPosition& expected,
                            std::uint64_t term, const Clock& clock, const std::stop_token& stop) {
-  const auto began = clock.now();
+  const auto started_at = clock.now();
   FullSync sync(redis, keys, term);
-  TRYV(sync.take_mark(found));
-  const Deadline until(clock, began + kReadingState, stop);
-  Revision newest = 0;
-  const auto each = [&](const state::FeedRelease& one) {
-    newest = std::max(newest, one.release->revision);
-    return sync.add(*one.release);
+  TRYV(sync.acquire_lock(expected));
+  const Deadline deadline(clock, started_at + kFullSyncTimeout, stop);
+  Revision latest = 0;
+  const auto on_release = [&](const state::FeedRelease& entry) {
+    latest = std::max(latest, entry.release->revision);
+    return sync.add(*entry.release);
   };
-  TRY(const auto filled_to, feed.published(each, until));
-  TRYV(sync.write());
+  TRY(const auto filled_to, feed.for_each_published(on_release, deadline));
+  TRYV(sync.flush());
   TRY(const std::size_t removed, sync.sweep());
-  TRY(Position position, position_at(feed, filled_to.release, until));
-  position.revision = newest;
+  TRY(EdgeCopyPosition position, read_release_position(feed, filled_to.release_id, deadline));
+  position.revision = latest;
   TRYV(sync.finish(position));
   kLog.info("the edge copy was filled",
             {{"configs", sync.count()},
              {"removed", removed},
-             {"release", position.release},
-             {"took", format_duration(std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - began))}});
+             {"release", position.release_id},
+             {"took", format_duration(std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - started_at))}});
   return position;
 }
 

@@ -16,9 +16,9 @@
 
 namespace cc::redis {
 
-// `found`: the last known position, which must not have changed. Returns the new position. `conflict` if another node
+// `expected`: the last known position, which must not have changed. Returns the new position. `conflict` if another node
 // writes to the copy: then check the position again. The state is read in batches, never as a whole.
-Result<Position> full_sync(Redis& redis, const Keys& keys, const state::ChangeFeed& feed, const MaybePosition& found,
+Result<EdgeCopyPosition> full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed, const OptionalPosition& expected,
                            std::uint64_t term, const Clock& clock, const std::stop_token& stop);
 
 }  // namespace cc::redis

@@ -8,17 +8,17 @@
 
 namespace cc::redis {
 
-struct Keys {
+struct KeyBuilder {
   std::string prefix;  // cache.key_prefix
 
-  std::string content(std::string_view config) const { return fmt::format("{}content:{}", prefix, config); }
-  std::string meta(std::string_view config) const { return fmt::format("{}meta:{}", prefix, config); }
-  std::string changes() const { return prefix + "changes"; }    // a channel
-  std::string position() const { return prefix + "position"; }  // absent while the copy is not complete
-  std::string count(std::string_view of) const { return fmt::format("{}count:{}", prefix, of); }
-  std::string notices(std::string_view list) const { return fmt::format("{}{}", prefix, list); }
-  std::string probe() const { return prefix + "probe"; }      // never exists
-  std::string filling() const { return prefix + "filling"; }  // the mark of a full copy in progress
+  std::string content_key(std::string_view address) const { return fmt::format("{}content:{}", prefix, address); }
+  std::string meta_key(std::string_view address) const { return fmt::format("{}meta:{}", prefix, address); }
+  std::string changes_channel() const { return prefix + "changes"; }    // a channel
+  std::string position_key() const { return prefix + "position"; }  // absent while the copy is not complete
+  std::string counter_key(std::string_view name) const { return fmt::format("{}count:{}", prefix, name); }
+  std::string notices_key(std::string_view list) const { return fmt::format("{}{}", prefix, list); }
+  std::string probe_key() const { return prefix + "probe"; }      // never exists
+  std::string sync_lock_key() const { return prefix + "filling"; }  // the mark of a full copy in progress
 };
 
 }  // namespace cc::redis

@@ -14,57 +14,57 @@ constexpr std::uint64_t kNoAudits = std::numeric_limits<std::int64_t>::max();
 
 }  // namespace
 
-void add_read_position(Redis& redis, const Keys& keys) {
-  redis.add({"HMGET", keys.position(), "cluster_id", "release", "release_revision", "revision"});
+void queue_read_position(Connection& redis, const KeyBuilder& keys) {
+  redis.queue({"HMGET", keys.position_key(), "cluster_id", "release", "release_revision", "revision"});
 }
 
-Result<MaybePosition> position_of(const Reply& reply, const Keys& keys) {
+Result<OptionalPosition> decode_position(const Reply& reply, const KeyBuilder& keys) {
   if (reply.kind == Reply::Kind::error)
-    return fail(Code::unavailable, fmt::format("{}: {}", keys.position(), printable(reply.text, 300)));
+    return fail(Code::unavailable, fmt::format("{}: {}", keys.position_key(), escape_unprintable(reply.text, 300)));
   const auto& items = reply.items;
   if (items.size() != 4) return fail(Code::internal, "unexpected reply from Redis");
-  if (items[0].kind == Reply::Kind::nothing) return std::nullopt;
-  const auto release = parse_uint(items[1].text, "release"), made = parse_uint(items[2].text, "release_revision"),
+  if (items[0].kind == Reply::Kind::nil) return std::nullopt;
+  const auto release = parse_uint(items[1].text, "release"), release_revision = parse_uint(items[2].text, "release_revision"),
              revision = parse_uint(items[3].text, "revision");
   // An invalid or incomplete position is treated as missing: a full copy corrects it.
-  if (!release || !made || !revision) return std::nullopt;
-  return Position{.cluster_id = items[0].text, .release = *release, .release_revision = *made, .revision = *revision};
+  if (!release || !release_revision || !revision) return std::nullopt;
+  return EdgeCopyPosition{.cluster_id = items[0].text, .release_id = *release, .release_revision = *release_revision, .revision = *revision};
 }
 
-Result<MaybePosition> read_position(Redis& redis, const Keys& keys) {
-  add_read_position(redis, keys);
-  TRY(const auto replies, redis.exchange());
-  return position_of(replies.back(), keys);
+Result<OptionalPosition> read_position(Connection& redis, const KeyBuilder& keys) {
+  queue_read_position(redis, keys);
+  TRY(const auto replies, redis.execute_pipeline());
+  return decode_position(replies.back(), keys);
 }
 
-void add_write_position(Redis& redis, const Keys& keys, const Position& position) {
-  redis.add({"HSET", keys.position(), "cluster_id", position.cluster_id, "release", std::to_string(position.release),
+void queue_write_position(Connection& redis, const KeyBuilder& keys, const EdgeCopyPosition& position) {
+  redis.queue({"HSET", keys.position_key(), "cluster_id", position.cluster_id, "release", std::to_string(position.release_id),
              "release_revision", std::to_string(position.release_revision), "revision",
              std::to_string(position.revision)});
 }
 
-Result<Position> position_of_state(const state::ChangeFeed& feed, const Deadline& until) {
-  TRY(const auto newest, feed.newest(until));
-  return Position{.cluster_id = newest.cluster_id, .release = newest.at.release, .revision = newest.revision};
+Result<EdgeCopyPosition> read_state_position(const state::ChangeFeed& feed, const Deadline& deadline) {
+  TRY(const auto latest, feed.read_head(deadline));
+  return EdgeCopyPosition{.cluster_id = latest.cluster_id, .release_id = latest.position.release_id, .revision = latest.revision};
 }
 
-Result<Position> position_at(const state::ChangeFeed& feed, std::uint64_t release, const Deadline& until) {
-  const std::uint64_t before = release - std::min<std::uint64_t>(release, 1);
-  TRY(const auto batch, feed.read({.release = before, .audit = kNoAudits}, {.releases = 1}, until));
-  Position position{.cluster_id = batch.cluster_id, .release = release};
-  if (!batch.releases.empty() && batch.releases.front().id == release)
+Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id, const Deadline& deadline) {
+  const std::uint64_t before = release_id - std::min<std::uint64_t>(release_id, 1);
+  TRY(const auto batch, feed.read({.release_id = before, .audit_id = kNoAudits}, {.max_releases = 1}, deadline));
+  EdgeCopyPosition position{.cluster_id = batch.cluster_id, .release_id = release_id};
+  if (!batch.releases.empty() && batch.releases.front().id == release_id)
     position.release_revision = batch.releases.front().release->revision;
   return position;
 }
 
-state::FeedPosition after(const Position& position) {
-  return {.release = position.release, .audit = kNoAudits};
+state::FeedPosition to_feed_position(const EdgeCopyPosition& position) {
+  return {.release_id = position.release_id, .audit_id = kNoAudits};
 }
 
-Result<> belongs_to(const Position& position, const std::string& cluster_id, const Keys& keys) {
+Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& keys) {
   if (position.cluster_id == cluster_id) return {};
   return fail(errors::EdgeCopyOfOtherCluster{
-      .prefix = keys.prefix, .other = printable(position.cluster_id, 100), .own = cluster_id});
+      .prefix = keys.prefix, .other = escape_unprintable(position.cluster_id, 100), .own = cluster_id});
 }
 
 }  // namespace cc::redis

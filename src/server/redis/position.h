@@ -15,33 +15,33 @@
 
 namespace cc::redis {
 
-struct Position {
+struct EdgeCopyPosition {
   std::string cluster_id;
-  std::uint64_t release = 0;      // number of the newest release in the copy
+  std::uint64_t release_id = 0;      // number of the newest release in the copy
   Revision release_revision = 0;  // its revision: differs in another history
   Revision revision = 0;          // the copy is complete up to this revision
-  bool operator==(const Position&) const = default;
+  bool operator==(const EdgeCopyPosition&) const = default;
 };
 
 // Nothing if there is no copy or it is not complete.
-using MaybePosition = std::optional<Position>;
+using OptionalPosition = std::optional<EdgeCopyPosition>;
 
-// Adds the command that reads the position; position_of() decodes the reply.
-void add_read_position(Redis& redis, const Keys& keys);
-Result<MaybePosition> position_of(const Reply& reply, const Keys& keys);
+// Adds the command that reads the position; decode_position() decodes the reply.
+void queue_read_position(Connection& redis, const KeyBuilder& keys);
+Result<OptionalPosition> decode_position(const Reply& reply, const KeyBuilder& keys);
 // Sends that command after the ones that were added before, and decodes the reply.
-Result<MaybePosition> read_position(Redis& redis, const Keys& keys);
-void add_write_position(Redis& redis, const Keys& keys, const Position& position);
+Result<OptionalPosition> read_position(Connection& redis, const KeyBuilder& keys);
+void queue_write_position(Connection& redis, const KeyBuilder& keys, const EdgeCopyPosition& position);
 
 // The position of the state: its newest release and its revision.
-Result<Position> position_of_state(const state::ChangeFeed& feed, const Deadline& until);
+Result<EdgeCopyPosition> read_state_position(const state::ChangeFeed& feed, const Deadline& deadline);
 // The position of a release that the state had. Without `revision`; without `release_revision` if the release was
 // deleted.
-Result<Position> position_at(const state::ChangeFeed& feed, std::uint64_t release, const Deadline& until);
+Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id, const Deadline& deadline);
 // Where to continue with state::ChangeFeed. Audit records are not copied.
-state::FeedPosition after(const Position& position);
+state::FeedPosition to_feed_position(const EdgeCopyPosition& position);
 
 // permission_denied, with advice, if the copy belongs to another cluster.
-Result<> belongs_to(const Position& position, const std::string& cluster_id, const Keys& keys);
+Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& keys);
 
 }  // namespace cc::redis

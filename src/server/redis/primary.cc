@@ -14,73 +14,73 @@ namespace cc::redis {
 namespace {
 
 // Parses the reply to `ROLE` of a primary: "master", an offset, [[host, port, offset], …].
-Result<std::vector<std::string>> replicas_of(Redis& redis) {
-  TRY(const Reply role, redis.ask({"ROLE"}));
-  const std::string is = role.items.empty() ? "unknown" : role.items.front().text;
-  if (is != "master") {
-    return fail(errors::RedisNotPrimary{.server = to_string(redis.address()), .role = printable(is, 50)});
+Result<std::vector<std::string>> query_replicas(Connection& redis) {
+  TRY(const Reply role, redis.execute({"ROLE"}));
+  const std::string role_name = role.items.empty() ? "unknown" : role.items.front().text;
+  if (role_name != "master") {
+    return fail(errors::RedisNotPrimary{.server = to_string(redis.address()), .role = escape_unprintable(role_name, 50)});
   }
   std::vector<std::string> replicas;
   if (role.items.size() < 3) return replicas;
   for (const Reply& replica : role.items[2].items) {
     if (replica.items.size() >= 2)
-      replicas.push_back(fmt::format("{}:{}", printable(replica.items[0].text), printable(replica.items[1].text)));
+      replicas.push_back(fmt::format("{}:{}", escape_unprintable(replica.items[0].text), escape_unprintable(replica.items[1].text)));
   }
   return replicas;
 }
 
-Result<PrimaryConnection> connect_to(const HostAndPort& address, const Servers& servers,
-                                     const ExchangeTimeout& timeout) {
-  TRY(Redis redis, Redis::connect(address, servers.password, timeout, servers.tls, servers.username));
-  TRY(auto replicas, replicas_of(redis));
+Result<PrimaryConnection> connect_to(const HostAndPort& address, const ConnectOptions& options,
+                                     const RequestTimeout& timeout) {
+  TRY(Connection redis, Connection::connect(address, options.password, timeout, options.tls, options.username));
+  TRY(auto replicas, query_replicas(redis));
   return PrimaryConnection{.redis = std::move(redis), .replicas = std::move(replicas)};
 }
 
-Result<HostAndPort> ask_sentinel(const HostAndPort& sentinel, const Servers& servers, const ExchangeTimeout& timeout) {
-  TRY(Redis redis, Redis::connect(sentinel, servers.sentinel_password, timeout, servers.tls));
-  TRY(const Reply reply, redis.ask({"SENTINEL", "get-master-addr-by-name", servers.sentinel_primary}));
+Result<HostAndPort> query_sentinel(const HostAndPort& sentinel, const ConnectOptions& options, const RequestTimeout& timeout) {
+  TRY(Connection redis, Connection::connect(sentinel, options.sentinel_password, timeout, options.tls));
+  TRY(const Reply reply, redis.execute({"SENTINEL", "get-master-addr-by-name", options.sentinel_primary}));
   if (reply.items.size() == 2) {
     const auto port = parse_uint(reply.items[1].text, "the port");
     if (port && *port <= 65535)
       return HostAndPort{.host = reply.items[0].text, .port = static_cast<std::uint16_t>(*port)};
   }
   return fail(
-      errors::SentinelKnowsNoPrimary{.sentinel = to_string(sentinel), .name = printable(servers.sentinel_primary)});
+      errors::SentinelKnowsNoPrimary{.sentinel = to_string(sentinel), .name = escape_unprintable(options.sentinel_primary)});
 }
 
 // Asks the Sentinels one after the other, until more than half of all have named the same server.
-Result<HostAndPort> ask_sentinels(const Servers& servers, const ExchangeTimeout& timeout) {
-  ExchangeTimeout of_one = timeout;
-  of_one.each /= 3;  // leaves time for the next Sentinel
-  std::optional<Error> none;
-  std::map<std::string, std::pair<std::size_t, HostAndPort>> named;
-  for (const HostAndPort& sentinel : servers.sentinels) {
-    auto address = ask_sentinel(sentinel, servers, of_one);
+Result<HostAndPort> query_sentinels(const ConnectOptions& options, const RequestTimeout& timeout) {
+  RequestTimeout sentinel_timeout = timeout;
+  sentinel_timeout.duration /= 3;  // leaves time for the next Sentinel
+  std::optional<Error> failure;
+  std::map<std::string, std::pair<std::size_t, HostAndPort>> votes;
+  for (const HostAndPort& sentinel : options.sentinels) {
+    auto address = query_sentinel(sentinel, options, sentinel_timeout);
     if (address) {
-      auto& [times, which] = named[to_string(*address)];
-      which = *std::move(address);
-      if (2 * ++times > servers.sentinels.size()) return which;
+      auto& [count, candidate] = votes[to_string(*address)];
+      candidate = *std::move(address);
+      if (2 * ++count > options.sentinels.size()) return candidate;
     } else {
-      none = none ? std::move(*none).with_advice(errors::AfterSemicolon{.text = address.error()})
+      failure = failure ? std::move(*failure).with_advice(errors::AfterSemicolon{.text = address.error()})
                   : Error(errors::SentinelsNameNoPrimary{.cause = address.error()});
     }
   }
-  if (named.empty()) return fail(none.value_or(errors::SentinelsNameNoPrimary{.cause = ""}));
-  return std::ranges::max_element(named, {}, [](const auto& each) { return each.second.first; })->second.second;
+  if (votes.empty()) return fail(failure.value_or(errors::SentinelsNameNoPrimary{.cause = ""}));
+  return std::ranges::max_element(votes, {}, [](const auto& vote) { return vote.second.first; })->second.second;
 }
 
 }  // namespace
 
-Result<PrimaryConnection> find_primary(const Servers& servers, const ExchangeTimeout& timeout) {
-  if (servers.sentinels.empty()) return connect_to(servers.address, servers, timeout);
-  TRY(const HostAndPort address, ask_sentinels(servers, timeout));
-  return connect_to(address, servers, timeout);
+Result<PrimaryConnection> connect_to_primary(const ConnectOptions& options, const RequestTimeout& timeout) {
+  if (options.sentinels.empty()) return connect_to(options.address, options, timeout);
+  TRY(const HostAndPort address, query_sentinels(options, timeout));
+  return connect_to(address, options, timeout);
 }
 
-Result<> still_primary(Redis& redis, const Servers& servers, const ExchangeTimeout& timeout) {
-  TRYV(replicas_of(redis));
-  if (servers.sentinels.empty()) return {};
-  const auto address = ask_sentinels(servers, timeout);
+Result<> verify_primary(Connection& redis, const ConnectOptions& options, const RequestTimeout& timeout) {
+  TRYV(query_replicas(redis));
+  if (options.sentinels.empty()) return {};
+  const auto address = query_sentinels(options, timeout);
   if (!address || to_string(*address) == to_string(redis.address())) return {};
   return fail(errors::RedisPrimaryMoved{.now = to_string(*address), .before = to_string(redis.address())});
 }

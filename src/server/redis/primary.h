@@ -12,24 +12,24 @@
 
 namespace cc::redis {
 
-struct Servers {
+struct ConnectOptions {
   HostAndPort address;  // used without Sentinels
   std::vector<HostAndPort> sentinels;
   std::string sentinel_primary;  // its name in the Sentinels
   std::string password, sentinel_password;
-  Tls tls = {};               // for all connections
+  TlsOptions tls = {};               // for all connections
   std::string username = {};  // for Redis, not for the Sentinels; empty: the default user
 };
 
 struct PrimaryConnection {
-  Redis redis;
+  Connection redis;
   std::vector<std::string> replicas;  // host:port, as reported by the primary
 };
 
 // unavailable, with the errors of all servers that were tried.
-Result<PrimaryConnection> find_primary(const Servers& servers, const ExchangeTimeout& timeout);
+Result<PrimaryConnection> connect_to_primary(const ConnectOptions& options, const RequestTimeout& timeout);
 
 // Whether `redis` is still the primary; the error describes the change. Unreachable Sentinels are not an error.
-Result<> still_primary(Redis& redis, const Servers& servers, const ExchangeTimeout& timeout);
+Result<> verify_primary(Connection& redis, const ConnectOptions& options, const RequestTimeout& timeout);
 
 }  // namespace cc::redis

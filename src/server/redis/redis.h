@@ -24,49 +24,49 @@ namespace cc::redis {
 std::string to_string(const HostAndPort& address);
 
 struct Reply {
-  enum class Kind { nothing, text, number, list, error };
-  Kind kind = Kind::nothing;
+  enum class Kind { nil, text, number, list, error };
+  Kind kind = Kind::nil;
   std::string text;  // for an error: the message from Redis, "READONLY You can't …"
   std::int64_t number = 0;
   std::vector<Reply> items;
 };
 
 // The time limit for one exchange, and a way to cancel it. `clock` must outlive all users.
-struct ExchangeTimeout {
+struct RequestTimeout {
   const Clock& clock;
   std::stop_token stop = {};
-  std::chrono::milliseconds each{3000};
+  std::chrono::milliseconds duration{3000};
 };
 
 // All errors are `unavailable` and name the server, including errors that Redis returns. READONLY, LOADING and similar
 // ones mean that another server should be used.
-class Redis {
+class Connection {
  public:
   // Connects, and authenticates if there is a password. An empty `username` is the default user.
-  static Result<Redis> connect(const HostAndPort& address, std::string_view password, ExchangeTimeout timeout,
-                               const Tls& tls = {}, std::string_view username = {});
-  Redis(Redis&&) noexcept;
-  Redis& operator=(Redis&&) noexcept;
-  ~Redis();
+  static Result<Connection> connect(const HostAndPort& address, std::string_view password, RequestTimeout timeout,
+                               const TlsOptions& tls = {}, std::string_view username = {});
+  Connection(Connection&&) noexcept;
+  Connection& operator=(Connection&&) noexcept;
+  ~Connection();
 
   // Adds a command to the next exchange.
-  void add(std::initializer_list<std::string_view> command);
+  void queue(std::initializer_list<std::string_view> command);
   // Sends all added commands, and returns their replies in order. Errors from Redis are replies, too.
-  Result<std::vector<Reply>> exchange();
+  Result<std::vector<Reply>> execute_pipeline();
 
   // Sends one command after the added ones, and returns its reply. An error from Redis is returned as an Error.
-  Result<Reply> ask(std::initializer_list<std::string_view> command);
+  Result<Reply> execute(std::initializer_list<std::string_view> command);
 
-  // A transaction: begin(), add() its commands, commit(). commit() returns false, and changes nothing, if another
+  // A transaction: begin_transaction(), queue() its commands, commit(). commit() returns false, and changes nothing, if another
   // client has changed a watched key. Returns an error if any command was refused.
-  void begin();
+  void begin_transaction();
   Result<bool> commit();
 
   const HostAndPort& address() const;
 
  private:
   struct Impl;
-  explicit Redis(std::unique_ptr<Impl> impl);
+  explicit Connection(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;
 };
 

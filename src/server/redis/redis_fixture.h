@@ -21,20 +21,20 @@
 
 namespace cc::redis {
 
-class RedisServer {
+class TestRedisServer {
  public:
-  // With `tls` enabled its port accepts only TLS; `more` has the options for the certificate.
-  explicit RedisServer(std::vector<std::string> more = {}, Tls tls = {})
-      : port_(free_port()), more_(std::move(more)), tls_(std::move(tls)) {
+  // With `tls` enabled its port accepts only TLS; `extra_args` has the options for the certificate.
+  explicit TestRedisServer(std::vector<std::string> extra_args = {}, TlsOptions tls = {})
+      : port_(reserve_free_port()), extra_args_(std::move(extra_args)), tls_(std::move(tls)) {
     ::signal(SIGPIPE, SIG_IGN);  // as the node does
     start();
   }
-  ~RedisServer() { kill(); }
-  RedisServer(const RedisServer&) = delete;
-  RedisServer& operator=(const RedisServer&) = delete;
+  ~TestRedisServer() { kill(); }
+  TestRedisServer(const TestRedisServer&) = delete;
+  TestRedisServer& operator=(const TestRedisServer&) = delete;
 
   void start() {
-    std::vector<std::string> words{"redis-server",
+    std::vector<std::string> args{"redis-server",
                                    "--bind",
                                    "127.0.0.1",
                                    tls_.enabled ? "--tls-port" : "--port",
@@ -47,11 +47,11 @@ class RedisServer {
                                    "no",
                                    "--logfile",
                                    (directory_.path() / "log").string()};
-    if (tls_.enabled) words.insert(words.end(), {"--port", "0"});
-    words.insert(words.end(), more_.begin(), more_.end());
+    if (tls_.enabled) args.insert(args.end(), {"--port", "0"});
+    args.insert(args.end(), extra_args_.begin(), extra_args_.end());
     std::vector<char*> arguments;
-    for (std::string& word : words)
-      arguments.push_back(word.data());
+    for (std::string& arg : args)
+      arguments.push_back(arg.data());
     arguments.push_back(nullptr);
     process_ = ::fork();
     if (process_ == 0) {
@@ -73,17 +73,17 @@ class RedisServer {
   void signal(int number) const { ::kill(process_, number); }
 
   HostAndPort address() const { return {.host = "127.0.0.1", .port = port_}; }
-  Result<Redis> connect(ExchangeTimeout timeout) const {
-    return Redis::connect(address(), "", std::move(timeout), tls_);
+  Result<Connection> connect(RequestTimeout timeout) const {
+    return Connection::connect(address(), "", std::move(timeout), tls_);
   }
-  Result<Redis> connect() const { return connect({.clock = clock_}); }
+  Result<Connection> connect() const { return connect({.clock = clock_}); }
 
  private:
   SystemClock clock_;
   TempDirectory directory_;
   std::uint16_t port_;
-  std::vector<std::string> more_;
-  Tls tls_;
+  std::vector<std::string> extra_args_;
+  TlsOptions tls_;
   pid_t process_ = 0;
 };
 

@@ -22,7 +22,7 @@
 namespace cc::redis {
 namespace {
 
-Error openssl_reason() {
+Error last_openssl_error() {
   std::array<char, 256> reason{};
   const unsigned long code = ERR_get_error();
   ERR_clear_error();
@@ -32,16 +32,16 @@ Error openssl_reason() {
   return {Code::unavailable, reason.data()};
 }
 
-std::unexpected<Error> unreadable(std::string_view setting, const std::string& file) {
-  return fail(errors::RedisTlsFileUnreadable{.setting = setting, .file = file, .cause = openssl_reason()});
+std::unexpected<Error> unreadable_file_error(std::string_view setting, const std::string& file) {
+  return fail(errors::RedisTlsFileUnreadable{.setting = setting, .file = file, .cause = last_openssl_error()});
 }
 
 using ClientContext = std::shared_ptr<SSL_CTX>;
 
-Result<ClientContext> load_client_context(const Tls& tls) {
+Result<ClientContext> load_client_context(const TlsOptions& tls) {
   ERR_clear_error();
   ClientContext context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
-  if (!context) return fail(openssl_reason());
+  if (!context) return fail(last_openssl_error());
   SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
   SSL_CTX_set_options(context.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
   SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
@@ -49,30 +49,30 @@ Result<ClientContext> load_client_context(const Tls& tls) {
   if (tls.ca_file.empty()) {
     SSL_CTX_set_default_verify_paths(context.get());
   } else if (SSL_CTX_load_verify_file(context.get(), tls.ca_file.c_str()) != 1) {
-    return unreadable("cache.tls.ca_file", tls.ca_file);
+    return unreadable_file_error("cache.tls.ca_file", tls.ca_file);
   }
   if (!tls.certificate_file.empty()) {
     if (SSL_CTX_use_certificate_chain_file(context.get(), tls.certificate_file.c_str()) != 1)
-      return unreadable("cache.tls.certificate_file", tls.certificate_file);
+      return unreadable_file_error("cache.tls.certificate_file", tls.certificate_file);
     if (SSL_CTX_use_PrivateKey_file(context.get(), tls.key_file.c_str(), SSL_FILETYPE_PEM) != 1 ||
         SSL_CTX_check_private_key(context.get()) != 1)
-      return unreadable("cache.tls.key_file", tls.key_file);
+      return unreadable_file_error("cache.tls.key_file", tls.key_file);
   }
   return context;
 }
 
 // Each connection reads the files. While they cannot be used, as in the middle of a renewal, the last good ones are.
-Result<ClientContext> current_or_last_context(const Tls& tls) {
-  struct Last {
+Result<ClientContext> current_or_last_context(const TlsOptions& tls) {
+  struct CachedContext {
     ClientContext context;
     bool warned = false;
   };
   static std::mutex mutex;
   // Never destroyed, because OpenSSL can be shut down earlier.
-  static auto* const by_files = new std::map<std::array<std::string, 3>, Last>();
+  static auto* const by_files = new std::map<std::array<std::string, 3>, CachedContext>();
   auto current = load_client_context(tls);
   const std::lock_guard lock(mutex);
-  Last& last = (*by_files)[{tls.ca_file, tls.certificate_file, tls.key_file}];
+  CachedContext& last = (*by_files)[{tls.ca_file, tls.certificate_file, tls.key_file}];
   if (current) last = {.context = *current};
   if (current || !last.context) return current;
   if (!std::exchange(last.warned, true))
@@ -80,23 +80,23 @@ Result<ClientContext> current_or_last_context(const Tls& tls) {
   return last.context;
 }
 
-Result<RedisSocket::Moved> moved_by_system(ssize_t count, short wait_for) {
-  if (count > 0) return RedisSocket::Moved{.bytes = static_cast<std::size_t>(count)};
-  if (count < 0 && (errno == EAGAIN || errno == EINTR)) return RedisSocket::Moved{.wait_for = wait_for};
+Result<RedisSocket::IoResult> from_syscall_result(ssize_t count, short poll_events) {
+  if (count > 0) return RedisSocket::IoResult{.bytes = static_cast<std::size_t>(count)};
+  if (count < 0 && (errno == EAGAIN || errno == EINTR)) return RedisSocket::IoResult{.poll_events = poll_events};
   if (count == 0) return fail(errors::RedisConnectionClosed{});
   return fail(Code::unavailable, std::strerror(errno));
 }
 
 }  // namespace
 
-void RedisSocket::FreeSession::operator()(ssl_st* session) const noexcept {
+void RedisSocket::SessionDeleter::operator()(ssl_st* session) const noexcept {
   SSL_free(session);
 }
 
-Result<> RedisSocket::encrypt(const Tls& tls, const std::string& host) {
+Result<> RedisSocket::start_tls(const TlsOptions& tls, const std::string& host) {
   TRY(const ClientContext context, current_or_last_context(tls));
   session_.reset(SSL_new(context.get()));
-  if (!session_) return fail(openssl_reason());
+  if (!session_) return fail(last_openssl_error());
   SSL_set_fd(session_.get(), socket_);
   std::array<unsigned char, sizeof(in6_addr)> address{};
   const bool is_address = ::inet_pton(AF_INET, host.c_str(), address.data()) == 1 ||
@@ -111,44 +111,44 @@ Result<> RedisSocket::encrypt(const Tls& tls, const std::string& host) {
   return {};
 }
 
-Result<RedisSocket::Moved> RedisSocket::result_of(int result, std::size_t bytes) const {
-  if (result == 1) return Moved{.bytes = bytes};
+Result<RedisSocket::IoResult> RedisSocket::from_ssl_result(int result, std::size_t bytes) const {
+  if (result == 1) return IoResult{.bytes = bytes};
   switch (SSL_get_error(session_.get(), result)) {
     case SSL_ERROR_WANT_READ:
-      return Moved{.wait_for = POLLIN};
+      return IoResult{.poll_events = POLLIN};
     case SSL_ERROR_WANT_WRITE:
-      return Moved{.wait_for = POLLOUT};
+      return IoResult{.poll_events = POLLOUT};
     default:
-      return fail(openssl_reason());
+      return fail(last_openssl_error());
   }
 }
 
-Result<RedisSocket::Moved> RedisSocket::handshake() {
-  if (!session_) return Moved{};
+Result<RedisSocket::IoResult> RedisSocket::handshake() {
+  if (!session_) return IoResult{};
   ERR_clear_error();
   const int result = SSL_do_handshake(session_.get());
   if (const long verified = SSL_get_verify_result(session_.get()); result != 1 && verified != X509_V_OK) {
     ERR_clear_error();
     return fail(errors::RedisCertificateUntrusted{.cause = X509_verify_cert_error_string(verified)});
   }
-  return result_of(result, 0);
+  return from_ssl_result(result, 0);
 }
 
-Result<RedisSocket::Moved> RedisSocket::send(std::string_view bytes) {
+Result<RedisSocket::IoResult> RedisSocket::send(std::string_view bytes) {
   if (!session_)
-    return moved_by_system(::send(socket_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL), POLLOUT);
+    return from_syscall_result(::send(socket_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL), POLLOUT);
   ERR_clear_error();
-  std::size_t put = 0;
-  const int result = SSL_write_ex(session_.get(), bytes.data(), bytes.size(), &put);
-  return result_of(result, put);
+  std::size_t written = 0;
+  const int result = SSL_write_ex(session_.get(), bytes.data(), bytes.size(), &written);
+  return from_ssl_result(result, written);
 }
 
-Result<RedisSocket::Moved> RedisSocket::receive(char* to, std::size_t size) {
-  if (!session_) return moved_by_system(::recv(socket_, to, size, MSG_DONTWAIT), POLLIN);
+Result<RedisSocket::IoResult> RedisSocket::receive(char* buffer, std::size_t size) {
+  if (!session_) return from_syscall_result(::recv(socket_, buffer, size, MSG_DONTWAIT), POLLIN);
   ERR_clear_error();
-  std::size_t got = 0;
-  const int result = SSL_read_ex(session_.get(), to, size, &got);
-  return result_of(result, got);
+  std::size_t received = 0;
+  const int result = SSL_read_ex(session_.get(), buffer, size, &received);
+  return from_ssl_result(result, received);
 }
 
 }  // namespace cc::redis

@@ -14,25 +14,25 @@ using testing::HasSubstr;
 class RedisTest : public testing::Test {
  protected:
   SystemClock clock;
-  RedisServer server;
-  Redis redis = server.connect().value();
+  TestRedisServer server;
+  Connection redis = server.connect().value();
 };
 
 TEST_F(RedisTest, RoundTripsBytes) {
   const std::string bytes("a\0b\r\n\xff", 6);
-  ASSERT_TRUE(redis.ask({"SET", "key", bytes}));
-  EXPECT_EQ(redis.ask({"GET", "key"})->text, bytes);
-  EXPECT_EQ(redis.ask({"GET", "none"})->kind, Reply::Kind::nothing);
-  EXPECT_EQ(redis.ask({"INCRBY", "n", "-7"})->number, -7);
-  ASSERT_TRUE(redis.ask({"SET", "empty", std::string_view()}));
-  EXPECT_EQ(redis.ask({"GET", "empty"})->kind, Reply::Kind::text);
+  ASSERT_TRUE(redis.execute({"SET", "key", bytes}));
+  EXPECT_EQ(redis.execute({"GET", "key"})->text, bytes);
+  EXPECT_EQ(redis.execute({"GET", "none"})->kind, Reply::Kind::nil);
+  EXPECT_EQ(redis.execute({"INCRBY", "n", "-7"})->number, -7);
+  ASSERT_TRUE(redis.execute({"SET", "empty", std::string_view()}));
+  EXPECT_EQ(redis.execute({"GET", "empty"})->kind, Reply::Kind::text);
 }
 
 TEST_F(RedisTest, PipelinesCommandsOfAnySizeInOrder) {
   const std::string large(1 << 20, 'x');
   for (int i = 0; i < 20; ++i)
-    redis.add({"ECHO", std::to_string(i) + large});
-  const auto replies = redis.exchange();
+    redis.queue({"ECHO", std::to_string(i) + large});
+  const auto replies = redis.execute_pipeline();
   ASSERT_TRUE(replies) << replies.error().message;
   ASSERT_EQ(replies->size(), 20u);
   for (int i = 0; i < 20; ++i)
@@ -40,79 +40,79 @@ TEST_F(RedisTest, PipelinesCommandsOfAnySizeInOrder) {
 }
 
 TEST_F(RedisTest, NamesTheServerInErrors) {
-  const auto refused = redis.ask({"INCR"});
+  const auto refused = redis.execute({"INCR"});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
   EXPECT_THAT(refused.error().message, HasSubstr(to_string(server.address()) + ": ERR wrong number"));
-  EXPECT_TRUE(redis.ask({"PING"})) << "the connection is still of use";
+  EXPECT_TRUE(redis.execute({"PING"})) << "the connection is still of use";
 }
 
 TEST_F(RedisTest, AppliesATransactionCompletelyOrNotAtAll) {
-  ASSERT_TRUE(redis.ask({"WATCH", "watched"}));
-  ASSERT_TRUE(server.connect()->ask({"SET", "watched", "by another"}));
-  redis.begin();
-  redis.add({"SET", "mine", "1"});
+  ASSERT_TRUE(redis.execute({"WATCH", "watched"}));
+  ASSERT_TRUE(server.connect()->execute({"SET", "watched", "by another"}));
+  redis.begin_transaction();
+  redis.queue({"SET", "mine", "1"});
   EXPECT_FALSE(redis.commit().value()) << "another client has changed it";
-  EXPECT_EQ(redis.ask({"EXISTS", "mine"})->number, 0);
+  EXPECT_EQ(redis.execute({"EXISTS", "mine"})->number, 0);
 
-  redis.begin();
-  redis.add({"SET", "mine", "1"});
+  redis.begin_transaction();
+  redis.queue({"SET", "mine", "1"});
   EXPECT_TRUE(redis.commit().value());
 
-  redis.begin();
-  redis.add({"SET"});
+  redis.begin_transaction();
+  redis.queue({"SET"});
   EXPECT_THAT(redis.commit().error().message, HasSubstr("wrong number of arguments"));
-  redis.begin();
-  redis.add({"HSET", "mine", "is", "no hash"});
+  redis.begin_transaction();
+  redis.queue({"HSET", "mine", "is", "no hash"});
   EXPECT_THAT(redis.commit().error().message, HasSubstr("WRONGTYPE"));
 }
 
 TEST_F(RedisTest, StopsWaitingAtTheTimeout) {
-  Redis hasty = server.connect({.clock = clock, .each = 100ms}).value();
+  Connection hasty = server.connect({.clock = clock, .duration = 100ms}).value();
   server.signal(SIGSTOP);
-  EXPECT_THAT(hasty.ask({"PING"}).error(), HasReason("redis_timed_out"));
+  EXPECT_THAT(hasty.execute({"PING"}).error(), HasReason("redis_timed_out"));
   server.signal(SIGCONT);
 }
 
 TEST_F(RedisTest, StopsWaitingAfterAStopRequest) {
   std::stop_source stop;
-  Redis patient = server.connect({.clock = clock, .stop = stop.get_token(), .each = 1h}).value();
+  Connection patient = server.connect({.clock = clock, .stop = stop.get_token(), .duration = 1h}).value();
   server.signal(SIGSTOP);
   std::jthread stops([&] { stop.request_stop(); });
-  EXPECT_THAT(patient.ask({"PING"}).error(), HasReason("redis_no_longer_needed"));
+  EXPECT_THAT(patient.execute({"PING"}).error(), HasReason("redis_no_longer_needed"));
   server.signal(SIGCONT);
 }
 
 TEST_F(RedisTest, ReportsALostServer) {
   server.kill();
-  EXPECT_FALSE(redis.ask({"PING"}));
+  EXPECT_FALSE(redis.execute({"PING"}));
   EXPECT_THAT(server.connect().error().message, HasSubstr("Connection refused"));
 }
 
 TEST_F(RedisTest, AcceptsAServerOnlyIfItIsThePrimary) {
-  const Servers alone{.address = server.address()};
-  auto found = find_primary(alone, {.clock = clock});
+  const ConnectOptions alone{.address = server.address()};
+  auto found = connect_to_primary(alone, {.clock = clock});
   ASSERT_TRUE(found) << found.error().message;
-  EXPECT_TRUE(still_primary(found->redis, alone, {.clock = clock}));
+  EXPECT_TRUE(verify_primary(found->redis, alone, {.clock = clock}));
 
-  ASSERT_TRUE(redis.ask({"REPLICAOF", "127.0.0.1", "1"}));
-  EXPECT_THAT(still_primary(found->redis, alone, {.clock = clock}).error(), HasReason("redis_not_primary"));
-  EXPECT_FALSE(find_primary(alone, {.clock = clock}));
+  ASSERT_TRUE(redis.execute({"REPLICAOF", "127.0.0.1", "1"}));
+  EXPECT_THAT(verify_primary(found->redis, alone, {.clock = clock}).error(), HasReason("redis_not_primary"));
+  EXPECT_FALSE(connect_to_primary(alone, {.clock = clock}));
 }
 
 TEST_F(RedisTest, NamesEachSentinelThatDoesNotAnswer) {
-  const Servers servers{.address = {}, .sentinels = {{"127.0.0.1", 1}, server.address()}, .sentinel_primary = "main"};
-  EXPECT_THAT(find_primary(servers, {.clock = clock}).error().message,
+  const ConnectOptions options{.address = {}, .sentinels = {{"127.0.0.1", 1}, server.address()}, .sentinel_primary = "main"};
+  EXPECT_THAT(connect_to_primary(options, {.clock = clock}).error().message,
               testing::AllOf(HasSubstr("127.0.0.1:1: Connection refused"), HasSubstr(to_string(server.address()))));
 }
 
 struct RedisTlsTest : testing::Test {
-  Result<Redis> connect(const Tls& tls) { return Redis::connect(server.address(), "", {.clock = clock}, tls); }
+  Result<Connection> connect(const TlsOptions& tls) { return Connection::connect(server.address(), "", {.clock = clock}, tls); }
 
   SystemClock clock;
-  TempDirectory folder;
-  TestAuthority authority{folder.path()};
-  RedisServer server{[this] {
+  TempDirectory directory;
+  TestCertificateAuthority authority{directory.path()};
+  TestRedisServer server{[this] {
                        authority.issue("redis");
                        return std::vector<std::string>{"--tls-cert-file",    authority.certificate_file("redis"),
                                                        "--tls-key-file",     authority.key_file("redis"),
@@ -123,23 +123,23 @@ struct RedisTlsTest : testing::Test {
 };
 
 TEST_F(RedisTlsTest, ConnectsWithTls) {
-  Redis redis = connect({.enabled = true, .ca_file = authority.ca_file()}).value();
+  Connection redis = connect({.enabled = true, .ca_file = authority.ca_file()}).value();
   const std::string large(3'000'000, 'x');
-  ASSERT_TRUE(redis.ask({"SET", "large", large}));
-  EXPECT_EQ(redis.ask({"GET", "large"})->text, large);
-  redis.begin();
+  ASSERT_TRUE(redis.execute({"SET", "large", large}));
+  EXPECT_EQ(redis.execute({"GET", "large"})->text, large);
+  redis.begin_transaction();
   for (int i = 0; i < 1000; ++i)
-    redis.add({"INCR", "number"});
+    redis.queue({"INCR", "number"});
   EXPECT_TRUE(redis.commit().value());
-  EXPECT_EQ(redis.ask({"GET", "number"})->text, "1000");
+  EXPECT_EQ(redis.execute({"GET", "number"})->text, "1000");
 }
 
 TEST_F(RedisTlsTest, RequiresACertificateOfTheAuthorityForItsAddress) {
   const TempDirectory other;
-  const TestAuthority another(other.path());
+  const TestCertificateAuthority another(other.path());
   EXPECT_THAT(connect({.enabled = true, .ca_file = another.ca_file()}).error().message,
               testing::AllOf(HasReason("redis_certificate_untrusted"), HasSubstr("cache.tls.ca_file")));
-  const Result<Redis> by_name = Redis::connect({.host = "ip6-localhost", .port = server.address().port}, "",
+  const Result<Connection> by_name = Connection::connect({.host = "ip6-localhost", .port = server.address().port}, "",
                                                {.clock = clock}, {.enabled = true, .ca_file = authority.ca_file()});
   EXPECT_FALSE(by_name);
 }
@@ -155,7 +155,7 @@ TEST_F(RedisTlsTest, SendsAClientCertificate) {
 TEST_F(RedisTlsTest, KeepsItsCertificateWhileTheNewOneLacksItsKey) {
   authority.issue("node");
   authority.issue("renewed");
-  const Tls tls{.enabled = true,
+  const TlsOptions tls{.enabled = true,
                 .ca_file = authority.ca_file(),
                 .certificate_file = authority.certificate_file("node"),
                 .key_file = authority.key_file("node")};
@@ -165,17 +165,17 @@ TEST_F(RedisTlsTest, KeepsItsCertificateWhileTheNewOneLacksItsKey) {
 }
 
 TEST_F(RedisTest, ReportsAServerWithoutTls) {
-  EXPECT_THAT(Redis::connect(server.address(), "", {.clock = clock, .each = 100ms}, {.enabled = true}).error().message,
+  EXPECT_THAT(Connection::connect(server.address(), "", {.clock = clock, .duration = 100ms}, {.enabled = true}).error().message,
               HasSubstr("cache.tls.enabled"));
 }
 
 TEST(RedisPasswordTest, Authenticates) {
   const SystemClock clock;
   std::vector<std::string> with_password{"--requirepass", "sesame"};
-  RedisServer server(with_password);
-  EXPECT_TRUE(Redis::connect(server.address(), "sesame", {.clock = clock}));
-  EXPECT_THAT(Redis::connect(server.address(), "open", {.clock = clock}).error().message, HasSubstr("cache.password"));
-  EXPECT_THAT(find_primary({.address = server.address()}, {.clock = clock}).error().message,
+  TestRedisServer server(with_password);
+  EXPECT_TRUE(Connection::connect(server.address(), "sesame", {.clock = clock}));
+  EXPECT_THAT(Connection::connect(server.address(), "open", {.clock = clock}).error().message, HasSubstr("cache.password"));
+  EXPECT_THAT(connect_to_primary({.address = server.address()}, {.clock = clock}).error().message,
               HasSubstr("cache.password"));
 }
 

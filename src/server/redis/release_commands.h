@@ -8,10 +8,10 @@
 namespace cc::redis {
 
 // Replaces content and metadata; removes both for a tombstone.
-void add_release(Redis& redis, const Keys& keys, const Release& release);
+void queue_release_write(Connection& redis, const KeyBuilder& keys, const Release& release);
 // Publishes {"key", "revision", "version", "deleted"} on the channel.
-void add_message(Redis& redis, const Keys& keys, const Release& release);
+void queue_change_message(Connection& redis, const KeyBuilder& keys, const Release& release);
 // Publishes a message with an empty key: clients must read everything again.
-void add_message_of_everything(Redis& redis, const Keys& keys, Revision revision);
+void queue_resync_message(Connection& redis, const KeyBuilder& keys, Revision revision);
 
 }  // namespace cc::redis

@@ -18,28 +18,28 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kCountersPause = 200ms;
-constexpr milliseconds kEach = 1s;
+constexpr milliseconds kCounterSyncInterval = 200ms;
+constexpr milliseconds kCounterSyncTimeout = 1s;
 // Each read of a list starts this long before its newest entry, because the clocks of the nodes differ.
 constexpr std::int64_t kOverlapMs = 60'000;
 // The limit for counts and notices while Redis is slow or not available.
-constexpr std::size_t kMaxHeld = 10'000;
+constexpr std::size_t kMaxPending = 10'000;
 
-std::int64_t ms_of(Wall time) {
+std::int64_t to_epoch_ms(Timestamp time) {
   return time.time_since_epoch().count();
 }
 
 void pause(const std::stop_token& stop) {
   std::mutex mutex;
   std::unique_lock lock(mutex);
-  std::condition_variable_any().wait_for(lock, stop, kCountersPause, [] { return false; });
+  std::condition_variable_any().wait_for(lock, stop, kCounterSyncInterval, [] { return false; });
 }
 
 }  // namespace
 
-SharedCounters::SharedCounters(Servers servers, Keys keys, std::vector<List> lists, Listener listener,
+SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeList> lists, Listener listener,
                                const Clock& clock)
-    : servers_(std::move(servers)),
+    : options_(std::move(options)),
       keys_(std::move(keys)),
       lists_(std::move(lists)),
       listener_(std::move(listener)),
@@ -48,36 +48,36 @@ SharedCounters::SharedCounters(Servers servers, Keys keys, std::vector<List> lis
 
 SharedCounters::~SharedCounters() = default;
 
-void SharedCounters::count(const std::string& what, std::uint64_t times, milliseconds keep, bool from_first,
+void SharedCounters::increment(const std::string& name, std::uint64_t amount, milliseconds ttl, bool fixed_window,
                            std::function<void(std::uint64_t)> on_total) {
   const std::lock_guard lock(mutex_);
-  if (counted_.size() >= kMaxHeld) return;
-  counted_.push_back(
-      {.what = what, .times = times, .keep = keep, .from_first = from_first, .on_total = std::move(on_total)});
+  if (pending_updates_.size() >= kMaxPending) return;
+  pending_updates_.push_back(
+      {.name = name, .amount = amount, .ttl = ttl, .fixed_window = fixed_window, .on_total = std::move(on_total)});
 }
 
-void SharedCounters::forget(const std::string& what) {
-  count(what, 0, {}, false, {});
+void SharedCounters::reset(const std::string& name) {
+  increment(name, 0, {}, false, {});
 }
 
-void SharedCounters::announce(Notice notice) {
+void SharedCounters::broadcast(Notice notice) {
   const std::lock_guard lock(mutex_);
-  if (announced_.size() < kMaxHeld) announced_.push_back(std::move(notice));
+  if (pending_notices_.size() < kMaxPending) pending_notices_.push_back(std::move(notice));
 }
 
 void SharedCounters::run(const std::stop_token& stop) {
   ::pthread_setname_np(::pthread_self(), "cc-edge-count");
   Backoff backoff;
   for (; !stop.stop_requested(); pause(stop)) {
-    if (listener_.before) listener_.before();
-    const auto exchanged = exchange(stop);
+    if (listener_.before_sync) listener_.before_sync();
+    const auto synced = sync(stop);
     if (stop.stop_requested()) return;
-    const std::string error = exchanged ? "" : exchanged.error().message;
+    const std::string error = synced ? "" : synced.error().message;
     if (error.empty() && !error_.empty()) kLog.info("shared counters work again");
     if (!error.empty() && error_.empty())
       kLog.warn("Redis is not available: each node uses its own counters", {{"reason", error}});
     error_ = error;
-    if (exchanged) {
+    if (synced) {
       backoff.reset();
     } else {
       redis_.reset();
@@ -86,88 +86,88 @@ void SharedCounters::run(const std::stop_token& stop) {
   }
 }
 
-Result<> SharedCounters::exchange(const std::stop_token& stop) {
-  std::vector<Counting> counted;
-  std::vector<Notice> announced;
+Result<> SharedCounters::sync(const std::stop_token& stop) {
+  std::vector<CounterUpdate> updates;
+  std::vector<Notice> notices;
   {
     const std::lock_guard lock(mutex_);
-    counted.swap(counted_);
-    announced = announced_;
+    updates.swap(pending_updates_);
+    notices = pending_notices_;
   }
   if (!redis_) {
-    TRY(PrimaryConnection found, find_primary(servers_, {.clock = clock_, .stop = stop, .each = kEach}));
+    TRY(PrimaryConnection found, connect_to_primary(options_, {.clock = clock_, .stop = stop, .duration = kCounterSyncTimeout}));
     redis_ = std::move(found.redis);
   }
-  for (const Counting& each : counted)
-    add(*redis_, each);
-  for (const Notice& each : announced)
-    add(*redis_, each);
-  for (const List& list : lists_)
-    redis_->add({"ZRANGEBYSCORE", keys_.notices(list.name), heard_[list.name].from, "+inf", "WITHSCORES"});
-  TRY(const auto replies, redis_->exchange());
+  for (const CounterUpdate& update : updates)
+    queue_commands(*redis_, update);
+  for (const Notice& notice : notices)
+    queue_commands(*redis_, notice);
+  for (const NoticeList& list : lists_)
+    redis_->queue({"ZRANGEBYSCORE", keys_.notices_key(list.name), cursors_[list.name].min_score, "+inf", "WITHSCORES"});
+  TRY(const auto replies, redis_->execute_pipeline());
   for (const Reply& reply : replies) {
-    if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, printable(reply.text, 300));
+    if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, escape_unprintable(reply.text, 300));
   }
   {
     const std::lock_guard lock(mutex_);
-    announced_.erase(announced_.begin(), announced_.begin() + static_cast<std::ptrdiff_t>(announced.size()));
+    pending_notices_.erase(pending_notices_.begin(), pending_notices_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
   }
-  for (std::size_t i = 0; i < counted.size(); ++i) {
-    if (counted[i].on_total)
-      counted[i].on_total(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].number, 0)));
+  for (std::size_t i = 0; i < updates.size(); ++i) {
+    if (updates[i].on_total)
+      updates[i].on_total(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].number, 0)));
   }
   for (std::size_t i = 0; i < lists_.size(); ++i)
-    hear(lists_[i], replies[replies.size() - lists_.size() + i]);
+    dispatch_notices(lists_[i], replies[replies.size() - lists_.size() + i]);
   return {};
 }
 
 // Always adds two commands.
-void SharedCounters::add(Redis& redis, const Counting& counting) const {
-  const std::string key = keys_.count(counting.what);
-  if (counting.times == 0) {
-    redis.add({"DEL", key});
-    redis.add({"PING"});
+void SharedCounters::queue_commands(Connection& redis, const CounterUpdate& update) const {
+  const std::string key = keys_.counter_key(update.name);
+  if (update.amount == 0) {
+    redis.queue({"DEL", key});
+    redis.queue({"PING"});
     return;
   }
-  redis.add({"INCRBY", key, std::to_string(counting.times)});
-  const std::string keep = std::to_string(counting.keep.count());
-  if (counting.from_first) {
-    redis.add({"PEXPIRE", key, keep, "NX"});
+  redis.queue({"INCRBY", key, std::to_string(update.amount)});
+  const std::string ttl = std::to_string(update.ttl.count());
+  if (update.fixed_window) {
+    redis.queue({"PEXPIRE", key, ttl, "NX"});
   } else {
-    redis.add({"PEXPIRE", key, keep});
+    redis.queue({"PEXPIRE", key, ttl});
   }
 }
 
 // Also removes expired entries of the list.
-void SharedCounters::add(Redis& redis, const Notice& notice) const {
-  const auto list = std::ranges::find(lists_, notice.list, &List::name);
+void SharedCounters::queue_commands(Connection& redis, const Notice& notice) const {
+  const auto list = std::ranges::find(lists_, notice.list, &NoticeList::name);
   if (list == lists_.end()) return;
-  const std::string key = keys_.notices(notice.list);
-  const std::int64_t now = ms_of(clock_.wall());
-  redis.add({"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", notice.about, ms_of(notice.until))});
-  redis.add({"ZREMRANGEBYSCORE", key, "-inf", fmt::format("({}", now - list->keep.count() - kOverlapMs)});
-  redis.add({"PEXPIRE", key, std::to_string(list->keep.count() + kOverlapMs)});
+  const std::string key = keys_.notices_key(notice.list);
+  const std::int64_t now = to_epoch_ms(clock_.wall_time());
+  redis.queue({"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", notice.subject, to_epoch_ms(notice.expires_at))});
+  redis.queue({"ZREMRANGEBYSCORE", key, "-inf", fmt::format("({}", now - list->ttl.count() - kOverlapMs)});
+  redis.queue({"PEXPIRE", key, std::to_string(list->ttl.count() + kOverlapMs)});
 }
 
 // `members`: pairs of "<about> <until>" and the time of the announcement; the newest is the last.
-void SharedCounters::hear(const List& list, const Reply& members) {
-  Heard& heard = heard_[list.name];
+void SharedCounters::dispatch_notices(const NoticeList& list, const Reply& members) {
+  ListCursor& cursor = cursors_[list.name];
   std::set<std::string> now;
   for (std::size_t i = 0; i + 1 < members.items.size(); i += 2) {
     const std::string& member = members.items[i].text;
     now.insert(member);
-    if (heard.members.contains(member)) continue;
-    const std::size_t blank = member.rfind(' ');
-    const auto until = parse_uint(std::string_view(member).substr(blank + 1), "until");
-    if (blank == std::string::npos || !until) continue;
-    listener_.heard({.list = list.name,
-                     .about = member.substr(0, blank),
-                     .until = Wall(milliseconds(static_cast<std::int64_t>(*until)))});
+    if (cursor.members.contains(member)) continue;
+    const std::size_t space = member.rfind(' ');
+    const auto expires_at = parse_uint(std::string_view(member).substr(space + 1), "until");
+    if (space == std::string::npos || !expires_at) continue;
+    listener_.on_notice({.list = list.name,
+                     .subject = member.substr(0, space),
+                     .expires_at = Timestamp(milliseconds(static_cast<std::int64_t>(*expires_at)))});
   }
-  heard.members = std::move(now);
+  cursor.members = std::move(now);
   if (members.items.empty()) return;
-  const auto newest = parse_uint(members.items.back().text, "when");
-  if (newest) heard.from = std::to_string(static_cast<std::int64_t>(*newest) - kOverlapMs);
+  const auto latest = parse_uint(members.items.back().text, "when");
+  if (latest) cursor.min_score = std::to_string(static_cast<std::int64_t>(*latest) - kOverlapMs);
 }
 
 }  // namespace cc::redis

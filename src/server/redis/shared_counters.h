@@ -21,69 +21,69 @@
 
 namespace cc::redis {
 
-// An entry of a list of notices, valid until `until`.
+// An entry of a list of notices, valid until `expires_at`.
 struct Notice {
-  std::string list, about;
-  Wall until;
+  std::string list, subject;
+  Timestamp expires_at;
 };
 
 class SharedCounters {
  public:
-  // `keep`: the longest time for which a notice of the list can be valid.
-  struct List {
+  // `ttl`: the longest time for which a notice of the list can be valid.
+  struct NoticeList {
     std::string name;
-    std::chrono::milliseconds keep;
+    std::chrono::milliseconds ttl;
   };
   // All functions are called on the thread of the exchange.
   struct Listener {
-    std::function<void()> before;              // each exchange: for callers that collect counts elsewhere
-    std::function<void(const Notice&)> heard;  // from any node, including this one; usually once
+    std::function<void()> before_sync;              // each exchange: for callers that collect counts elsewhere
+    std::function<void(const Notice&)> on_notice;  // from any node, including this one; usually once
   };
 
-  SharedCounters(Servers servers, Keys keys, std::vector<List> lists, Listener listener, const Clock& clock);
+  SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeList> lists, Listener listener, const Clock& clock);
   ~SharedCounters();  // stops soon, and joins the thread
 
-  // Adds `times` to a counter. The counter restarts if nothing was added for `keep`, or, with `from_first`, when it
+  // Adds `amount` to a counter. The counter restarts if nothing was added for `ttl`, or, with `fixed_window`, when it
   // is that old. `on_total` is called with the new total of all nodes. Thread-safe; does not block.
-  void count(const std::string& what, std::uint64_t times, std::chrono::milliseconds keep, bool from_first,
+  void increment(const std::string& name, std::uint64_t amount, std::chrono::milliseconds ttl, bool fixed_window,
              std::function<void(std::uint64_t total)> on_total);
   // Resets the counter at the next exchange. Counts of other nodes since this call may be lost.
-  void forget(const std::string& what);
-  void announce(Notice notice);
+  void reset(const std::string& name);
+  void broadcast(Notice notice);
 
  private:
-  struct Counting {
-    std::string what;
-    std::uint64_t times = 0;  // 0 resets the counter
-    std::chrono::milliseconds keep{};
-    bool from_first = false;
+  struct CounterUpdate {
+    std::string name;
+    std::uint64_t amount = 0;  // 0 resets the counter
+    std::chrono::milliseconds ttl{};
+    bool fixed_window = false;
     std::function<void(std::uint64_t)> on_total;
   };
 
   void run(const std::stop_token& stop);
-  Result<> exchange(const std::stop_token& stop);
-  void add(Redis& redis, const Counting& counting) const;
-  void add(Redis& redis, const Notice& notice) const;
-  void hear(const List& list, const Reply& members);
+  Result<> sync(const std::stop_token& stop);
+  void queue_commands(Connection& redis, const CounterUpdate& update) const;
+  void queue_commands(Connection& redis, const Notice& notice) const;
+  void dispatch_notices(const NoticeList& list, const Reply& members);
 
-  Servers servers_;
-  Keys keys_;
-  std::vector<List> lists_;
+  ConnectOptions options_;
+  KeyBuilder keys_;
+  std::vector<NoticeList> lists_;
   Listener listener_;
   const Clock& clock_;
 
   std::mutex mutex_;
-  std::vector<Counting> counted_;  // guarded by mutex_
-  std::vector<Notice> announced_;  // guarded by mutex_
+  std::vector<CounterUpdate> pending_updates_;  // guarded by mutex_
+  std::vector<Notice> pending_notices_;  // guarded by mutex_
 
   // Used only by the thread.
-  std::optional<Redis> redis_;
+  std::optional<Connection> redis_;
   std::string error_;
-  struct Heard {
-    std::string from = "-inf";      // the time of the first announcement to read
+  struct ListCursor {
+    std::string min_score = "-inf";      // the time of the first announcement to read
     std::set<std::string> members;  // members at the last exchange
   };
-  std::map<std::string, Heard> heard_;
+  std::map<std::string, ListCursor> cursors_;
   std::jthread thread_;
 };
 

@@ -16,28 +16,28 @@ class SharedCountersTest : public testing::Test {
  protected:
   struct Node {
     explicit Node(SharedCountersTest& test)
-        : counters({.address = test.server.address()}, {"test:"}, {{.name = "revoked", .keep = 1h}},
-                   {.before = {},
-                    .heard =
+        : counters({.address = test.server.address()}, {"test:"}, {{.name = "revoked", .ttl = 1h}},
+                   {.before_sync = {},
+                    .on_notice =
                         [this, &test](const Notice& notice) {
                           const std::lock_guard lock(test.mutex);
-                          heard.push_back(notice.about);
+                          received.push_back(notice.subject);
                           test.changed.notify_all();
                         }},
                    test.clock) {}
-    std::vector<std::string> heard;  // guarded by the test's mutex
+    std::vector<std::string> received;  // guarded by the test's mutex
     SharedCounters counters;
   };
 
   void count(Node& node, std::uint64_t times = 1) {
-    node.counters.count("logins", times, 1h, true, [this](std::uint64_t is) {
+    node.counters.increment("logins", times, 1h, true, [this](std::uint64_t is) {
       const std::lock_guard lock(mutex);
       total = is;
       changed.notify_all();
     });
   }
   void announce(Node& node, const std::string& token) {
-    node.counters.announce({.list = "revoked", .about = token, .until = until});
+    node.counters.broadcast({.list = "revoked", .subject = token, .expires_at = deadline});
   }
   template <class True>
   void wait_until(True true_now) {
@@ -46,8 +46,8 @@ class SharedCountersTest : public testing::Test {
   }
 
   SystemClock clock;
-  const Wall until = clock.wall() + 1h;
-  RedisServer server;
+  const Timestamp deadline = clock.wall_time() + 1h;
+  TestRedisServer server;
   std::mutex mutex;
   std::condition_variable changed;
   std::uint64_t total = 0;  // guarded by mutex
@@ -59,25 +59,25 @@ TEST_F(SharedCountersTest, AddUpTheCountsOfAllNodes) {
   wait_until([&] { return total == 3; });
   count(two, 4);
   wait_until([&] { return total == 7; });
-  two.counters.forget("logins");
+  two.counters.reset("logins");
   count(two);
   wait_until([&] { return total == 1; });
 }
 
 TEST_F(SharedCountersTest, DeliverEachNoticeOnce) {
   announce(one, "a");
-  wait_until([&] { return one.heard.size() == 1 && two.heard.size() == 1; });
+  wait_until([&] { return one.received.size() == 1 && two.received.size() == 1; });
   announce(two, "b");
   announce(two, "a");
-  wait_until([&] { return one.heard.size() == 2 && two.heard.size() == 2; });
-  EXPECT_THAT(one.heard, ElementsAre("a", "b"));
+  wait_until([&] { return one.received.size() == 2 && two.received.size() == 2; });
+  EXPECT_THAT(one.received, ElementsAre("a", "b"));
 }
 
 TEST_F(SharedCountersTest, DeliverEarlierNoticesToNewNodes) {
   announce(one, "a");
-  wait_until([&] { return one.heard.size() == 1; });
+  wait_until([&] { return one.received.size() == 1; });
   Node late(*this);
-  wait_until([&] { return late.heard.size() == 1; });
+  wait_until([&] { return late.received.size() == 1; });
 }
 
 TEST_F(SharedCountersTest, DoNotWaitForRedisAndSendNoticesAfterAReconnect) {
@@ -85,8 +85,8 @@ TEST_F(SharedCountersTest, DoNotWaitForRedisAndSendNoticesAfterAReconnect) {
   announce(one, "a");
   count(one);
   server.start();
-  wait_until([&] { return two.heard.size() == 1; });
-  EXPECT_THAT(two.heard, ElementsAre("a"));
+  wait_until([&] { return two.received.size() == 1; });
+  EXPECT_THAT(two.received, ElementsAre("a"));
 }
 
 }  // namespace

@@ -10,9 +10,9 @@
 
 namespace cc::redis {
 
-class Status {
+class StatusTracker {
  public:
-  ProjectionStatus read() const {
+  ProjectionStatus get() const {
     const std::lock_guard lock(mutex_);
     ProjectionStatus status = status_;
     status.error = !write_error_.empty() ? write_error_ : read_error_;
@@ -20,46 +20,46 @@ class Status {
   }
 
   // Does not set `error`: see below.
-  void change(const std::function<void(ProjectionStatus&)>& change) {
+  void update(const std::function<void(ProjectionStatus&)>& mutator) {
     const std::lock_guard lock(mutex_);
-    change(status_);
+    mutator(status_);
   }
   // "" for no error. Returns whether the message has changed, so that each message is logged once.
-  bool set_write_error(std::string error) { return replace(write_error_, std::move(error)); }
-  bool set_read_error(std::string error) { return replace(read_error_, std::move(error)); }
+  bool set_write_error(std::string error) { return replace_error(write_error_, std::move(error)); }
+  bool set_read_error(std::string error) { return replace_error(read_error_, std::move(error)); }
 
   // Called after a write that is complete up to this revision. Results of a check that began before it are ignored.
-  void wrote(Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
+  void record_write(Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
     const std::lock_guard lock(mutex_);
-    ++writes_;
+    ++write_count_;
     status_.revision = revision;
     status_.lag_revisions = lag_revisions;
     status_.lag = lag;
   }
-  std::uint64_t writes() const {
+  std::uint64_t write_count() const {
     const std::lock_guard lock(mutex_);
-    return writes_;
+    return write_count_;
   }
-  void saw(std::uint64_t writes_before, Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
+  void record_poll(std::uint64_t writes_before, Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
     const std::lock_guard lock(mutex_);
-    if (writes_ != writes_before) return;
+    if (write_count_ != writes_before) return;
     status_.revision = revision;
     status_.lag_revisions = lag_revisions;
     status_.lag = lag;
   }
 
  private:
-  bool replace(std::string& error, std::string by) {
+  bool replace_error(std::string& error, std::string new_error) {
     const std::lock_guard lock(mutex_);
-    if (error == by) return false;
-    error = std::move(by);
+    if (error == new_error) return false;
+    error = std::move(new_error);
     return true;
   }
 
   mutable std::mutex mutex_;
   ProjectionStatus status_;               // guarded by mutex_
   std::string write_error_, read_error_;  // guarded by mutex_
-  std::uint64_t writes_ = 0;              // guarded by mutex_
+  std::uint64_t write_count_ = 0;              // guarded by mutex_
 };
 
 }  // namespace cc::redis

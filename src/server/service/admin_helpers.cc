@@ -14,26 +14,26 @@ identity::CallerPtr system_caller() {
       identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"});
 }
 
-Task<Result<Call>> system_call(Context& context) {
-  Call call{.caller = system_caller(), .request_id = random_id(), .deadline = context.clock.now() + context.timeout};
-  CO_TRY(const Current current, co_await confirm_current(context, call.deadline));
-  current.give_to(call);
-  co_return call;
+Task<Result<RequestContext>> make_system_context(ServiceContext& services) {
+  RequestContext ctx{.caller = system_caller(), .request_id = random_id(), .deadline = services.clock.now() + services.request_timeout};
+  CO_TRY(const FreshnessProof proof, co_await confirm_freshness(services, ctx.deadline));
+  proof.attach_to(ctx);
+  co_return ctx;
 }
 
-Call as_system(Call call) {
-  call.caller = system_caller();
-  call.idempotency_key.clear();
-  return call;
+RequestContext with_system_caller(RequestContext ctx) {
+  ctx.caller = system_caller();
+  ctx.idempotency_key.clear();
+  return ctx;
 }
 
-Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command) {
-  CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
-  CommitResult done{
-      .revision = outcome.revision(), .created = outcome.created(), .repeated = outcome.repeated_request()};
-  for (const log::Dependent& one : outcome.dependents())
-    done.dependents.push_back({.kind = one.kind(), .name = one.name(), .scope = one.scope(), .effect = one.effect()});
-  co_return done;
+Task<Result<CommitResult>> commit_command(ServiceContext& services, const RequestContext& ctx, log::Command command) {
+  CO_TRY(const log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
+  CommitResult result{
+      .revision = outcome.revision(), .created = outcome.created(), .replayed = outcome.is_duplicate()};
+  for (const log::Dependent& dependent : outcome.dependents())
+    result.dependents.push_back({.kind = dependent.kind(), .name = dependent.name(), .scope = dependent.scope(), .effect = dependent.effect()});
+  co_return result;
 }
 
 }  // namespace cc::service

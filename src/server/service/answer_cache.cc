@@ -20,16 +20,16 @@
 namespace cc::service {
 
 // Immutable but for `used`.
-struct AnswerCache::Entry {
-  using Total = std::shared_ptr<std::atomic<std::size_t>>;
+struct ResponseCache::Entry {
+  using ByteCounter = std::shared_ptr<std::atomic<std::size_t>>;
   // This object, its places in the containers, and the texts of an error.
   static constexpr std::size_t kOverhead = 768;
 
-  Entry(AnswerKey of, Result<MadeAnswer> made, Total all)
-      : key(std::move(of)),
-        answer(std::move(made)),
-        bytes(kOverhead + key.bytes() + (answer ? answer->bytes.capacity() : 3 * answer.error().message.size())),
-        total(std::move(all)) {
+  Entry(ResponseKey entry_key, Result<CachedResponse> result, ByteCounter counter)
+      : key(std::move(entry_key)),
+        response(std::move(result)),
+        bytes(kOverhead + key.size_bytes() + (response ? response->bytes.capacity() : 3 * response.error().message.size())),
+        total(std::move(counter)) {
     *total += bytes;
   }
   ~Entry() { *total -= bytes; }
@@ -38,180 +38,180 @@ struct AnswerCache::Entry {
     if (!used.load(std::memory_order_relaxed)) used.store(true, std::memory_order_relaxed);
   }
 
-  const AnswerKey key;
-  const Result<MadeAnswer> answer;
+  const ResponseKey key;
+  const Result<CachedResponse> response;
   const std::size_t bytes;
-  const Total total;               // of all entries that exist, also outside of the cache
+  const ByteCounter total;               // of all entries that exist, also outside of the cache
   std::atomic<bool> used = false;  // since eviction has last looked at it
 };
 
 namespace {
 
-using AnswerEntryPtr = std::shared_ptr<AnswerCache::Entry>;
+using ResponseEntryPtr = std::shared_ptr<ResponseCache::Entry>;
 
 // The requests of one thread that wait for an answer. Only they own it.
-struct AnswerWaiters {
-  explicit AnswerWaiters(asio::io_context& of) : io(of), timer(of, asio::steady_timer::time_point::max()) {}
+struct ResponseWaiters {
+  explicit ResponseWaiters(asio::io_context& io_context) : io(io_context), timer(io_context, asio::steady_timer::time_point::max()) {}
   asio::io_context& io;
   asio::steady_timer timer;  // cancelled when the maker has ended
-  AnswerEntryPtr made;       // null if it has failed
+  ResponseEntryPtr result;       // null if it has failed
 };
 
-std::weak_ptr<AnswerCache::Entry>& recent_answer(AnswerCache::Reader& reader, const AnswerKey& key) {
-  return reader.recent[std::hash<std::string>{}(key.name()) % reader.recent.size()];
+std::weak_ptr<ResponseCache::Entry>& thread_cache_slot(ResponseCache::ThreadCache& thread_cache, const ResponseKey& key) {
+  return thread_cache.recent[std::hash<std::string>{}(key.name()) % thread_cache.recent.size()];
 }
 
-void count_answer_hit(AnswerCache::Reader& reader, AnswerCache::Entry& entry) {
+void record_cache_hit(ResponseCache::ThreadCache& thread_cache, ResponseCache::Entry& entry) {
   entry.mark_used();
-  reader.hits.store(reader.hits.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+  thread_cache.hits.store(thread_cache.hits.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
 }
 
-Result<AnswerPtr> answer_in(AnswerEntryPtr entry) {
-  if (!entry->answer) return fail(entry->answer.error());
-  const MadeAnswer* const answer = &*entry->answer;
-  return AnswerPtr(std::move(entry), answer);
+Result<CachedResponsePtr> to_cached_response(ResponseEntryPtr entry) {
+  if (!entry->response) return fail(entry->response.error());
+  const CachedResponse* const response = &*entry->response;
+  return CachedResponsePtr(std::move(entry), response);
 }
 
 }  // namespace
 
 // The mutex is never held while an answer is made. The maps are ordered: clients cannot choose keys that make them
 // slow.
-class AnswerCache::Impl {
+class ResponseCache::Impl {
  public:
   // The duty to make an answer. Its destructor wakes the requests that wait for it.
   class Claim {
    public:
-    Claim(Impl& cache, const AnswerKey& key, std::string_view maker) : cache_(cache), key_(key), maker_(maker) {}
+    Claim(Impl& cache, const ResponseKey& key, std::string_view owner) : cache_(cache), key_(key), owner_(owner) {}
     Claim(const Claim&) = delete;
     Claim& operator=(const Claim&) = delete;
-    ~Claim() { cache_.finish(key_, maker_, made_); }
+    ~Claim() { cache_.finish(key_, owner_, result_); }
 
-    void make(const MakeAnswer& make) {
-      Result<MadeAnswer> answer = make();
-      if (answer) answer->bytes.shrink_to_fit();
-      made_ = std::make_shared<Entry>(key_, std::move(answer), cache_.existing_bytes_);
+    void build(const ResponseBuilder& builder) {
+      Result<CachedResponse> response = builder();
+      if (response) response->bytes.shrink_to_fit();
+      result_ = std::make_shared<Entry>(key_, std::move(response), cache_.live_bytes_);
     }
-    const AnswerEntryPtr& made() const { return made_; }
+    const ResponseEntryPtr& result() const { return result_; }
 
    private:
     Impl& cache_;
-    const AnswerKey& key_;
-    std::string_view maker_;
-    AnswerEntryPtr made_;
+    const ResponseKey& key_;
+    std::string_view owner_;
+    ResponseEntryPtr result_;
   };
 
   // At most one member is set.
-  struct Found {
-    AnswerEntryPtr entry{};
-    std::shared_ptr<AnswerWaiters> waiters{};  // another request is making it
+  struct LookupResult {
+    ResponseEntryPtr entry{};
+    std::shared_ptr<ResponseWaiters> waiters{};  // another request is making it
     bool claimed = false;                      // the caller must create a Claim
   };
 
   explicit Impl(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
-  AnswerEntryPtr find(const AnswerKey& key) const {
+  ResponseEntryPtr find(const ResponseKey& key) const {
     const std::lock_guard lock(mutex_);
     return find_locked(key);
   }
 
-  Found find_or_join(const AnswerKey& key, asio::io_context& io, bool may_claim) {
+  LookupResult find_or_join(const ResponseKey& key, asio::io_context& io, bool can_claim) {
     const std::lock_guard lock(mutex_);
-    if (AnswerEntryPtr entry = find_locked(key)) return {.entry = std::move(entry)};
-    const auto making = in_progress_.find(&key);
-    if (making == in_progress_.end()) {
-      if (may_claim) in_progress_.try_emplace(&key);
-      return {.claimed = may_claim};
+    if (ResponseEntryPtr entry = find_locked(key)) return {.entry = std::move(entry)};
+    const auto pending = in_progress_.find(&key);
+    if (pending == in_progress_.end()) {
+      if (can_claim) in_progress_.try_emplace(&key);
+      return {.claimed = can_claim};
     }
-    std::weak_ptr<AnswerWaiters>& of_thread = making->second[&io];
-    std::shared_ptr<AnswerWaiters> waiters = of_thread.lock();
-    if (!waiters) of_thread = waiters = std::make_shared<AnswerWaiters>(io);
+    std::weak_ptr<ResponseWaiters>& thread_waiters = pending->second[&io];
+    std::shared_ptr<ResponseWaiters> waiters = thread_waiters.lock();
+    if (!waiters) thread_waiters = waiters = std::make_shared<ResponseWaiters>(io);
     return {.waiters = std::move(waiters)};
   }
 
-  Reader& add_reader() {
+  ThreadCache& add_thread_cache() {
     const std::lock_guard lock(mutex_);
-    return readers_.emplace_back();
+    return thread_caches_.emplace_back();
   }
 
-  std::size_t largest() const { return max_bytes_ / 8; }
-  bool has_too_many_dropped() const { return existing_bytes_->load(std::memory_order_relaxed) > 2 * max_bytes_; }
+  std::size_t max_entry_bytes() const { return max_bytes_ / 8; }
+  bool is_overcommitted() const { return live_bytes_->load(std::memory_order_relaxed) > 2 * max_bytes_; }
 
-  Statistics statistics() const {
+  Stats stats() const {
     const std::lock_guard lock(mutex_);
-    Statistics all{.misses = misses_, .evictions = evictions_, .bytes = bytes_, .max_bytes = max_bytes_};
-    for (const Reader& reader : readers_)
-      all.hits += reader.hits.load(std::memory_order_relaxed);
-    return all;
+    Stats totals{.misses = misses_, .evictions = evictions_, .bytes = bytes_, .max_bytes = max_bytes_};
+    for (const ThreadCache& thread_cache : thread_caches_)
+      totals.hits += thread_cache.hits.load(std::memory_order_relaxed);
+    return totals;
   }
 
  private:
   struct Share {
-    std::list<AnswerEntryPtr> entries;  // oldest first
+    std::list<ResponseEntryPtr> entries;  // oldest first
     std::size_t bytes = 0;
   };
   using Shares = std::map<std::string, Share, std::less<>>;  // by maker
-  struct Place {
+  struct Position {
     Shares::iterator share;
-    std::list<AnswerEntryPtr>::iterator entry;
+    std::list<ResponseEntryPtr>::iterator entry;
   };
-  using Places = std::map<std::string_view, Place>;  // by name, which points into the entry
+  using Index = std::map<std::string_view, Position>;  // by name, which points into the entry
   struct KeyOrder {
-    bool operator()(const AnswerKey* a, const AnswerKey* b) const {
+    bool operator()(const ResponseKey* a, const ResponseKey* b) const {
       return std::tie(a->name(), a->version()) < std::tie(b->name(), b->version());
     }
   };
-  using WaitingThreads = std::map<asio::io_context*, std::weak_ptr<AnswerWaiters>>;
+  using WaitingThreads = std::map<asio::io_context*, std::weak_ptr<ResponseWaiters>>;
 
-  AnswerEntryPtr find_locked(const AnswerKey& key) const {
-    const auto at = places_.find(key.name());
-    return at != places_.end() && (*at->second.entry)->key == key ? *at->second.entry : nullptr;
+  ResponseEntryPtr find_locked(const ResponseKey& key) const {
+    const auto it = index_.find(key.name());
+    return it != index_.end() && (*it->second.entry)->key == key ? *it->second.entry : nullptr;
   }
 
-  void finish(const AnswerKey& key, std::string_view maker, const AnswerEntryPtr& made) {
-    std::list<AnswerEntryPtr> removed;  // freed without the lock
+  void finish(const ResponseKey& key, std::string_view owner, const ResponseEntryPtr& result) {
+    std::list<ResponseEntryPtr> removed;  // freed without the lock
     WaitingThreads threads;
     {
       const std::lock_guard lock(mutex_);
       threads = std::move(in_progress_.extract(&key).mapped());
-      if (made) {
+      if (result) {
         ++misses_;
-        insert(maker, made, removed);
+        insert(owner, result, removed);
       }
     }
-    for (const auto& [io, of_thread] : threads) {
-      if (auto waiters = of_thread.lock()) {
-        asio::post(*io, [waiters = std::move(waiters), made] {
-          waiters->made = made;
+    for (const auto& [io, thread_waiters] : threads) {
+      if (auto waiters = thread_waiters.lock()) {
+        asio::post(*io, [waiters = std::move(waiters), result] {
+          waiters->result = result;
           waiters->timer.cancel();
         });
       }
     }
   }
 
-  void insert(std::string_view maker, const AnswerEntryPtr& entry, std::list<AnswerEntryPtr>& removed) {
-    if (const auto older = places_.find(entry->key.name()); older != places_.end()) remove(older, removed);
-    if (entry->bytes > largest()) return;
+  void insert(std::string_view owner, const ResponseEntryPtr& entry, std::list<ResponseEntryPtr>& removed) {
+    if (const auto older = index_.find(entry->key.name()); older != index_.end()) remove(older, removed);
+    if (entry->bytes > max_entry_bytes()) return;
     while (bytes_ + entry->bytes > max_bytes_)
       evict(removed);
-    const auto share = shares_.try_emplace(std::string(maker)).first;
-    std::list<AnswerEntryPtr>& entries = share->second.entries;
-    places_.emplace(entry->key.name(), Place{.share = share, .entry = entries.insert(entries.end(), entry)});
+    const auto share = shares_.try_emplace(std::string(owner)).first;
+    std::list<ResponseEntryPtr>& entries = share->second.entries;
+    index_.emplace(entry->key.name(), Position{.share = share, .entry = entries.insert(entries.end(), entry)});
     resize(share, share->second.bytes + entry->bytes);
   }
 
   // The CLOCK algorithm within the largest share.
-  void evict(std::list<AnswerEntryPtr>& removed) {
-    constexpr int kMaxSpared = 1024;  // limits the time with the lock
-    std::list<AnswerEntryPtr>& entries = shares_.find(by_size_.rbegin()->second)->second.entries;
-    for (int spared = 0; spared < kMaxSpared && entries.front()->used.exchange(false); ++spared)
+  void evict(std::list<ResponseEntryPtr>& removed) {
+    constexpr int kMaxSkipped = 1024;  // limits the time with the lock
+    std::list<ResponseEntryPtr>& entries = shares_.find(by_size_.rbegin()->second)->second.entries;
+    for (int skipped = 0; skipped < kMaxSkipped && entries.front()->used.exchange(false); ++skipped)
       entries.splice(entries.end(), entries, entries.begin());
-    remove(places_.find(entries.front()->key.name()), removed);
+    remove(index_.find(entries.front()->key.name()), removed);
     ++evictions_;
   }
 
-  void remove(Places::iterator at, std::list<AnswerEntryPtr>& removed) {
-    const auto [share, entry] = at->second;
-    places_.erase(at);
+  void remove(Index::iterator it, std::list<ResponseEntryPtr>& removed) {
+    const auto [share, entry] = it->second;
+    index_.erase(it);
     removed.splice(removed.end(), share->second.entries, entry);
     resize(share, share->second.bytes - removed.back()->bytes);
   }
@@ -227,81 +227,81 @@ class AnswerCache::Impl {
   }
 
   const std::size_t max_bytes_;
-  const Entry::Total existing_bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
+  const Entry::ByteCounter live_bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
   mutable std::mutex mutex_;  // guards the following
   Shares shares_;
   std::set<std::pair<std::size_t, std::string_view>> by_size_;  // of shares_
-  Places places_;
-  std::map<const AnswerKey*, WaitingThreads, KeyOrder> in_progress_;  // the keys are those of the claims
-  std::list<Reader> readers_;
+  Index index_;
+  std::map<const ResponseKey*, WaitingThreads, KeyOrder> in_progress_;  // the keys are those of the claims
+  std::list<ThreadCache> thread_caches_;
   std::size_t bytes_ = 0;
   std::uint64_t misses_ = 0, evictions_ = 0;
 };
 
-std::size_t AnswerCache::default_size() {
-  return std::min<std::uint64_t>(memory_size() / 16, 256u << 20);
+std::size_t ResponseCache::default_max_bytes() {
+  return std::min<std::uint64_t>(memory_limit_bytes() / 16, 256u << 20);
 }
 
-AnswerCache::AnswerCache(std::size_t max_bytes) : impl_(std::make_unique<Impl>(max_bytes)) {}
-AnswerCache::~AnswerCache() = default;
+ResponseCache::ResponseCache(std::size_t max_bytes) : impl_(std::make_unique<Impl>(max_bytes)) {}
+ResponseCache::~ResponseCache() = default;
 
-AnswerCache::Reader& AnswerCache::add_reader() {
-  return impl_->add_reader();
+ResponseCache::ThreadCache& ResponseCache::add_thread_cache() {
+  return impl_->add_thread_cache();
 }
-std::size_t AnswerCache::largest() const {
-  return impl_->largest();
+std::size_t ResponseCache::max_entry_bytes() const {
+  return impl_->max_entry_bytes();
 }
-bool AnswerCache::has_too_many_dropped() const {
-  return impl_->has_too_many_dropped();
+bool ResponseCache::is_overcommitted() const {
+  return impl_->is_overcommitted();
 }
-AnswerCache::Statistics AnswerCache::statistics() const {
-  return impl_->statistics();
+ResponseCache::Stats ResponseCache::stats() const {
+  return impl_->stats();
 }
 
-AnswerPtr find_answer(Context& context, const AnswerKey& key) {
-  std::weak_ptr<AnswerCache::Entry>& recent = recent_answer(context.answer_reader, key);
-  AnswerEntryPtr entry = recent.lock();
+CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseKey& key) {
+  std::weak_ptr<ResponseCache::Entry>& recent = thread_cache_slot(services.thread_response_cache, key);
+  ResponseEntryPtr entry = recent.lock();
   if (!entry || entry->key != key) {
-    entry = context.answer_cache.impl_->find(key);
+    entry = services.response_cache.impl_->find(key);
     if (!entry) return nullptr;
     recent = entry;
   }
-  if (!entry->answer) return nullptr;
-  count_answer_hit(context.answer_reader, *entry);
-  return *answer_in(std::move(entry));
+  if (!entry->response) return nullptr;
+  record_cache_hit(services.thread_response_cache, *entry);
+  return *to_cached_response(std::move(entry));
 }
 
 // A request claims a large answer only when it has its turn on the workers. Otherwise a caller with a long queue would
 // delay all others who need the same answer.
-Task<Result<AnswerPtr>> shared_answer(Context& context, const identity::Owner& maker, const AnswerKey& key,
-                                      std::uint64_t work, const MakeAnswer& make) {
-  AnswerCache::Impl& cache = *context.answer_cache.impl_;
-  const bool is_large = work >= kLargeResponse;
-  const bool needs_turn = is_large || context.thread_time.is_used_up(context.clock, maker);
-  const Mono deadline = context.clock.now() + context.timeout;
-  std::optional<ResponseTurn> turn;
+Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner, const ResponseKey& key,
+                                      std::uint64_t estimated_bytes, const ResponseBuilder& builder) {
+  ResponseCache::Impl& cache = *services.response_cache.impl_;
+  const bool is_large = estimated_bytes >= kLargeResponseBytes;
+  const bool must_queue = is_large || services.cpu_budget.is_exhausted(services.clock, owner);
+  const SteadyTime deadline = services.clock.now() + services.request_timeout;
+  std::optional<ResponseQueueTicket> ticket;
   for (;;) {
-    auto found = cache.find_or_join(key, context.io, !needs_turn || turn.has_value());
+    auto found = cache.find_or_join(key, services.io, !must_queue || ticket.has_value());
     if (found.claimed) break;
     if (found.waiters) {
-      turn.reset();
+      ticket.reset();
       co_await found.waiters->timer.async_wait(asio::as_tuple(asio::deferred));
-      found.entry = found.waiters->made;
+      found.entry = found.waiters->result;
     } else if (!found.entry) {
-      CO_TRYV(co_await turn.emplace(context, maker).wait_and_yield(deadline));
+      CO_TRYV(co_await ticket.emplace(services, owner).wait_and_yield(deadline));
     }
     if (found.entry) {
-      count_answer_hit(context.answer_reader, *found.entry);
-      co_return answer_in(std::move(found.entry));
+      record_cache_hit(services.thread_response_cache, *found.entry);
+      co_return to_cached_response(std::move(found.entry));
     }
   }
-  AnswerCache::Impl::Claim claim(cache, key, maker.text());
+  ResponseCache::Impl::Claim claim(cache, key, owner.id());
   if (is_large) {
-    CO_TRYV(co_await turn->run([&] { claim.make(make); }));
+    CO_TRYV(co_await ticket->run([&] { claim.build(builder); }));
   } else {
-    context.thread_time.run(context.clock, maker, [&] { claim.make(make); });
+    services.cpu_budget.run(services.clock, owner, [&] { claim.build(builder); });
   }
-  co_return answer_in(claim.made());
+  co_return to_cached_response(claim.result());
 }
 
 }  // namespace cc::service

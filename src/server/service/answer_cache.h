@@ -1,16 +1,16 @@
 // Answers that are merged, encoded or compressed: each is made once, and shared by all clients and I/O threads.
 //
 //   CO_TRY(const ReleasePtr release, reveal(context, call, found));  // opens it: for each request
-//   AnswerKey key("my form");
+//   ResponseKey key("my form");
 //   key.add(parameter).add_source(release.get());
-//   CO_TRY(const AnswerPtr answer, co_await shared_answer(context, call.owner(), key, release->content.size(),
-//                                                         [&]() -> Result<MadeAnswer> { return
-//                                                         MadeAnswer{encode(*release)};
+//   CO_TRY(const CachedResponsePtr answer, co_await get_or_build_response(context, call.owner(), key, release->content.size(),
+//                                                         [&]() -> Result<CachedResponse> { return
+//                                                         CachedResponse{encode(*release)};
 //                                                         }));
 //
 // Nothing is ever invalidated. A request first finds the releases that its caller may get now, and these are the key.
 // So the only rule is: **the function that makes an answer uses nothing but what is in the key.** For responses of HTTP
-// use api::shared_response(). See docs/decisions/0042-answers-are-made-once.md.
+// use api::make_cached_response(). See docs/decisions/0042-answers-are-made-once.md.
 #pragma once
 
 #include <array>
@@ -28,64 +28,64 @@
 
 namespace cc::service {
 
-struct Context;
+struct ServiceContext;
 
-struct MadeAnswer {
+struct CachedResponse {
   std::string bytes;
   bool compressed = false;
 };
-using AnswerPtr = std::shared_ptr<const MadeAnswer>;
+using CachedResponsePtr = std::shared_ptr<const CachedResponse>;
 // May run on a worker: it may refer to variables of the caller, but not to the view. Its errors are kept like answers.
-using MakeAnswer = std::function<Result<MadeAnswer>()>;
+using ResponseBuilder = std::function<Result<CachedResponse>()>;
 
-// The answer with this key. If there is none, one request calls `make`, and the others with this key wait for it, on
-// all threads. `work`: the estimated size of the answer; from kLargeResponse on, a worker makes it. `maker`: whose
+// The answer with this key. If there is none, one request calls `builder`, and the others with this key wait for it, on
+// all threads. `estimated_bytes`: the estimated size of the answer; from kLargeResponseBytes on, a worker makes it. `owner`: whose
 // share of the workers and of the memory is used. timeout if the maker's other large answers take longer than a request
 // may.
-Task<Result<AnswerPtr>> shared_answer(Context& context, const identity::Owner& maker, const AnswerKey& key,
-                                      std::uint64_t work, const MakeAnswer& make);
+Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner, const ResponseKey& key,
+                                      std::uint64_t estimated_bytes, const ResponseBuilder& builder);
 // A smaller content is encoded in less time than its answer is found. In bytes.
-inline constexpr std::size_t kLargestUnshared = 512;
-// Null unless shared_answer() would return an answer at once.
-AnswerPtr find_answer(Context& context, const AnswerKey& key);
+inline constexpr std::size_t kMaxUncachedBytes = 512;
+// Null unless get_or_build_response() would return an answer at once.
+CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseKey& key);
 
 // One for a node. Thread-safe.
 //
 // When it is full, the maker with the most bytes loses an answer that was not used recently. So a caller who sends
 // endless different requests replaces only its own answers.
-class AnswerCache {
+class ResponseCache {
  public:
   struct Entry;
 
   // What one I/O thread has used, so that it finds an answer again without a lock.
-  struct Reader {
+  struct ThreadCache {
     std::array<std::weak_ptr<Entry>, 4096> recent;  // by the hash of the name
     std::atomic<std::uint64_t> hits = 0;
   };
 
-  struct Statistics {
+  struct Stats {
     std::uint64_t hits = 0, misses = 0, evictions = 0;
     std::uint64_t bytes = 0, max_bytes = 0;
   };
 
   // 1/16 of the memory, and at most 256 MiB.
-  static std::size_t default_size();
+  static std::size_t default_max_bytes();
   // `max_bytes`: for all answers with their keys.
-  explicit AnswerCache(std::size_t max_bytes = default_size());
-  ~AnswerCache();
+  explicit ResponseCache(std::size_t max_bytes = default_max_bytes());
+  ~ResponseCache();
 
-  Reader& add_reader();  // valid as long as the cache
+  ThreadCache& add_thread_cache();  // valid as long as the cache
   // A larger answer is shared only by the requests that wait while it is made.
-  std::size_t largest() const;
+  std::size_t max_entry_bytes() const;
   // Whether clients are still receiving more than `max_bytes` of answers that the cache no longer has. Further
   // responses must then be counted one by one.
-  bool has_too_many_dropped() const;
-  Statistics statistics() const;
+  bool is_overcommitted() const;
+  Stats stats() const;
 
  private:
-  friend Task<Result<AnswerPtr>> shared_answer(Context&, const identity::Owner&, const AnswerKey&, std::uint64_t,
-                                               const MakeAnswer&);
-  friend AnswerPtr find_answer(Context&, const AnswerKey&);
+  friend Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext&, const identity::Owner&, const ResponseKey&, std::uint64_t,
+                                               const ResponseBuilder&);
+  friend CachedResponsePtr find_cached_response(ServiceContext&, const ResponseKey&);
   class Impl;
   std::unique_ptr<Impl> impl_;
 };

@@ -11,31 +11,31 @@ namespace cc::service {
 
 // The name tells apart answers that are needed at the same time; the version tells those that follow each other.
 // Different sequences of calls give different keys, whatever the texts contain.
-class AnswerKey {
+class ResponseKey {
  public:
-  AnswerKey() = default;
-  // `form`: names the function that makes the answer, such as "spring file".
-  explicit AnswerKey(std::string_view form);
+  ResponseKey() = default;
+  // `kind`: names the function that makes the answer, such as "spring file".
+  explicit ResponseKey(std::string_view kind);
 
   // A part of the request that the answer depends on.
-  AnswerKey& add(std::string_view parameter);
+  ResponseKey& add_parameter(std::string_view parameter);
   // A source as this caller gets it: after gray releases were applied, and values were decrypted. May be null.
-  AnswerKey& add_source(const Release* release);
+  ResponseKey& add_source(const Release* release);
   // All parts of another key.
-  AnswerKey& add_sources(const AnswerKey& sources);
+  ResponseKey& add_sources(const ResponseKey& sources);
   // Something that changes with the sources.
-  AnswerKey& add_version(std::string_view text);
-  AnswerKey& add_version(std::uint64_t number);
+  ResponseKey& add_version(std::string_view text);
+  ResponseKey& add_version(std::uint64_t number);
   // For secret sources that were not given to add_source().
-  AnswerKey& mark_secret();
+  ResponseKey& mark_secret();
   // Tells the compressed forms of an answer apart. Replaces an earlier value; the first is 0.
   void set_encoding(unsigned char encoding) { name_.front() = static_cast<char>(encoding); }
 
   const std::string& name() const { return name_; }
   const std::string& version() const { return version_; }
   bool has_secrets() const { return has_secrets_; }
-  std::size_t bytes() const { return name_.size() + version_.size(); }
-  bool operator==(const AnswerKey&) const = default;
+  std::size_t size_bytes() const { return name_.size() + version_.size(); }
+  bool operator==(const ResponseKey&) const = default;
 
  private:
   std::string name_ = std::string(1, '\0');  // begins with the encoding

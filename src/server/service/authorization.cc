@@ -18,80 +18,80 @@ bool can_be_proposed(AuditAction action) {
 }
 
 // The first users and groups that run the team.
-std::vector<ErrorValue> administrators_to_ask(const Team& team) {
-  constexpr std::size_t kNamed = 3;
+std::vector<ErrorValue> list_team_admins(const Team& team) {
+  constexpr std::size_t kMaxListedAdmins = 3;
   std::vector<ErrorValue> names;
   for (const TeamMember& user : team.members) {
-    if (user.admin && names.size() < kNamed) names.emplace_back(user.name);
+    if (user.admin && names.size() < kMaxListedAdmins) names.emplace_back(user.name);
   }
   for (const TeamMember& group : team.groups) {
-    if (group.admin && names.size() < kNamed) names.emplace_back(errors::GroupToAsk{.name = group.name});
+    if (group.admin && names.size() < kMaxListedAdmins) names.emplace_back(errors::GroupToAsk{.name = group.name});
   }
   return names;
 }
 
 // Adds what the caller can do instead. Only one who may read the application learns its team.
-Error with_open_way(const Context& context, const identity::Caller& caller, Error refusal, Permission permission,
-                    AuditAction action, const ConfigKey& place) {
-  const std::string &environment = place.environment, &application = place.application;
-  if (refusal.code != Code::permission_denied || application.empty()) return refusal;
+Error add_denial_advice(const ServiceContext& services, const identity::Caller& caller, Error denial, Permission permission,
+                    AuditAction action, const ConfigAddress& address) {
+  const std::string &environment = address.environment, &application = address.application;
+  if (denial.code != Code::permission_denied || application.empty()) return denial;
   const bool is_user = caller.kind == identity::Caller::Kind::user;
   const bool publishes = permission == Permission::publish || permission == Permission::remove;
-  if (publishes && caller.may(Permission::edit_draft, place)) {
+  if (publishes && caller.has_permission(Permission::edit_draft, address)) {
     if (action == AuditAction::change_request_publish || action == AuditAction::change_request_approve)
-      return std::move(refusal).with_advice(errors::AskPublisherAdvice{});
+      return std::move(denial).with_advice(errors::AskPublisherAdvice{});
     if (can_be_proposed(action)) {
-      if (!is_user) return std::move(refusal).with_advice(errors::ProposeInsteadAdvice{});
+      if (!is_user) return std::move(denial).with_advice(errors::ProposeInsteadAdvice{});
       const Scope scope{.environment = environment, .application = application};
-      return Error(errors::UserMayOnlyPropose{.name = caller.name, .scope = caller.phrase_of(scope)})
+      return Error(errors::UserMayOnlyPropose{.name = caller.name, .scope = caller.describe_scope(scope)})
           .with_advice(errors::ProposeInsteadAdvice{});
     }
   }
-  if (!is_user || !caller.may(Permission::read, environment, application)) return refusal;
-  const bool has_owner = extends_to_owned_configs(permission) && application == caller.shared_application &&
-                         caller.config_teams && caller.config_teams->contains(place.name);
-  const Team* const team = context.directory->find_team(
-      has_owner ? std::string_view(caller.config_teams->at(place.name)) : caller.team_of(application));
-  const std::vector<ErrorValue> names = team != nullptr ? administrators_to_ask(*team) : std::vector<ErrorValue>();
-  if (names.empty()) return refusal;
-  return std::move(refusal).with_advice(errors::AskTeamAdvice{.team = team->name, .names = names});
+  if (!is_user || !caller.has_permission(Permission::read, environment, application)) return denial;
+  const bool has_owner = applies_to_owned_configs(permission) && application == caller.shared_application &&
+                         caller.config_teams && caller.config_teams->contains(address.name);
+  const Team* const team = services.user_directory->find_team(
+      has_owner ? std::string_view(caller.config_teams->at(address.name)) : caller.application_team(application));
+  const std::vector<ErrorValue> names = team != nullptr ? list_team_admins(*team) : std::vector<ErrorValue>();
+  if (names.empty()) return denial;
+  return std::move(denial).with_advice(errors::AskTeamAdvice{.team = team->name, .names = names});
 }
 
-// `place`: a config, or with empty parts a larger place.
-Result<> authorize_or_record(Context& context, const Call& call, Permission permission, AuditAction action,
-                             std::string_view target, const KeyParts& place) {
-  auto allowed = call.caller->require(permission, place.environment, place.application);
+// `address`: a config, or with empty parts a larger place.
+Result<> authorize_and_audit(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
+                             std::string_view target, const AddressParts& address) {
+  auto allowed = ctx.caller->require_permission(permission, address.environment, address.application);
   if (allowed) return allowed;
-  record_audit(context, call, call.caller->name, action, target, &allowed.error());
+  record_audit(services, ctx, ctx.caller->name, action, target, &allowed.error());
   return fail(
-      with_open_way(context, *call.caller, std::move(allowed).error(), permission, action, ConfigKey::of(place)));
+      add_denial_advice(services, *ctx.caller, std::move(allowed).error(), permission, action, ConfigAddress::from_parts(address)));
 }
 
 }  // namespace
 
-Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
+Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
                    std::string_view target, std::string_view environment, std::string_view application) {
-  identity::narrow_to_keys_that_allow(call.caller, permission, environment, application);
-  return authorize_or_record(context, call, permission, action, target, {environment, application, {}, {}});
+  identity::narrow_to_authorized_keys(ctx.caller, permission, environment, application);
+  return authorize_and_audit(services, ctx, permission, action, target, {environment, application, {}, {}});
 }
 
-Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
-                   const ConfigKey& key) {
-  identity::narrow_to_keys_that_allow(call.caller, permission, key.environment, key.application);
-  if (call.caller->may(permission, key)) return {};
-  return authorize_or_record(context, call, permission, action, key.to_string(),
-                             {key.environment, key.application, key.cluster, key.name});
+Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
+                   const ConfigAddress& address) {
+  identity::narrow_to_authorized_keys(ctx.caller, permission, address.environment, address.application);
+  if (ctx.caller->has_permission(permission, address)) return {};
+  return authorize_and_audit(services, ctx, permission, action, address.to_string(),
+                             {address.environment, address.application, address.cluster, address.name});
 }
 
-Result<> authorize_somewhere(Context& context, const Call& call, Permission permission, AuditAction action,
+Result<> authorize_anywhere(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
                              std::string_view environment, std::string_view application) {
-  if (call.caller->may_somewhere(permission, environment, application)) return {};
-  return authorize(context, call, permission, action, environment, environment, application);
+  if (ctx.caller->has_permission_anywhere(permission, environment, application)) return {};
+  return authorize(services, ctx, permission, action, environment, environment, application);
 }
 
-Result<> hide_refusal(const Result<>& allowed, Error missing) {
-  if (allowed) return {};
-  return fail(std::move(missing));
+Result<> mask_denial(const Result<>& authorization, Error not_found_error) {
+  if (authorization) return {};
+  return fail(std::move(not_found_error));
 }
 
 }  // namespace cc::service

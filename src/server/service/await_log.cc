@@ -16,36 +16,36 @@ namespace cc::service {
 namespace {
 
 // The log reports its own timeouts, with the reason. This is the additional time before the caller gives up.
-constexpr std::chrono::milliseconds kGrace{500};
-constexpr std::chrono::seconds kLookAtOwnNode{1};
+constexpr std::chrono::milliseconds kGracePeriod{500};
+constexpr std::chrono::seconds kHealthPollInterval{1};
 
 }  // namespace
 
-void take(LogAnswer answer) {
-  answer.to->answer = std::move(answer.answer);
-  answer.to->timer.cancel();
+void deliver_log_response(LogResponse response) {
+  response.request->response = std::move(response.response);
+  response.request->timer.cancel();
 }
 
-Task<Result<std::string>> await_log(Context& context, Mono deadline, AskLog ask, GiveUp give_up) {
-  const Mono::duration timeout = std::max(deadline - context.clock.now(), Mono::duration::zero());
-  const Mono end = Mono::clock::now() + timeout + kGrace;
+Task<Result<std::string>> await_log(ServiceContext& services, SteadyTime deadline, LogOperation operation, AbortPolicy abort_policy) {
+  const SteadyTime::duration timeout = std::max(deadline - services.clock.now(), SteadyTime::duration::zero());
+  const SteadyTime hard_deadline = SteadyTime::clock::now() + timeout + kGracePeriod;
   const auto pending =
-      std::make_shared<Pending>(context.io, std::min<Mono::duration>(timeout + kGrace, kLookAtOwnNode));
-  ask(std::chrono::ceil<consensus::Log::Timeout>(timeout),
-      [&inbox = *context.answers, to = pending](Result<std::string> answer) mutable {
-        inbox.put({.to = std::move(to), .answer = std::move(answer)});
+      std::make_shared<PendingLogRequest>(services.io, std::min<SteadyTime::duration>(timeout + kGracePeriod, kHealthPollInterval));
+  operation(std::chrono::ceil<consensus::Log::Timeout>(timeout),
+      [&inbox = *services.log_responses, request = pending](Result<std::string> response) mutable {
+        inbox.post({.request = std::move(request), .response = std::move(response)});
       });
   for (;;) {
-    const auto [ended] = co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
-    if (pending->answer) co_return *std::move(pending->answer);
-    if (ended) co_return fail(errors::RequestCancelledWhileWaiting{});
-    const consensus::Status status = context.group->status();
-    if (status.left_behind && (status.stalled || give_up == GiveUp::when_left_behind))
+    const auto [cancelled] = co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
+    if (pending->response) co_return *std::move(pending->response);
+    if (cancelled) co_return fail(errors::RequestCancelledWhileWaiting{});
+    const consensus::Status status = services.cluster->status();
+    if (status.left_behind && (status.stalled || abort_policy == AbortPolicy::if_lagging))
       co_return fail(errors::NodeLeftBehind{});
-    if (pending->timer.expiry() >= end)
-      co_return fail(follows_a_leader(status) ? Error(errors::LogNotAnsweredInTime{})
+    if (pending->timer.expiry() >= hard_deadline)
+      co_return fail(has_leader(status) ? Error(errors::LogNotAnsweredInTime{})
                                               : Error(errors::NoLeaderInTime{}));
-    pending->timer.expires_at(std::min<Mono>(end, Mono::clock::now() + kLookAtOwnNode));
+    pending->timer.expires_at(std::min<SteadyTime>(hard_deadline, SteadyTime::clock::now() + kHealthPollInterval));
   }
 }
 

@@ -16,32 +16,32 @@
 
 namespace cc::service {
 
-struct Context;
+struct ServiceContext;
 
 // A request to the log. Shared by those who wait for its timer and the callback of the log, since either may be
 // destroyed first. Only the I/O thread accesses it; the log's thread only passes the pointer on.
-struct Pending {
-  Pending(asio::io_context& io, Mono::duration timeout) : timer(io, timeout) {}
+struct PendingLogRequest {
+  PendingLogRequest(asio::io_context& io, SteadyTime::duration timeout) : timer(io, timeout) {}
   asio::steady_timer timer;
-  std::optional<Result<std::string>> answer;
+  std::optional<Result<std::string>> response;
 };
 
-struct LogAnswer {
-  std::shared_ptr<Pending> to;
-  Result<std::string> answer;
+struct LogResponse {
+  std::shared_ptr<PendingLogRequest> request;
+  Result<std::string> response;
 };
-void take(LogAnswer answer);
+void deliver_log_response(LogResponse response);
 
 // When a wait ends before its deadline, because the client is better served by another node. Checked every second.
-enum class GiveUp : unsigned char {
-  when_stalled,      // this node is left behind, and its work does not finish
-  when_left_behind,  // also if it still works, slowly
+enum class AbortPolicy : unsigned char {
+  if_stalled,      // this node is left behind, and its work does not finish
+  if_lagging,  // also if it still works, slowly
 };
 
-// Calls `ask` with a timeout and a callback, and waits for the response of the log. Resumes on this I/O thread. Without
+// Calls `operation` with a timeout and a callback, and waits for the response of the log. Resumes on this I/O thread. Without
 // a response in time: unavailable when there is no leader, otherwise timeout. It has its own timer, because a log
 // thread that hangs never responds.
-using AskLog = std::move_only_function<void(consensus::Log::Timeout timeout, consensus::Log::Answer answer)>;
-Task<Result<std::string>> await_log(Context& context, Mono deadline, AskLog ask, GiveUp give_up = GiveUp::when_stalled);
+using LogOperation = std::move_only_function<void(consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response)>;
+Task<Result<std::string>> await_log(ServiceContext& services, SteadyTime deadline, LogOperation operation, AbortPolicy abort_policy = AbortPolicy::if_stalled);
 
 }  // namespace cc::service

@@ -11,15 +11,15 @@ namespace cc::service {
 struct CommitResult {
   Revision revision = 0;  // of the commit; the newest revision if nothing has changed
   bool created = false;
-  bool repeated = false;                          // the result of an earlier request with the same idempotency key
-  std::vector<contract::Dependent> dependents{};  // if the change has ended a user, a grant or an access key
+  bool replayed = false;                          // the result of an earlier request with the same idempotency key
+  std::vector<contract::DependentResource> dependents{};  // if the change has ended a user, a grant or an access key
 };
 
 // The item after a change that has created or changed it.
 template <class T>
 struct PutResult {
   T item;
-  bool created = false, repeated = false;
+  bool created = false, replayed = false;
 };
 
 }  // namespace cc::service

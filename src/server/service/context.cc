@@ -4,26 +4,26 @@
 
 namespace cc::service {
 
-void replace_directory(Context& context, identity::UserDirectoryPtr directory) {
-  context.directory = std::move(directory);
-  context.sessions.refresh(context.directory, context.clock.wall());
+void replace_user_directory(ServiceContext& services, identity::UserDirectoryPtr directory) {
+  services.user_directory = std::move(directory);
+  services.sessions.refresh(services.user_directory, services.clock.wall_time());
 }
 
-bool replace_mappings(Context& context, std::shared_ptr<const NameMappings> mappings) {
-  if (*mappings == *context.mappings) return false;
-  context.mappings = std::move(mappings);
-  context.sessions.wake_all();
+bool replace_mappings(ServiceContext& services, std::shared_ptr<const NameMappings> mappings) {
+  if (*mappings == *services.mappings) return false;
+  services.mappings = std::move(mappings);
+  services.sessions.wake_all();
   return true;
 }
 
-void revoke_tokens(Context& context, const identity::RevokedTokens& tokens) {
-  context.sessions.revoke(tokens, context.clock.wall());
+void revoke_tokens(ServiceContext& services, const identity::RevokedTokens& tokens) {
+  services.sessions.revoke(tokens, services.clock.wall_time());
 }
 
-void stop_waiting(Context& context) {
-  context.stopping = true;
-  context.sessions.wake_all();
-  context.probes.wake_all();
+void cancel_all_waits(ServiceContext& services) {
+  services.stopping = true;
+  services.sessions.wake_all();
+  services.probes.wake_all();
 }
 
 }  // namespace cc::service

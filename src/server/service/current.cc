@@ -13,57 +13,57 @@ namespace {
 
 // A change is acknowledged when the leader has it, and the nodes of the site that received it have it or are stale
 // (decision 0046). So a lease proves nothing about the changes of other sites.
-bool knows_that_it_is_current(const RaftGroup& group) {
-  if (group.alone()) return true;
-  if (group.stale()) return false;
-  const consensus::Status status = group.status();
+bool is_known_fresh(const RaftCluster& cluster) {
+  if (cluster.is_single_node()) return true;
+  if (cluster.is_stale()) return false;
+  const consensus::Status status = cluster.status();
   // An observer without a site is a site of its own.
-  const auto is_in_first_site = [&](const consensus::Status::Server& server) {
-    return server.site == status.servers.front().site &&
+  const auto is_in_first_site = [&](const consensus::Status::MemberStatus& server) {
+    return server.site == status.members.front().site &&
            (!server.site.empty() || server.membership != consensus::Membership::observer);
   };
-  return status.role == consensus::Role::leader || std::ranges::all_of(status.servers, is_in_first_site);
+  return status.role == consensus::Role::leader || std::ranges::all_of(status.members, is_in_first_site);
 }
 
-bool is_known_sender(Context& context, const Sender& sender) {
-  return !sender.authorization.empty() &&
-         context.sessions.open(context.directory, sender.authorization, sender.address, context.clock.wall());
+bool has_valid_credentials(ServiceContext& services, const ClientCredentials& credentials) {
+  return !credentials.authorization.empty() &&
+         services.sessions.open(services.user_directory, credentials.authorization, credentials.client_ip, services.clock.wall_time());
 }
 
-Error with_nothing_changed(Error why) {
-  why.details = consensus::kNothingChanged;
-  return std::move(why).with_advice(errors::NothingWasChanged{});
+Error mark_not_applied(Error error) {
+  error.details = consensus::kNotAppliedDetails;
+  return std::move(error).with_advice(errors::NothingWasChanged{});
 }
 
 }  // namespace
 
-Current::Current(const Context& context, Mono deadline, bool confirmed)
-    : deadline_(deadline), is_confirmed_(confirmed), key_id_(context.keyring ? context.keyring->newest_id() : "") {}
+FreshnessProof::FreshnessProof(const ServiceContext& services, SteadyTime deadline, bool confirmed)
+    : deadline_(deadline), is_confirmed_(confirmed), encryption_key_id_(services.keyring ? services.keyring->latest_key_id() : "") {}
 
-void Current::give_to(Call& call) const {
-  call.current = *this;
-  call.deadline = std::min(call.deadline, deadline_);
+void FreshnessProof::attach_to(RequestContext& ctx) const {
+  ctx.freshness = *this;
+  ctx.deadline = std::min(ctx.deadline, deadline_);
 }
 
-Task<Result<Current>> await_current(Context& context, Sender sender, std::optional<Mono> until) {
-  const Mono deadline = until.value_or(context.clock.now() + context.timeout);
-  if (knows_that_it_is_current(*context.group)) co_return Current(context, deadline);
-  Result<Current> current = co_await confirm_current(context, deadline);
-  if (current || is_known_sender(context, sender)) co_return current;
-  co_return fail(with_nothing_changed(errors::NodeMayBeBehind{}));
+Task<Result<FreshnessProof>> ensure_fresh(ServiceContext& services, ClientCredentials credentials, std::optional<SteadyTime> custom_deadline) {
+  const SteadyTime deadline = custom_deadline.value_or(services.clock.now() + services.request_timeout);
+  if (is_known_fresh(*services.cluster)) co_return FreshnessProof(services, deadline);
+  Result<FreshnessProof> proof = co_await confirm_freshness(services, deadline);
+  if (proof || has_valid_credentials(services, credentials)) co_return proof;
+  co_return fail(mark_not_applied(errors::NodeMayBeBehind{}));
 }
 
-Task<Result<Current>> confirm_current(Context& context, Mono deadline) {
-  Result<> reached = co_await await_what_is_acknowledged(context, deadline, GiveUp::when_left_behind);
-  if (reached) co_return Current(context, deadline, true);
-  // After `timeout` a client cannot know whether its change was made.
-  const bool is_unavailable = reached.error().code == Code::unavailable;
-  co_return fail(with_nothing_changed(is_unavailable ? std::move(reached).error() : Error(errors::NodeMayBeBehind{})));
+Task<Result<FreshnessProof>> confirm_freshness(ServiceContext& services, SteadyTime deadline) {
+  Result<> barrier = co_await await_read_barrier(services, deadline, AbortPolicy::if_lagging);
+  if (barrier) co_return FreshnessProof(services, deadline, true);
+  // After `request_timeout` a client cannot know whether its change was made.
+  const bool is_unavailable = barrier.error().code == Code::unavailable;
+  co_return fail(mark_not_applied(is_unavailable ? std::move(barrier).error() : Error(errors::NodeMayBeBehind{})));
 }
 
-Error refusal_of_change(const Context& context, Error refusal) {
-  if (refusal.code != Code::unauthenticated || context.group->alone() || !context.group->stale()) return refusal;
-  return with_nothing_changed(errors::NodeMayBeBehind{});
+Error mask_stale_auth_error(const ServiceContext& services, Error error) {
+  if (error.code != Code::unauthenticated || services.cluster->is_single_node() || !services.cluster->is_stale()) return error;
+  return mark_not_applied(errors::NodeMayBeBehind{});
 }
 
 }  // namespace cc::service

@@ -1,9 +1,9 @@
-// A node that is behind decides nothing. Each request for a change passes await_current() before it reads anything,
+// A node that is behind decides nothing. Each request for a change passes ensure_fresh() before it reads anything,
 // also its credential. propose() refuses a call that has not passed it.
 //
-//   CO_TRY(const Current current, co_await await_current(context, {authorization, address}));
+//   CO_TRY(const Current current, co_await ensure_fresh(context, {authorization, address}));
 //   CO_TRY(Call call, call_of(context, request, authorization));
-//   current.give_to(call);
+//   current.attach_to(call);
 #pragma once
 
 #include <optional>
@@ -16,48 +16,48 @@
 
 namespace cc::service {
 
-struct Call;
-struct Context;
+struct RequestContext;
+struct ServiceContext;
 
 // The sender of a request, before the authentication.
-struct Sender {
-  std::string_view authorization{}, address{};
+struct ClientCredentials {
+  std::string_view authorization{}, client_ip{};
 };
 
 // Proof that this I/O thread had every change that was acknowledged before a request arrived. It stays true if the node
 // falls behind later: what it misses then is concurrent with the request, and applying decides the order.
-class Current {
+class FreshnessProof {
  public:
   // Lets the call propose. The time that it has waited counts for its deadline.
-  void give_to(Call& call) const;
+  void attach_to(RequestContext& ctx) const;
   // Whether the leader was asked, as for a strong read.
-  bool is_confirmed() const { return is_confirmed_; }
-  // The key that encrypted at that time: log::Command::key_id.
-  const std::string& key_id() const { return key_id_; }
+  bool is_leader_confirmed() const { return is_confirmed_; }
+  // The key that encrypted at that time: log::Command::encryption_key_id.
+  const std::string& encryption_key_id() const { return encryption_key_id_; }
 
  private:
-  friend Task<Result<Current>> confirm_current(Context& context, Mono deadline);
-  friend Task<Result<Current>> await_current(Context& context, Sender sender, std::optional<Mono> until);
+  friend Task<Result<FreshnessProof>> confirm_freshness(ServiceContext& services, SteadyTime deadline);
+  friend Task<Result<FreshnessProof>> ensure_fresh(ServiceContext& services, ClientCredentials credentials, std::optional<SteadyTime> custom_deadline);
   friend class TestNode;
-  Current(const Context& context, Mono deadline, bool confirmed = false);
+  FreshnessProof(const ServiceContext& services, SteadyTime deadline, bool confirmed = false);
 
-  Mono deadline_;
+  SteadyTime deadline_;
   bool is_confirmed_;
-  std::string key_id_;
+  std::string encryption_key_id_;
 };
 
 // Returns at once if this node knows that it is current. Otherwise it asks the leader, and waits for what it lacks,
-// also during an election: at most `until`, by default for the time limit of a request. A node that is left behind
+// also during an election: at most `custom_deadline`, by default for the time limit of a request. A node that is left behind
 // waits only for a second. Errors: unavailable, and nothing was changed. The reason can contain paths and a value of
 // raft.recover, so only a sender that this node knows gets it.
-Task<Result<Current>> await_current(Context& context, Sender sender, std::optional<Mono> until = std::nullopt);
+Task<Result<FreshnessProof>> ensure_fresh(ServiceContext& services, ClientCredentials credentials, std::optional<SteadyTime> custom_deadline = std::nullopt);
 
 // The same, but it always asks the leader, and its error always has the reason. For jobs of the leader, which can begin
 // before it has applied the entries of the previous one.
-Task<Result<Current>> confirm_current(Context& context, Mono deadline);
+Task<Result<FreshnessProof>> confirm_freshness(ServiceContext& services, SteadyTime deadline);
 
 // For a change that is refused before it can wait, such as by its headers: a stale node may only lack the credential,
 // so its refusal is unavailable.
-Error refusal_of_change(const Context& context, Error refusal);
+Error mask_stale_auth_error(const ServiceContext& services, Error error);
 
 }  // namespace cc::service

@@ -1,4 +1,4 @@
-// With Call::dry_run, a change is refused or accepted as without it, but nothing is changed.
+// With RequestContext::dry_run, a change is refused or accepted as without it, but nothing is changed.
 #include <functional>
 
 #include <gmock/gmock.h>
@@ -16,45 +16,45 @@
 namespace cc::service {
 namespace {
 
-const ConfigKey kChecked{"prod", "shop", "default", "application.yaml"};
+const ConfigAddress kChecked{"prod", "shop", "default", "application.yaml"};
 
 class DryRun : public testing::Test {
  protected:
-  using Attempt = std::function<Result<Change>(const Call&)>;
+  using Attempt = std::function<Result<PublishResult>(const RequestContext&)>;
 
   DryRun() {
     for (const char* content : {"a: 1\n", "a: 2\n"})
-      EXPECT_TRUE(node.run(publish(node.context(), node.admin(), {.key = kChecked, .content = content})));
+      EXPECT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = kChecked, .content = content})));
   }
-  Call dry(const std::string& emergency = "") {
-    Call call = node.admin();
-    call.dry_run = true;
-    call.emergency = emergency;
-    return call;
+  RequestContext dry(const std::string& emergency = "") {
+    RequestContext ctx = node.admin_context();
+    ctx.dry_run = true;
+    ctx.emergency_reason = emergency;
+    return ctx;
   }
   void require_approvals() {
-    ASSERT_TRUE(node.run(put_environment(node.context(), node.admin(), {.name = "prod", .approvals = 1})));
+    ASSERT_TRUE(node.run(put_environment(node.context(), node.admin_context(), {.name = "prod", .approvals = 1})));
   }
   // All operations that change a published config.
   std::vector<Attempt> attempts() {
-    return {[this](const Call& call) {
-              return node.run(publish(node.context(), call, {.key = kChecked, .content = "a: 3\n"}));
+    return {[this](const RequestContext& ctx) {
+              return node.run(publish(node.context(), ctx, {.address = kChecked, .content = "a: 3\n"}));
             },
-            [this](const Call& call) { return node.run(delete_config(node.context(), call, kChecked, "", {})); },
-            [this](const Call& call) { return node.run(roll_back(node.context(), call, kChecked, 1, "", {})); },
-            [this](const Call& call) {
-              return node.run(roll_back_revision(node.context(), call, {.revision = revision_of_config()}));
+            [this](const RequestContext& ctx) { return node.run(delete_config(node.context(), ctx, kChecked, "", {})); },
+            [this](const RequestContext& ctx) { return node.run(roll_back_config(node.context(), ctx, kChecked, 1, "", {})); },
+            [this](const RequestContext& ctx) {
+              return node.run(roll_back_revision(node.context(), ctx, {.revision = config_revision()}));
             },
-            [this](const Call& call) {
+            [this](const RequestContext& ctx) {
               Transaction transaction;
-              transaction.writes.push_back({.key = kChecked, .content = "a: 3\n"});
-              return node.run(write_configs(node.context(), call, std::move(transaction)));
+              transaction.writes.push_back({.address = kChecked, .content = "a: 3\n"});
+              return node.run(commit_transaction(node.context(), ctx, std::move(transaction)));
             }};
   }
-  Revision revision_of_config() { return node.view().find(kChecked.to_string())->revision; }
-  Result<ChangedGray> start_gray_release(const Call& call, std::uint32_t share) {
-    return node.run(put_gray_release(node.context(), call,
-                                     {.key = kChecked, .name = "canary", .content = "a: 3\n", .share = share}));
+  Revision config_revision() { return node.view().find(kChecked.to_string())->revision; }
+  Result<GrayChangeResult> start_gray_release(const RequestContext& ctx, std::uint32_t share) {
+    return node.run(put_gray_release(node.context(), ctx,
+                                     {.address = kChecked, .name = "canary", .content = "a: 3\n", .share = share}));
   }
 
   TestNode node;
@@ -85,9 +85,9 @@ TEST_F(DryRun, AppliesTheRulesOfTheEnvironment) {
 }
 
 TEST_F(DryRun, ChecksTheRemainingInstancesOfAGrayRelease) {
-  ASSERT_TRUE(start_gray_release(node.admin(), 6000));
+  ASSERT_TRUE(start_gray_release(node.admin_context(), 6000));
   const auto second = node.run(
-      put_gray_release(node.context(), dry(), {.key = kChecked, .name = "second", .content = "a: 4\n", .share = 5000}));
+      put_gray_release(node.context(), dry(), {.address = kChecked, .name = "second", .content = "a: 4\n", .share = 5000}));
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Code::conflict);
   EXPECT_TRUE(node.run(promote_gray_release(node.context(), dry(), kChecked, "canary", "", {})));
@@ -95,25 +95,25 @@ TEST_F(DryRun, ChecksTheRemainingInstancesOfAGrayRelease) {
 }
 
 TEST_F(DryRun, IsRecordedWhenAPermissionIsMissing) {
-  node.user("vera", {{.role = Role::viewer}});
-  Call call = node.as(node.token("vera"));
-  call.dry_run = true;
+  node.create_user("vera", {{.role = Role::viewer}});
+  RequestContext ctx = node.make_context(node.make_bearer_token("vera"));
+  ctx.dry_run = true;
   for (const Attempt& attempt : attempts())
-    EXPECT_EQ(attempt(call).error().code, Code::permission_denied);
-  const auto records = node.audited({.actor = "vera", .outcome = "permission_denied"});
+    EXPECT_EQ(attempt(ctx).error().code, Code::permission_denied);
+  const auto records = node.audit_records({.actor = "vera", .outcome = "permission_denied"});
   ASSERT_FALSE(records.empty());
   EXPECT_THAT(records[0].message, testing::StartsWith("dry run: "));
 }
 
 TEST_F(DryRun, RejectsTheIdempotencyKeyOfAnotherRequest) {
-  Call call = node.admin();
-  call.fingerprint = 1;
-  ASSERT_TRUE(node.run(publish(node.context(), call, {.key = kChecked, .content = "a: 9\n"})));
-  call.dry_run = true;
-  EXPECT_TRUE(node.run(publish(node.context(), call, {.key = kChecked, .content = "a: 9\n"}))) << "the same request";
-  call.fingerprint = 2;
+  RequestContext ctx = node.admin_context();
+  ctx.fingerprint = 1;
+  ASSERT_TRUE(node.run(publish(node.context(), ctx, {.address = kChecked, .content = "a: 9\n"})));
+  ctx.dry_run = true;
+  EXPECT_TRUE(node.run(publish(node.context(), ctx, {.address = kChecked, .content = "a: 9\n"}))) << "the same request";
+  ctx.fingerprint = 2;
   for (const Attempt& attempt : attempts()) {
-    const auto checked = attempt(call);
+    const auto checked = attempt(ctx);
     ASSERT_FALSE(checked);
     EXPECT_EQ(checked.error().code, Code::invalid_argument);
     EXPECT_THAT(checked.error(), HasReason("idempotency_key_reused"));

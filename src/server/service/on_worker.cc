@@ -16,59 +16,59 @@ namespace {
 
 // Queue limits by type, for each I/O thread. A waiting task holds memory: a query some hundred bytes, a document its
 // content.
-constexpr std::array<unsigned, kKindsOfWork> kMax{256, 32, 64, 64, 64, 32, 8, 64, 1024, 1024, 8};
+constexpr std::array<unsigned, kWorkKindCount> kQueueCapacity{256, 32, 64, 64, 64, 32, 8, 64, 1024, 1024, 8};
 
 }  // namespace
 
-Result<WorkerSlot> WorkerSlot::take(QueuePlaces& places, unsigned max, const identity::Owner& owner) {
-  constexpr unsigned kFewPlaces = 4;
-  const auto own = places.by_owner.find(owner);
-  const bool has_few = own == places.by_owner.end() || own->second < std::min(kFewPlaces, max / 2);
-  if (places.taken >= (has_few ? 2 * max : max)) return fail(errors::WorkerQueueFull{}, R"({"retry_after_seconds":1})");
-  return WorkerSlot(places, owner);
+Result<WorkerSlot> WorkerSlot::acquire(QueueUsage& usage, unsigned max_slots, const identity::Owner& owner) {
+  constexpr unsigned kReservedSlots = 4;
+  const auto it = usage.slots_by_owner.find(owner);
+  const bool is_light_user = it == usage.slots_by_owner.end() || it->second < std::min(kReservedSlots, max_slots / 2);
+  if (usage.used_slots >= (is_light_user ? 2 * max_slots : max_slots)) return fail(errors::WorkerQueueFull{}, R"({"retry_after_seconds":1})");
+  return WorkerSlot(usage, owner);
 }
 
-WorkerSlot::WorkerSlot(QueuePlaces& places, const identity::Owner& owner)
-    : places_(&places), own_(places.by_owner.try_emplace(owner).first) {
-  ++places.taken;
-  ++own_->second;
+WorkerSlot::WorkerSlot(QueueUsage& usage, const identity::Owner& owner)
+    : usage_(&usage), owner_entry_(usage.slots_by_owner.try_emplace(owner).first) {
+  ++usage.used_slots;
+  ++owner_entry_->second;
 }
 
 WorkerSlot::~WorkerSlot() {
-  if (places_ == nullptr) return;
-  --places_->taken;
-  if (--own_->second == 0) places_->by_owner.erase(own_);
+  if (usage_ == nullptr) return;
+  --usage_->used_slots;
+  if (--owner_entry_->second == 0) usage_->slots_by_owner.erase(owner_entry_);
 }
 
-Error out_of_memory() {
+Error out_of_memory_error() {
   return errors::RequestOutOfMemory{};
 }
 
-Task<Result<>> run_on_worker(Context& context, const Call& call, Work kind, std::function<void(const Deadline&)> job) {
-  const identity::Owner owner = call.owner();
+Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind, std::function<void(const Deadline&)> job) {
+  const identity::Owner owner = ctx.owner();
   const auto index = static_cast<std::size_t>(kind);
-  CO_TRY(const WorkerSlot place, WorkerSlot::take(context.working[index], kMax[index], owner));
+  CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.worker_queues[index], kQueueCapacity[index], owner));
   std::stop_source stop;
   auto cancelled = (co_await asio::this_coro::cancellation_state).slot();
   if (cancelled.is_connected()) cancelled.assign([stop](auto) mutable { stop.request_stop(); });
-  asio::steady_timer expiry(context.io, call.deadline - context.clock.now());
+  asio::steady_timer expiry(services.io, ctx.deadline - services.clock.now());
   expiry.async_wait([stop](const boost::system::error_code& destroyed) mutable {
     if (!destroyed) stop.request_stop();
   });
-  const Deadline until(context.clock, call.deadline, stop.get_token());
-  std::optional<Result<>> done;
+  const Deadline deadline(services.clock, ctx.deadline, stop.get_token());
+  std::optional<Result<>> result;
   const auto work = [&] {
-    if (until.passed()) return;
+    if (deadline.is_expired()) return;
     try {
-      job(until);
-      done.emplace();
+      job(deadline);
+      result.emplace();
     } catch (const std::bad_alloc&) {
-      done.emplace(fail(out_of_memory()));
+      result.emplace(fail(out_of_memory_error()));
     }
   };
-  co_await context.workers.run(kind, owner, work, stop.get_token());
-  if (!done) co_return fail(errors::ExpiredBeforeStart{});
-  co_return *std::move(done);
+  co_await services.workers.run(kind, owner, work, stop.get_token());
+  if (!result) co_return fail(errors::ExpiredBeforeStart{});
+  co_return *std::move(result);
 }
 
 }  // namespace cc::service

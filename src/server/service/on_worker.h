@@ -1,8 +1,8 @@
 // Runs blocking work of a request on a worker thread, with limits.
 //
-//   CO_TRY(const Draft draft, co_await query_state(context, call, Work::query,
+//   CO_TRY(const Draft draft, co_await query_state(context, call, WorkKind::query,
 //                                          [&](const state::Queries& queries) { return queries.draft(key); }));
-//   CO_TRY(auto sums, co_await on_worker(context, call, Work::parse,
+//   CO_TRY(auto sums, co_await run_on_worker(context, call, WorkKind::parse,
 //                                        [&](const Deadline& until) { return check(files, until); }));
 //
 // The queues are limited: when one is full, the request fails immediately with `exhausted`. A request whose work still
@@ -27,36 +27,36 @@ namespace cc::service {
 // One task in the queues of an I/O thread. Its destructor releases the place.
 class WorkerSlot {
  public:
-  // exhausted when `max` places are taken. A full queue still has room for owners with few places, up to twice `max`.
-  static Result<WorkerSlot> take(QueuePlaces& places, unsigned max, const identity::Owner& owner);
-  WorkerSlot(WorkerSlot&& other) noexcept : places_(std::exchange(other.places_, nullptr)), own_(other.own_) {}
+  // exhausted when `max_slots` places are taken. A full queue still has room for owners with few places, up to twice `max_slots`.
+  static Result<WorkerSlot> acquire(QueueUsage& usage, unsigned max_slots, const identity::Owner& owner);
+  WorkerSlot(WorkerSlot&& other) noexcept : usage_(std::exchange(other.usage_, nullptr)), owner_entry_(other.owner_entry_) {}
   WorkerSlot& operator=(WorkerSlot&&) = delete;
   ~WorkerSlot();
 
  private:
-  WorkerSlot(QueuePlaces& places, const identity::Owner& owner);
-  QueuePlaces* places_;
-  decltype(QueuePlaces::by_owner)::iterator own_;
+  WorkerSlot(QueueUsage& usage, const identity::Owner& owner);
+  QueueUsage* usage_;
+  decltype(QueueUsage::slots_by_owner)::iterator owner_entry_;
 };
 
-Error out_of_memory();
+Error out_of_memory_error();
 
-// on_worker() without a result: fails unless `job` has returned. It is no template, so that it is compiled once.
-Task<Result<>> run_on_worker(Context& context, const Call& call, Work kind, std::function<void(const Deadline&)> job);
+// run_on_worker() without a result: fails unless `job` has returned. It is no template, so that it is compiled once.
+Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind, std::function<void(const Deadline&)> job);
 
 // `job(deadline)` returns a Result. It may refer to variables of the caller, which waits until it is done.
 template <class Job>
-Task<std::invoke_result_t<Job&, const Deadline&>> on_worker(Context& context, const Call& call, Work kind, Job job) {
-  std::optional<std::invoke_result_t<Job&, const Deadline&>> answer;
-  CO_TRYV(co_await run_on_worker(context, call, kind, [&](const Deadline& until) { answer.emplace(job(until)); }));
-  co_return std::move(*answer);
+Task<std::invoke_result_t<Job&, const Deadline&>> run_on_worker(ServiceContext& services, const RequestContext& ctx, WorkKind kind, Job job) {
+  std::optional<std::invoke_result_t<Job&, const Deadline&>> result;
+  CO_TRYV(co_await run_worker_job(services, ctx, kind, [&](const Deadline& deadline) { result.emplace(job(deadline)); }));
+  co_return std::move(*result);
 }
 
-template <class Question>
-Task<std::invoke_result_t<Question&, const state::Queries&>> query_state(Context& context, const Call& call, Work kind,
-                                                                         Question question) {
-  return on_worker(context, call, kind, [&context, question = std::move(question)](const Deadline& until) mutable {
-    return question(context.queries.until(until));
+template <class Query>
+Task<std::invoke_result_t<Query&, const state::Queries&>> query_state(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
+                                                                         Query query) {
+  return run_on_worker(services, ctx, kind, [&services, query = std::move(query)](const Deadline& deadline) mutable {
+    return query(services.queries.with_deadline(deadline));
   });
 }
 

@@ -20,7 +20,7 @@ log::Command put_environment(const std::string& name) {
 
 TEST(Propose, ReturnsWhenTheIoThreadServesTheResult) {
   TestNode node;
-  const auto outcome = node.run(propose(node.context(), node.admin(), put_environment("test")));
+  const auto outcome = node.run(propose(node.context(), node.admin_context(), put_environment("test")));
   ASSERT_TRUE(outcome);
   EXPECT_TRUE(outcome->created());
   EXPECT_EQ(node.view().revision(), outcome->revision());
@@ -28,22 +28,22 @@ TEST(Propose, ReturnsWhenTheIoThreadServesTheResult) {
 
 TEST(Propose, RecordsUserAddressTimeAndRequestId) {
   TestNode node;
-  Call call = node.admin();
-  call.request_id = "my-id";
+  RequestContext ctx = node.admin_context();
+  ctx.request_id = "my-id";
   node.clock().advance(std::chrono::hours(1));
-  call.deadline = node.clock().now() + std::chrono::seconds(1);
-  ASSERT_TRUE(node.run(propose(node.context(), call, put_environment("test"))));
-  const auto records = node.audited({.action = "environment.create"});
+  ctx.deadline = node.clock().now() + std::chrono::seconds(1);
+  ASSERT_TRUE(node.run(propose(node.context(), ctx, put_environment("test"))));
+  const auto records = node.audit_records({.action = "environment.create"});
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].actor, "admin");
-  EXPECT_EQ(records[0].address, "10.0.0.1");
+  EXPECT_EQ(records[0].client_ip, "10.0.0.1");
   EXPECT_EQ(records[0].request_id, "my-id");
-  EXPECT_EQ(records[0].time, node.clock().wall());
+  EXPECT_EQ(records[0].time, node.clock().wall_time());
 }
 
 TEST(Propose, ReturnsARejectionAsAnError) {
   TestNode node;
-  const auto outcome = node.run(propose(node.context(), node.admin(), put_environment("dev")));
+  const auto outcome = node.run(propose(node.context(), node.admin_context(), put_environment("dev")));
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, Code::already_exists);
   EXPECT_THAT(outcome.error().message, HasSubstr("dev"));
@@ -51,120 +51,120 @@ TEST(Propose, ReturnsARejectionAsAnError) {
 
 TEST(NeedsVersion, RefusesAFeatureOfTheNextReleaseUntilTheGroupHasRaisedItsVersion) {
   TestNode node;
-  EXPECT_TRUE(needs_version(node.context(), state::kNewestVersion, "drafts"));
-  const auto refused = needs_version(node.context(), state::kTestVersion, "time travel");
+  EXPECT_TRUE(require_command_version(node.context(), state::kLatestCommandVersion, "drafts"));
+  const auto refused = require_command_version(node.context(), state::kTestCommandVersion, "time travel");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
   EXPECT_THAT(refused.error(), HasReason("feature_needs_upgrade", {{"what", "time travel"}}));
 
   log::Command raise;
-  raise.mutable_raise_version()->set_version(state::kTestVersion);
-  ASSERT_TRUE(node.run(propose(node.context(), node.admin(), raise)));
-  EXPECT_TRUE(needs_version(node.context(), state::kTestVersion, "time travel"));
+  raise.mutable_raise_version()->set_version(state::kTestCommandVersion);
+  ASSERT_TRUE(node.run(propose(node.context(), node.admin_context(), raise)));
+  EXPECT_TRUE(require_command_version(node.context(), state::kTestCommandVersion, "time travel"));
 }
 
 TEST(Propose, TreatsARequestIdNotAsAnIdempotencyKey) {
   TestNode node;
-  Call first = node.admin(), second = node.admin();
+  RequestContext first = node.admin_context(), second = node.admin_context();
   second.request_id = first.request_id;
   ASSERT_TRUE(node.run(propose(node.context(), first, put_environment("test"))));
   const auto outcome = node.run(propose(node.context(), second, put_environment("other")));
   ASSERT_TRUE(outcome);
-  EXPECT_FALSE(outcome->repeated_request());
+  EXPECT_FALSE(outcome->is_duplicate());
   EXPECT_TRUE(outcome->created());
 }
 
 TEST(Propose, ReturnsTheFirstResultForARepeatedRequest) {
   TestNode node;
-  const Call call = node.admin();
-  const auto first = node.run(propose(node.context(), call, put_environment("test")));
-  const auto again = node.run(propose(node.context(), call, put_environment("test")));
+  const RequestContext ctx = node.admin_context();
+  const auto first = node.run(propose(node.context(), ctx, put_environment("test")));
+  const auto again = node.run(propose(node.context(), ctx, put_environment("test")));
   ASSERT_TRUE(first && again);
-  EXPECT_FALSE(first->repeated_request());
-  EXPECT_TRUE(again->repeated_request());
+  EXPECT_FALSE(first->is_duplicate());
+  EXPECT_TRUE(again->is_duplicate());
   EXPECT_EQ(again->revision(), first->revision());
   EXPECT_TRUE(again->created());
 }
 
 TEST(Propose, DoesNothingAfterItsDeadline) {
   TestNode node;
-  const Call call = node.admin();
+  const RequestContext ctx = node.admin_context();
   node.clock().advance(std::chrono::minutes(1));
   const auto before = node.view().revision();
-  const auto outcome = node.run(propose(node.context(), call, put_environment("test")));
+  const auto outcome = node.run(propose(node.context(), ctx, put_environment("test")));
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, Code::timeout);
   EXPECT_THAT(outcome.error(), HasReason("expired_before_proposal"));
-  node.must(put_environment("test"));  // the environment does not exist yet
+  node.must_propose(put_environment("test"));  // the environment does not exist yet
   EXPECT_EQ(node.view().revision(), before + 1);
 }
 
 TEST(Propose, ReturnsTheIdempotencyKeyForARetryAfterATimeout) {
   TestNode node;
-  Call call = node.admin();
-  call.deadline = node.clock().now() + std::chrono::milliseconds(20);
-  node.machine().hold();
-  const auto late = node.run(propose(node.context(), call, put_environment("test")));
+  RequestContext ctx = node.admin_context();
+  ctx.deadline = node.clock().now() + std::chrono::milliseconds(20);
+  node.machine().pause();
+  const auto late = node.run(propose(node.context(), ctx, put_environment("test")));
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, Code::timeout);
-  EXPECT_THAT(late.error(), HasReason("change_may_have_been_made", {{"key", call.idempotency_key}}));
+  EXPECT_THAT(late.error(), HasReason("change_may_have_been_made", {{"key", ctx.idempotency_key}}));
 
-  node.machine().release();
-  call.deadline = node.clock().now() + std::chrono::seconds(30);
-  const auto again = node.run(propose(node.context(), call, put_environment("test")));
+  node.machine().resume();
+  ctx.deadline = node.clock().now() + std::chrono::seconds(30);
+  const auto again = node.run(propose(node.context(), ctx, put_environment("test")));
   ASSERT_TRUE(again);
-  EXPECT_TRUE(again->repeated_request());
+  EXPECT_TRUE(again->is_duplicate());
 }
 
 TEST(Propose, ReportsUnavailableAfterATimeoutWithoutALeader) {
   TestNode node;
-  Call call = node.admin();
-  call.deadline = node.clock().now() + std::chrono::milliseconds(20);
-  node.machine().hold();
-  node.group().without_leader = true;
-  const auto late = node.run(propose(node.context(), call, put_environment("test")));
+  RequestContext ctx = node.admin_context();
+  ctx.deadline = node.clock().now() + std::chrono::milliseconds(20);
+  node.machine().pause();
+  node.cluster().leaderless = true;
+  const auto late = node.run(propose(node.context(), ctx, put_environment("test")));
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, Code::unavailable);
-  EXPECT_THAT(late.error(), HasReason("change_may_have_been_made", {{"key", call.idempotency_key}}));
+  EXPECT_THAT(late.error(), HasReason("change_may_have_been_made", {{"key", ctx.idempotency_key}}));
 }
 
 TEST(Propose, RefusesACallThatHasNotWaitedForCurrentData) {
   TestNode node;
-  Call call = node.admin();
-  call.current.reset();
-  const auto refused = node.run(propose(node.context(), call, put_environment("test")));
+  RequestContext ctx = node.admin_context();
+  ctx.freshness.reset();
+  const auto refused = node.run(propose(node.context(), ctx, put_environment("test")));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().reason, "node_may_be_behind");
-  call.dry_run = true;
-  EXPECT_TRUE(node.run(propose(node.context(), call, put_environment("test")))) << "a read may contain a preview";
-  EXPECT_EQ(node.queries().environments().value().size(), 2u);
+  ctx.dry_run = true;
+  EXPECT_TRUE(node.run(propose(node.context(), ctx, put_environment("test")))) << "a read may contain a preview";
+  EXPECT_EQ(node.queries().list_environments().value().size(), 2u);
 }
 
 TEST(Propose, DoesNotWaitForALogThatHangsWhileOtherNodesWork) {
   TestNode node;
-  const Call call = node.admin();
-  node.machine().hold();
-  node.group().pretend = [](consensus::Status& status) { status.stalled = status.left_behind = true; };
-  const auto refused = node.run(propose(node.context(), call, put_environment("test")));
+  const RequestContext ctx = node.admin_context();
+  node.machine().pause();
+  node.cluster().status_hook = [](consensus::Status& status) { status.stalled = status.left_behind = true; };
+  const auto refused = node.run(propose(node.context(), ctx, put_environment("test")));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().reason, "node_left_behind");
-  EXPECT_THAT(refused.error(), HasReason("change_may_have_been_made", {{"key", call.idempotency_key}}))
+  EXPECT_THAT(refused.error(), HasReason("change_may_have_been_made", {{"key", ctx.idempotency_key}}))
       << "it may have been made";
 }
 
 TEST(Propose, DropsTheResultForADisconnectedClient) {
   TestNode node;
-  node.machine().hold();
+  node.machine().pause();
   {
-    auto call = std::make_unique<Call>(node.admin());
-    auto leaving = node.start(propose(node.context(), *call, put_environment("test")));
+    auto ctx = std::make_unique<RequestContext>(node.admin_context());
+    auto leaving = node.start(propose(node.context(), *ctx, put_environment("test")));
     EXPECT_FALSE(leaving->done());
     leaving->cancel();
-    node.until([&] { return leaving->done(); });
+    node.run_until([&] { return leaving->done(); });
   }
-  node.machine().release();
-  node.until([&] { return node.run(propose(node.context(), node.admin(), put_environment("more"))).has_value(); });
-  EXPECT_EQ(node.queries().environments().value().size(), 4u);
+  node.machine().resume();
+  node.run_until([&] { return node.run(propose(node.context(), node.admin_context(), put_environment("more"))).has_value(); });
+  EXPECT_EQ(node.queries().list_environments().value().size(), 4u);
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 namespace cc::service {
 
 // A number for a session or a connection. Unlike the address of its object, it is never used again. Thread-safe.
-inline std::uint64_t new_reader_id() {
+inline std::uint64_t next_reader_id() {
   static std::atomic<std::uint64_t> last{0};
   return ++last;
 }

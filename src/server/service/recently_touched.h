@@ -12,21 +12,21 @@
 
 namespace cc::service {
 
-class RecentlyTouched {
+class RecentCommits {
  public:
-  // The commits after the revision `before`, up to `after`. `touched` is null if all data was replaced.
-  void add(Revision before, Revision after, std::shared_ptr<const TouchedSet> touched);
+  // The commits after the revision `from_revision`, up to `to_revision`. `touched` is null if all data was replaced.
+  void add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> touched);
   // By the commits after this revision, and perhaps by some before; without the places that the caller may not read.
   // Nothing if that is not known.
-  std::optional<std::vector<Touched>> since(Revision revision, const identity::Caller& caller) const;
+  std::optional<std::vector<ChangedResource>> changes_since(Revision revision, const identity::Caller& caller) const;
 
  private:
   struct Batch {
-    Revision before = 0, after = 0;
-    std::shared_ptr<const TouchedSet> touched;
+    Revision from_revision = 0, to_revision = 0;
+    std::shared_ptr<const ChangedResourceSet> touched;
   };
   std::deque<Batch> batches_;  // oldest first, without gaps
-  Revision newest_ = 0;
+  Revision latest_revision_ = 0;
 };
 
 }  // namespace cc::service

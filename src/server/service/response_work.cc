@@ -14,16 +14,16 @@
 
 namespace cc::service {
 
-ResponseTurn::ResponseTurn(Context& context, const identity::Owner& owner)
-    : ResponseTurn(context, owner, context.response_queues) {}
+ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner)
+    : ResponseQueueTicket(services, owner, services.response_queues) {}
 
-ResponseTurn::ResponseTurn(Context& context, const identity::Owner& owner, ResponseQueues& queues)
-    : context_(context),
+ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner, ResponseQueues& queues)
+    : services_(services),
       queues_(queues),
       queue_(queues.try_emplace(owner).first),
-      timer_(queue_->second.emplace(queue_->second.end(), context.io)) {}
+      timer_(queue_->second.emplace(queue_->second.end(), services.io)) {}
 
-ResponseTurn::~ResponseTurn() {
+ResponseQueueTicket::~ResponseQueueTicket() {
   queue_->second.erase(timer_);
   if (queue_->second.empty()) {
     queues_.erase(queue_);
@@ -32,61 +32,61 @@ ResponseTurn::~ResponseTurn() {
   }
 }
 
-Task<Result<>> ResponseTurn::wait(Mono deadline) {
+Task<Result<>> ResponseQueueTicket::wait(SteadyTime deadline) {
   if (!is_first()) {
     has_waited_ = true;
-    timer_->expires_after(deadline - context_.clock.now());
+    timer_->expires_after(deadline - services_.clock.now());
     co_await timer_->async_wait(asio::as_tuple(asio::deferred));
   }
   if (!is_first()) co_return fail(errors::LargeResponseQueueTimeout{});
   co_return Result<>{};
 }
 
-Task<Result<>> ResponseTurn::wait_and_yield(Mono deadline) {
+Task<Result<>> ResponseQueueTicket::wait_and_yield(SteadyTime deadline) {
   CO_TRYV(co_await wait(deadline));
-  co_await asio::post(context_.io, asio::use_awaitable);
+  co_await asio::post(services_.io, asio::use_awaitable);
   co_return Result<>{};
 }
 
-Task<Result<>> ResponseTurn::run(std::function<void()> job) {
-  Result<> done;
+Task<Result<>> ResponseQueueTicket::run(std::function<void()> job) {
+  Result<> result;
   const auto work = [&] {
     try {
       job();
     } catch (const std::bad_alloc&) {
-      done = fail(out_of_memory());
+      result = fail(out_of_memory_error());
     }
   };
-  co_await context_.workers.run(Work::read, queue_->first, work, {}, has_waited_);
-  co_return done;
+  co_await services_.workers.run(WorkKind::read, queue_->first, work, {}, has_waited_);
+  co_return result;
 }
 
-void ThreadTime::run(const Clock& clock, const identity::Owner& owner, const std::function<void()>& job) {
-  constexpr int kOwnersForAllTime = 200;
-  constexpr std::size_t kRemembered = 1024;
-  constexpr std::chrono::minutes kLongestDebt{1};
-  const Mono began = clock.now();
+void CpuBudget::run(const Clock& clock, const identity::Owner& owner, const std::function<void()>& job) {
+  constexpr int kCostFactor = 200;
+  constexpr std::size_t kMinSweepThreshold = 1024;
+  constexpr std::chrono::minutes kMaxDebt{1};
+  const SteadyTime start = clock.now();
   job();
-  const Mono now = clock.now();
-  if (paid_at_.size() >= forget_at_) {
-    std::erase_if(paid_at_, [&](const auto& each) { return each.second <= now; });
-    forget_at_ = std::max(kRemembered, 2 * paid_at_.size());
+  const SteadyTime now = clock.now();
+  if (refilled_at_.size() >= sweep_threshold_) {
+    std::erase_if(refilled_at_, [&](const auto& entry) { return entry.second <= now; });
+    sweep_threshold_ = std::max(kMinSweepThreshold, 2 * refilled_at_.size());
   }
-  Mono& paid_at = paid_at_[owner];
-  paid_at = std::min<Mono>(std::max(paid_at, began) + kOwnersForAllTime * (now - began), now + kLongestDebt);
+  SteadyTime& refilled_at = refilled_at_[owner];
+  refilled_at = std::min<SteadyTime>(std::max(refilled_at, start) + kCostFactor * (now - start), now + kMaxDebt);
 }
 
-bool ThreadTime::is_used_up(const Clock& clock, const identity::Owner& owner) const {
-  const auto found = paid_at_.find(owner);
-  return found != paid_at_.end() && found->second > clock.now() + std::chrono::seconds(1);
+bool CpuBudget::is_exhausted(const Clock& clock, const identity::Owner& owner) const {
+  const auto found = refilled_at_.find(owner);
+  return found != refilled_at_.end() && found->second > clock.now() + std::chrono::seconds(1);
 }
 
-Task<Result<>> run_short_work(Context& context, const Call& call, std::function<void()> job) {
-  const identity::Owner owner = call.owner();
-  std::optional<ResponseTurn> turn;
-  if (context.thread_time.is_used_up(context.clock, owner))
-    CO_TRYV(co_await turn.emplace(context, owner).wait_and_yield(call.deadline));
-  context.thread_time.run(context.clock, owner, job);
+Task<Result<>> run_with_cpu_budget(ServiceContext& services, const RequestContext& ctx, std::function<void()> job) {
+  const identity::Owner owner = ctx.owner();
+  std::optional<ResponseQueueTicket> ticket;
+  if (services.cpu_budget.is_exhausted(services.clock, owner))
+    CO_TRYV(co_await ticket.emplace(services, owner).wait_and_yield(ctx.deadline));
+  services.cpu_budget.run(services.clock, owner, job);
   co_return Result<>{};
 }
 

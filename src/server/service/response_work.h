@@ -18,11 +18,11 @@
 
 namespace cc::service {
 
-struct Call;
-struct Context;
+struct RequestContext;
+struct ServiceContext;
 
 // A smaller response is built in less time than a change of threads takes. In bytes.
-inline constexpr std::uint64_t kLargeResponse = 32u << 10;
+inline constexpr std::uint64_t kLargeResponseBytes = 32u << 10;
 // The work for one config or key, apart from its content, as a number of bytes.
 inline constexpr std::uint64_t kResponseBytesPerItem = 128;
 
@@ -30,18 +30,18 @@ inline constexpr std::uint64_t kResponseBytesPerItem = 128;
 using ResponseQueues = std::map<identity::Owner, std::list<asio::steady_timer>>;
 
 // The place of a request in the queue of its owner. The destructor wakes the next request.
-class ResponseTurn {
+class ResponseQueueTicket {
  public:
-  ResponseTurn(Context& context, const identity::Owner& owner);
-  ResponseTurn(Context& context, const identity::Owner& owner, ResponseQueues& queues);
-  ResponseTurn(const ResponseTurn&) = delete;
-  ResponseTurn& operator=(const ResponseTurn&) = delete;
-  ~ResponseTurn();
+  ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner);
+  ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner, ResponseQueues& queues);
+  ResponseQueueTicket(const ResponseQueueTicket&) = delete;
+  ResponseQueueTicket& operator=(const ResponseQueueTicket&) = delete;
+  ~ResponseQueueTicket();
 
   // Waits until it is the first. timeout at the deadline.
-  Task<Result<>> wait(Mono deadline);
+  Task<Result<>> wait(SteadyTime deadline);
   // The same, and then lets the thread serve its other connections. For short work on this thread.
-  Task<Result<>> wait_and_yield(Mono deadline);
+  Task<Result<>> wait_and_yield(SteadyTime deadline);
   // Runs `job` on a worker. It may refer to variables of the caller, but not to the view. requires: wait() has
   // succeeded.
   Task<Result<>> run(std::function<void()> job);
@@ -49,7 +49,7 @@ class ResponseTurn {
  private:
   bool is_first() const { return timer_ == queue_->second.begin(); }
 
-  Context& context_;
+  ServiceContext& services_;
   ResponseQueues& queues_;
   ResponseQueues::iterator queue_;
   std::list<asio::steady_timer>::iterator timer_;
@@ -58,19 +58,19 @@ class ResponseTurn {
 
 // The time that owners have used on one I/O thread for short work: parsing, selecting and encoding. One such job
 // delays nobody, but those of a hundred connections in a row do.
-class ThreadTime {
+class CpuBudget {
  public:
   // Runs `job`, and counts its time.
   void run(const Clock& clock, const identity::Owner& owner, const std::function<void()>& job);
   // Whether the owner has recently used more than 0.5 % of the thread, and more than 5 ms. It must take turns then.
-  bool is_used_up(const Clock& clock, const identity::Owner& owner) const;
+  bool is_exhausted(const Clock& clock, const identity::Owner& owner) const;
 
  private:
-  std::map<identity::Owner, Mono> paid_at_;  // when the share will have covered the time that was used
-  std::size_t forget_at_ = 0;
+  std::map<identity::Owner, SteadyTime> refilled_at_;  // when the share will have covered the time that was used
+  std::size_t sweep_threshold_ = 0;
 };
 
 // Runs `job` on this thread; in the owner's turn if its time is used up. timeout if that is after the deadline.
-Task<Result<>> run_short_work(Context& context, const Call& call, std::function<void()> job);
+Task<Result<>> run_with_cpu_budget(ServiceContext& services, const RequestContext& ctx, std::function<void()> job);
 
 }  // namespace cc::service

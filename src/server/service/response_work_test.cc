@@ -13,16 +13,16 @@
 namespace cc::service {
 namespace {
 
-Task<Result<>> run_in_turn(Context& context, identity::Owner owner, Mono deadline, std::function<void()> job) {
-  ResponseTurn turn(context, owner);
+Task<Result<>> run_in_turn(ServiceContext& services, identity::Owner owner, SteadyTime deadline, std::function<void()> job) {
+  ResponseQueueTicket turn(services, owner);
   CO_TRYV(co_await turn.wait(deadline));
   co_return co_await turn.run(std::move(job));
 }
 
 TEST(ResponseWork, GivesEachOwnerOnePlaceOnTheWorkers) {
   TestNode node;
-  const auto ann = identity::Owner::of_user("ann"), bob = identity::Owner::of_user("bob");
-  const Mono now = node.clock().now(), later = now + std::chrono::minutes(1);
+  const auto ann = identity::Owner::from_user("ann"), bob = identity::Owner::from_user("bob");
+  const SteadyTime now = node.clock().now(), later = now + std::chrono::minutes(1);
   std::promise<void> finish;
   const std::future<void> finished = finish.get_future();
   const auto first = node.start(run_in_turn(node.context(), ann, later, [&] { finished.wait(); }));
@@ -39,26 +39,26 @@ TEST(ResponseWork, GivesEachOwnerOnePlaceOnTheWorkers) {
 
 TEST(ShortWork, LetsOthersGoFirstWhenTheTimeOfItsOwnerIsUsedUp) {
   TestNode node;
-  Context& context = node.context();
-  const Call busy = node.admin(), other = node.nobody();
-  ASSERT_TRUE(node.run(run_short_work(context, busy, [&] { node.clock().advance(std::chrono::milliseconds(10)); })));
-  ASSERT_TRUE(context.thread_time.is_used_up(node.clock(), busy.owner()));
-  EXPECT_FALSE(context.thread_time.is_used_up(node.clock(), other.owner()));
+  ServiceContext& services = node.context();
+  const RequestContext busy = node.admin_context(), other = node.anonymous_context();
+  ASSERT_TRUE(node.run(run_with_cpu_budget(services, busy, [&] { node.clock().advance(std::chrono::milliseconds(10)); })));
+  ASSERT_TRUE(services.cpu_budget.is_exhausted(node.clock(), busy.owner()));
+  EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), other.owner()));
 
   std::string order;
-  TaskGroup requests(context.io.get_executor());
-  const auto request = [](Context& on, const Call& by, std::string& into, char name) -> Task<> {
-    EXPECT_TRUE(co_await run_short_work(on, by, [&] { into += name; }));
+  TaskGroup requests(services.io.get_executor());
+  const auto request = [](ServiceContext& on, const RequestContext& by, std::string& out, char name) -> Task<> {
+    EXPECT_TRUE(co_await run_with_cpu_budget(on, by, [&] { out += name; }));
   };
   for (int i = 0; i < 3; ++i)
-    requests.spawn("busy", request(context, busy, order, 'b'));
-  requests.spawn("other", request(context, other, order, 'o'));
-  node.until([&] { return requests.size() == 0; });
+    requests.spawn("busy", request(services, busy, order, 'b'));
+  requests.spawn("other", request(services, other, order, 'o'));
+  node.run_until([&] { return requests.size() == 0; });
   EXPECT_LE(order.find('o'), 1u) << order;
   EXPECT_EQ(order.size(), 4u);
 
   node.clock().advance(std::chrono::seconds(1));
-  EXPECT_FALSE(context.thread_time.is_used_up(node.clock(), busy.owner()));
+  EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), busy.owner()));
 }
 
 }  // namespace

@@ -13,33 +13,33 @@
 
 namespace cc::service {
 
-// `name`: everything but the view that the search depends on, also the rights of the caller.
-// `changes`: the sum of View::changes_below() for all places that the search looks at, from before it began.
+// `key`: everything but the view that the search depends on, also the rights of the caller.
+// `generation`: the sum of View::prefix_generation() for all places that the search looks at, from before it began.
 template <class Selection>
 class SelectionCache {
  public:
   using Ptr = std::shared_ptr<const Selection>;
   static constexpr std::size_t kMaxBytes = 16u << 20;
 
-  Ptr find(std::string_view name, std::uint64_t changes) {
-    const Kept* const kept = kept_.find(name);
-    return kept != nullptr && kept->changes == changes ? kept->selection : nullptr;
+  Ptr find(std::string_view key, std::uint64_t generation) {
+    const Entry* const entry = entries_.find(key);
+    return entry != nullptr && entry->generation == generation ? entry->selection : nullptr;
   }
 
   // `bytes`: of all that the selection keeps alive.
-  void put(std::string_view name, std::uint64_t changes, Ptr selection, std::size_t bytes,
+  void put(std::string_view key, std::uint64_t generation, Ptr selection, std::size_t bytes,
            const identity::Owner& owner) {
     constexpr std::size_t kOverhead = 512;
-    kept_.put(name, {.changes = changes, .selection = std::move(selection)}, kOverhead + name.size() + bytes,
-              owner.text());
+    entries_.put(key, {.generation = generation, .selection = std::move(selection)}, kOverhead + key.size() + bytes,
+              owner.id());
   }
 
  private:
-  struct Kept {
-    std::uint64_t changes;
+  struct Entry {
+    std::uint64_t generation;
     Ptr selection;
   };
-  LruCache<Kept> kept_{cache_size(kMaxBytes)};
+  LruCache<Entry> entries_{per_thread_cache_bytes(kMaxBytes)};
 };
 
 }  // namespace cc::service

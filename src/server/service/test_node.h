@@ -1,5 +1,5 @@
 // For tests: the Context of one I/O thread on a real state, a real log of one node, and a real directory. The test's
-// own thread is the I/O thread: it only runs inside run(), until() and settle().
+// own thread is the I/O thread: it only runs inside run(), run_until() and run_until_idle().
 #pragma once
 
 #include <any>
@@ -28,33 +28,33 @@
 namespace cc::service {
 
 // Like node::StateMachine, for one I/O thread. It can also be held to simulate a slow disk.
-class TestMachine final : public consensus::StateMachine {
+class TestStateMachine final : public consensus::StateMachine {
  public:
-  using OnChanges = std::function<void(state::Changes, std::optional<state::Identity>, std::optional<state::Schemas>,
+  using ChangeCallback = std::function<void(state::ChangeSet, std::optional<state::IdentityData>, std::optional<state::SchemaSet>,
                                        std::optional<NameMappings>)>;
 
-  TestMachine(state::State& state, asio::io_context& io) : state_(state), io_(io) {}
+  TestStateMachine(state::State& state, asio::io_context& io) : state_(state), io_(io) {}
 
-  void go_live(OnChanges on_changes) {
+  void set_change_callback(ChangeCallback on_changes) {
     const std::lock_guard lock(mutex_);
     on_changes_ = std::move(on_changes);
   }
   // While held, delivered commits are neither applied nor answered.
-  void hold() {
+  void pause() {
     const std::lock_guard lock(mutex_);
-    held_ = true;
+    paused_ = true;
   }
   // Whether this many batches are held.
-  bool holds(std::size_t batches = 1) {
+  bool has_pending(std::size_t batches = 1) {
     const std::lock_guard lock(mutex_);
     return waiting_.size() >= batches;
   }
-  void release();
+  void resume();
 
-  Applied applied() const override;
-  std::string group() const override { return state_.position().cluster_id; }
+  AppliedPosition last_applied() const override;
+  std::string cluster_id() const override { return state_.position().cluster_id; }
   Result<std::string> apply(consensus::Index index, std::string_view command) override;
-  Result<> deliver(std::move_only_function<void()> then) override;
+  Result<> deliver(std::move_only_function<void()> on_done) override;
   Result<> commit() override { return state_.commit(); }
   void roll_back() override { state_.roll_back(); }
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override {
@@ -66,40 +66,40 @@ class TestMachine final : public consensus::StateMachine {
   state::State& state_;
   asio::io_context& io_;
   std::mutex mutex_;
-  OnChanges on_changes_;                                  // guarded by mutex_; set once
-  bool held_ = false;                                     // guarded by mutex_
+  ChangeCallback on_changes_;                                  // guarded by mutex_; set once
+  bool paused_ = false;                                     // guarded by mutex_
   std::vector<std::move_only_function<void()>> waiting_;  // guarded by mutex_
 };
 
 // The Raft group of the node: a single node by default. Only for the I/O thread.
-class TestGroup final : public RaftGroup {
+class FakeRaftCluster final : public RaftCluster {
  public:
-  explicit TestGroup(consensus::Log& log) : own_(group_of(log)) {}
+  explicit FakeRaftCluster(consensus::Log& log) : delegate_(make_raft_cluster(log)) {}
 
-  bool without_leader = false;                      // reads may be stale, and barriers fail
-  bool without_lease = false;                       // reads may be stale, but there is a leader
-  bool of_several = false;                          // other nodes may have acknowledged more than this node has
-  std::function<void(consensus::Status&)> pretend;  // changes the result of status()
+  bool leaderless = false;                      // reads may be stale, and barriers fail
+  bool lease_expired = false;                       // reads may be stale, but there is a leader
+  bool multi_node = false;                          // other nodes may have acknowledged more than this node has
+  std::function<void(consensus::Status&)> status_hook;  // changes the result of status()
   bool hold_barriers = false;                       // barriers then wait in `barriers`
-  std::vector<consensus::Log::Then> barriers;
-  std::vector<consensus::Change> changes;  // requested changes
-  std::function<Result<>(const consensus::Change&)> refuse = [](const auto&) { return Result<>(); };
+  std::vector<consensus::Log::DoneCallback> barriers;
+  std::vector<consensus::MembershipChange> changes;  // requested changes
+  std::function<Result<>(const consensus::MembershipChange&)> on_change = [](const auto&) { return Result<>(); };
   // Answers for the other nodes; called on any thread.
-  std::function<Result<std::string>(const consensus::PeerQuestion&)> others = [](const auto&) {
+  std::function<Result<std::string>(const consensus::PeerQuery&)> peer_handler = [](const auto&) {
     return fail(Code::unavailable, "no answer");
   };
 
-  bool stale() const noexcept override { return without_leader || without_lease || own_->stale(); }
-  bool alone() const noexcept override { return !of_several && own_->alone(); }
+  bool is_stale() const noexcept override { return leaderless || lease_expired || delegate_->is_stale(); }
+  bool is_single_node() const noexcept override { return !multi_node && delegate_->is_single_node(); }
   consensus::Status status() const override;
-  void read_barrier(consensus::Log::Timeout timeout, consensus::Log::Then then) override;
-  void change(consensus::Change change, consensus::Log::Timeout timeout, consensus::Log::Then then) override;
-  void call(consensus::PeerQuestion question, consensus::Log::Timeout, consensus::Log::Answer answer) override {
-    answer(others(question));
+  void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override;
+  void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override;
+  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout, consensus::Log::ResponseCallback response) override {
+    response(peer_handler(request));
   }
 
  private:
-  std::unique_ptr<RaftGroup> own_;
+  std::unique_ptr<RaftCluster> delegate_;
 };
 
 class TestNode {
@@ -108,17 +108,17 @@ class TestNode {
 
   ~TestNode();
 
-  Context& context() { return *context_; }
+  ServiceContext& context() { return *services_; }
   ManualClock& clock() { return clock_; }
   view::View& view() { return view_; }
-  TestMachine& machine() { return *machine_; }
-  TestGroup& group() { return *group_; }
+  TestStateMachine& machine() { return *machine_; }
+  FakeRaftCluster& cluster() { return *cluster_; }
   const state::Queries& queries() { return *queries_; }
 
   // Runs the I/O thread until `done`; fails the test after a time limit.
-  void until(const std::function<bool()>& done);
+  void run_until(const std::function<bool()>& done);
   // Runs everything that is ready without waiting for another thread.
-  void settle();
+  void run_until_idle();
 
   template <class T>
   T run(Task<T> task) {
@@ -126,12 +126,12 @@ class TestNode {
   }
 
   // A task that runs while the test continues.
-  class Spawned {
+  class TaskHandleBase {
    public:
-    explicit Spawned(TestNode& node) : node_(node) {}
-    bool done() const { return ended_; }
+    explicit TaskHandleBase(TestNode& node) : node_(node) {}
+    bool done() const { return done_; }
     void cancel() { signal_.emit(asio::cancellation_type::terminal); }
-    bool broken_off() const { return exception_ != nullptr; }
+    bool has_exception() const { return exception_ != nullptr; }
 
    protected:
     friend class TestNode;
@@ -139,12 +139,12 @@ class TestNode {
     TestNode& node_;
     asio::cancellation_signal signal_;
     std::exception_ptr exception_;
-    bool ended_ = false;
+    bool done_ = false;
   };
   template <class T>
-  class Running : public Spawned {
+  class TaskHandle : public TaskHandleBase {
    public:
-    using Spawned::Spawned;
+    using TaskHandleBase::TaskHandleBase;
     T value() {
       wait();
       return *std::move(value_);
@@ -152,62 +152,62 @@ class TestNode {
 
    private:
     friend class TestNode;
-    static Task<> keep(std::shared_ptr<Running> running, Task<T> task) { running->value_ = co_await std::move(task); }
+    static Task<> store_result(std::shared_ptr<TaskHandle> handle, Task<T> task) { handle->value_ = co_await std::move(task); }
     std::optional<T> value_;
   };
   template <class T>
-  std::shared_ptr<Running<T>> start(Task<T> task) {
-    auto running = std::make_shared<Running<T>>(*this);
-    spawn(running, Running<T>::keep(running, std::move(task)));
-    return running;
+  std::shared_ptr<TaskHandle<T>> start(Task<T> task) {
+    auto handle = std::make_shared<TaskHandle<T>>(*this);
+    spawn(handle, TaskHandle<T>::store_result(handle, std::move(task)));
+    return handle;
   }
 
   // Proposes as the system and must succeed.
-  log::Outcome must(log::Command command);
+  log::Outcome must_propose(log::Command command);
 
-  Call system();
+  RequestContext system_context();
 
   // Creates the teams.
-  void teams(const std::vector<std::string>& names);
+  void create_teams(const std::vector<std::string>& names);
   // Creates the user.
-  void user(const std::string& name, const std::vector<Grant>& grants);
-  void grant(const std::string& name, const Grant& grant, bool revoke = false);
+  void create_user(const std::string& name, const std::vector<Grant>& grants);
+  void change_grant(const std::string& name, const Grant& grant, bool revoke = false);
   // The value of an Authorization header.
-  std::string token(const std::string& name, std::chrono::milliseconds lives = std::chrono::hours(1));
+  std::string make_bearer_token(const std::string& name, std::chrono::milliseconds ttl = std::chrono::hours(1));
   const std::string& last_token_id() const { return last_token_; }
 
   // A call by a user, with a session, under a new request ID.
-  Call as(const std::string& authorization);
-  Call admin() { return as(token("admin")); }
-  Call nobody() { return as(""); }
+  RequestContext make_context(const std::string& authorization);
+  RequestContext admin_context() { return make_context(make_bearer_token("admin")); }
+  RequestContext anonymous_context() { return make_context(""); }
 
   // The records of the audit log, newest first.
-  std::vector<AuditRecord> audited(const AuditFilter& filter = {});
+  std::vector<AuditRecord> audit_records(const AuditFilter& filter = {});
 
  private:
-  void spawn(std::shared_ptr<Spawned> spawned, Task<> task);
+  void spawn(std::shared_ptr<TaskHandleBase> handle, Task<> task);
 
-  Call call_of(identity::CallerPtr caller);
+  RequestContext make_caller_context(identity::CallerPtr caller);
 
   TempDirectory directory_;
   ManualClock clock_;
-  AnswerCache answer_cache_{8u << 20};
+  ResponseCache response_cache_{8u << 20};
   asio::io_context io_{1};
   asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
-  Workers workers_;
+  WorkerPools workers_;
   view::View view_;
   identity::Lockout lockout_{clock_};
   identity::PasswordChecker passwords_{lockout_, clock_};
-  LoginQueue logins_{lockout_, workers_.of(Work::password).get_executor(), Workers::kPasswords};
+  LoginQueue logins_{lockout_, workers_.pool(WorkKind::password).get_executor(), WorkerPools::kPasswordThreads};
   std::unique_ptr<state::State> state_;
-  std::unique_ptr<TestMachine> machine_;
+  std::unique_ptr<TestStateMachine> machine_;
   std::unique_ptr<consensus::Log> log_;
   std::unique_ptr<state::Queries> queries_;
   std::unique_ptr<AuditWriter> audit_;
-  std::optional<Context> context_;
-  TestGroup* group_ = nullptr;  // owned by the context
+  std::optional<ServiceContext> services_;
+  FakeRaftCluster* cluster_ = nullptr;  // owned by the context
   std::string last_token_;
-  std::deque<std::any> notes_;  // of the calls
+  std::deque<std::any> secret_accesses_;  // of the calls
 };
 
 }  // namespace cc::service

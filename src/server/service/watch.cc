@@ -11,62 +11,62 @@ namespace cc::service {
 namespace {
 
 // Whether all matching configs are in one application.
-bool is_one_place(const view::Interest& interest) {
-  return !interest.prefix || !parts_of(interest.text).application.empty();
+bool is_single_application(const view::WatchKey& watch_key) {
+  return !watch_key.is_prefix || !split_address(watch_key.address).application.empty();
 }
 
-Result<> check_interest(const view::Interest& interest, const Limits& limits) {
-  if (!interest.prefix) {
-    TRYV(ConfigKey::parse(interest.text));
-  } else if (interest.text.size() > limits.key()) {
+Result<> validate_watch_key(const view::WatchKey& watch_key, const Limits& limits) {
+  if (!watch_key.is_prefix) {
+    TRYV(ConfigAddress::parse(watch_key.address));
+  } else if (watch_key.address.size() > limits.max_address_bytes()) {
     return fail(
-        errors::WatchPrefixTooLong{.prefix = interest.text, .size = interest.text.size(), .limit = limits.key()});
+        errors::WatchPrefixTooLong{.prefix = watch_key.address, .size = watch_key.address.size(), .limit = limits.max_address_bytes()});
   }
   return {};
 }
 
 }  // namespace
 
-Result<> authorize_watch(Context& context, const Call& call, std::span<const view::Interest> interests) {
-  if (interests.empty()) return fail(errors::NothingToWatch{});
-  if (interests.size() > kMaxInterests) {
-    return fail(errors::WatchTooManyItems{.count = interests.size(), .limit = kMaxInterests});
+Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx, std::span<const view::WatchKey> watch_keys) {
+  if (watch_keys.empty()) return fail(errors::NothingToWatch{});
+  if (watch_keys.size() > kMaxWatchKeys) {
+    return fail(errors::WatchTooManyItems{.count = watch_keys.size(), .limit = kMaxWatchKeys});
   }
-  for (const view::Interest& interest : interests) {
-    TRYV(check_interest(interest, context.limits));
-    const KeyParts place = parts_of(interest.text);
-    if (!is_one_place(interest) && call.caller->may_somewhere(Permission::read, place.environment)) continue;
-    TRYV(authorize(context, call, Permission::read, AuditAction::config_watch, interest.text, place.environment,
-                   place.application));
+  for (const view::WatchKey& watch_key : watch_keys) {
+    TRYV(validate_watch_key(watch_key, services.limits));
+    const AddressParts parts = split_address(watch_key.address);
+    if (!is_single_application(watch_key) && ctx.caller->has_permission_anywhere(Permission::read, parts.environment)) continue;
+    TRYV(authorize(services, ctx, Permission::read, AuditAction::config_watch, watch_key.address, parts.environment,
+                   parts.application));
   }
   return {};
 }
 
-Watch::Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests,
+Watch::Watch(ServiceContext& services, SessionPtr session, InstanceIdentity client, std::vector<view::WatchKey> watch_keys,
              InstanceWait instance_wait)
-    : context_(context),
+    : services_(services),
       session_(std::move(session)),
-      who_(std::move(who)),
-      interests_(std::move(interests)),
-      timer_(context.io.get_executor()),
+      instance_(std::move(client)),
+      watch_keys_(std::move(watch_keys)),
+      timer_(services.io.get_executor()),
       wake_([this] { timer_.cancel(); }),
       instance_wait_(std::move(instance_wait)) {
-  if (const auto& caller = session_->caller(context_.directory, context_.clock.wall()); caller) caller_ = *caller;
-  session_->add_wait(wake_);
+  if (const auto& caller = session_->caller(services_.user_directory, services_.clock.wall_time()); caller) caller_ = *caller;
+  session_->add_waiter(wake_);
 }
 
 Watch::~Watch() {
-  session_->remove_wait(wake_);
+  session_->remove_waiter(wake_);
 }
 
 bool Watch::reserve_memory() {
   std::size_t bytes = 0;
-  for (const view::Interest& interest : interests_)
-    bytes += WatchMemory::of(interest.text);
+  for (const view::WatchKey& watch_key : watch_keys_)
+    bytes += WatchMemoryBudget::estimate_bytes(watch_key.address);
   const identity::Owner owner = session_->owner();
   release_memory();
-  if (auto room = memory_.check(owner, bytes); !room) {
-    refused_ = std::move(room).error();
+  if (auto capacity = memory_.check_capacity(owner, bytes); !capacity) {
+    error_ = std::move(capacity).error();
     return false;
   }
   memory_.add(owner, bytes);
@@ -77,111 +77,111 @@ void Watch::release_memory() {
   memory_.remove(memory_.bytes());
 }
 
-bool Watch::still_allowed() {
-  const auto& caller = session_->caller(context_.directory, context_.clock.wall());
+bool Watch::reauthorize() {
+  const auto& caller = session_->caller(services_.user_directory, services_.clock.wall_time());
   if (!caller) {
-    refused_ = caller.error();
+    error_ = caller.error();
     return false;
   }
   if (*caller == caller_) return true;
   caller_ = *caller;
-  for (const view::Interest& interest : interests_) {
-    if (!is_one_place(interest)) continue;
-    const KeyParts place = parts_of(interest.text);
-    if (auto allowed = caller_->require(Permission::read, place.environment, place.application); !allowed) {
-      refused_ = std::move(allowed).error();
+  for (const view::WatchKey& watch_key : watch_keys_) {
+    if (!is_single_application(watch_key)) continue;
+    const AddressParts parts = split_address(watch_key.address);
+    if (auto allowed = caller_->require_permission(Permission::read, parts.environment, parts.application); !allowed) {
+      error_ = std::move(allowed).error();
       return false;
     }
   }
   return true;
 }
 
-view::View::Filter Watch::may_see() const {
+view::View::Filter Watch::visibility_filter() const {
   return [this](const view::PackedRelease& release) {
-    const KeyParts place = parts_of(release.key());
-    return caller_->may(Permission::read, place.environment, place.application) &&
+    const AddressParts parts = split_address(release.address());
+    return caller_->has_permission(Permission::read, parts.environment, parts.application) &&
            !(release.secret() && caller_->kind == identity::Caller::Kind::anonymous);
   };
 }
 
-Mono Watch::end_of_wait(Mono wanted) const {
-  const auto longest = instance_wait_.longest();
-  return longest ? std::min<Mono>(wanted, context_.clock.now() + *longest) : wanted;
+SteadyTime Watch::clamp_deadline(SteadyTime requested) const {
+  const auto max_wait = instance_wait_.max_duration();
+  return max_wait ? std::min<SteadyTime>(requested, services_.clock.now() + *max_wait) : requested;
 }
 
-bool Watch::must_wait(Mono until) {
-  const bool waits = register_wait(until);
+bool Watch::prepare_wait(SteadyTime deadline) {
+  const bool waits = register_wait(deadline);
   instance_wait_.set_pending(waits);
   return waits;
 }
 
-bool Watch::register_wait(Mono until) {
-  context_.view.forget(waiter_);
+bool Watch::register_wait(SteadyTime deadline) {
+  services_.view.remove_waiter(waiter_);
   release_memory();
-  if (!still_allowed() || context_.stopping) return false;
-  advance(waiter_.unchanged_until());  // the search need not look at the changes of other configs during the wait
-  const auto found = context_.view.oldest_change(interests_, may_see(), who_);
+  if (!reauthorize() || services_.stopping) return false;
+  advance(waiter_.unchanged_through());  // the search need not look at the changes of other configs during the wait
+  const auto found = services_.view.find_oldest_change(watch_keys_, visibility_filter(), instance_);
   if (found.found) {
     advance(found.revision - 1);  // skips hidden configs at the next call
     return false;
   }
   advance(found.revision);  // the caller may see none of the changes
-  if (found.revision < context_.view.revision()) {
-    timer_.expires_after(Mono::duration::zero());
+  if (found.revision < services_.view.revision()) {
+    timer_.expires_after(SteadyTime::duration::zero());
     return true;
   }
-  const Mono now = context_.clock.now();
-  if (now >= until || !reserve_memory()) return false;
-  timer_.expires_after(until_expiry(*caller_, context_.clock.wall(), until - now));
-  context_.view.wait(waiter_, interests_, wake_, who_);
+  const SteadyTime now = services_.clock.now();
+  if (now >= deadline || !reserve_memory()) return false;
+  timer_.expires_after(clamp_to_expiry(*caller_, services_.clock.wall_time(), deadline - now));
+  services_.view.wait_for_change(waiter_, watch_keys_, wake_, instance_);
   return true;
 }
 
 bool Watch::has_changes() const {
-  return context_.view.oldest_change(interests_, may_see(), who_).found;
+  return services_.view.find_oldest_change(watch_keys_, visibility_filter(), instance_).found;
 }
 
 Watch::Changes Watch::changes(std::size_t limit) {
-  auto found = context_.view.changes(interests_, limit, may_see(), who_);
+  auto found = services_.view.find_changes(watch_keys_, limit, visibility_filter(), instance_);
   for (ReleasePtr& release : found.releases)
-    release = listed_for(*caller_, std::move(release));
+    release = redact_for_listing(*caller_, std::move(release));
   // The client may have a newer revision from another node: do not return an older one.
-  const Revision seen = std::ranges::min(interests_, {}, &view::Interest::after).after;
+  const Revision seen = std::ranges::min(watch_keys_, {}, &view::WatchKey::after_revision).after_revision;
   return {.releases = std::move(found.releases), .revision = std::max(found.revision, seen)};
 }
 
 void Watch::advance(Revision revision) {
-  for (view::Interest& interest : interests_)
-    interest.after = std::max(interest.after, revision);
+  for (view::WatchKey& watch_key : watch_keys_)
+    watch_key.after_revision = std::max(watch_key.after_revision, revision);
 }
 
-RevisionWatch::RevisionWatch(Context& context, SessionPtr session, Revision after)
-    : context_(context), session_(std::move(session)), after_(after), timer_(context.io.get_executor()), wake_([this] {
+RevisionWatch::RevisionWatch(ServiceContext& services, SessionPtr session, Revision after)
+    : services_(services), session_(std::move(session)), after_(after), timer_(services.io.get_executor()), wake_([this] {
         timer_.cancel();
       }) {
-  session_->add_wait(wake_);
+  session_->add_waiter(wake_);
 }
 
 RevisionWatch::~RevisionWatch() {
-  session_->remove_wait(wake_);
+  session_->remove_waiter(wake_);
 }
 
-bool RevisionWatch::must_wait(Mono until) {
-  const Wall wall = context_.clock.wall();
-  const auto& caller = session_->caller(context_.directory, wall);
-  const Mono now = context_.clock.now();
-  if (!caller || context_.view.revision() > after_ || context_.stopping || now >= until) return false;
-  timer_.expires_after(until_expiry(**caller, wall, until - now));
+bool RevisionWatch::prepare_wait(SteadyTime deadline) {
+  const Timestamp wall = services_.clock.wall_time();
+  const auto& caller = session_->caller(services_.user_directory, wall);
+  const SteadyTime now = services_.clock.now();
+  if (!caller || services_.view.revision() > after_ || services_.stopping || now >= deadline) return false;
+  timer_.expires_after(clamp_to_expiry(**caller, wall, deadline - now));
   // Avoids an overflow.
-  if (!waiter_.waiting()) context_.view.wait_for(waiter_, std::max(after_ + 1, after_), wake_);
+  if (!waiter_.is_waiting()) services_.view.wait_for_revision(waiter_, std::max(after_ + 1, after_), wake_);
   return true;
 }
 
-Result<contract::NewestRevision> RevisionWatch::revision() const {
-  const auto& caller = session_->caller(context_.directory, context_.clock.wall());
+Result<contract::WatchRevisionsResponse> RevisionWatch::revision() const {
+  const auto& caller = session_->caller(services_.user_directory, services_.clock.wall_time());
   if (!caller) return fail(caller.error());
-  return contract::NewestRevision{.revision = std::max(context_.view.revision(), after_),
-                                  .changed = context_.recently_touched.since(after_, **caller)};
+  return contract::WatchRevisionsResponse{.revision = std::max(services_.view.revision(), after_),
+                                  .changed = services_.recent_commits.changes_since(after_, **caller)};
 }
 
 }  // namespace cc::service

@@ -1,11 +1,11 @@
 // Waits for changes of configs.
 //
 //   Watch watch(context, call.session, call.instance, interests, std::move(instance_wait));
-//   const Mono until = watch.end_of_wait(deadline);
-//   while (watch.must_wait(until)) co_await watch.sleep();
-//   // watch.refused()? watch.stopping()? else watch.changes()
+//   const Mono until = watch.clamp_deadline(deadline);
+//   while (watch.prepare_wait(until)) co_await watch.async_wait();
+//   // watch.error()? watch.stopping()? else watch.changes()
 //
-// must_wait() checks the view and registers for changes in one step on the I/O thread, so that no change is missed. A
+// prepare_wait() checks the view and registers for changes in one step on the I/O thread, so that no change is missed. A
 // waiting client costs some hundred bytes here.
 #pragma once
 
@@ -27,13 +27,13 @@
 
 namespace cc::service {
 
-constexpr std::size_t kMaxInterests = 10'000;
-constexpr std::chrono::minutes kLongestWait{5};
+constexpr std::size_t kMaxWatchKeys = 10'000;
+constexpr std::chrono::minutes kMaxWait{5};
 
 // Checks the permission to read all of them. A prefix within one application requires it; with a shorter prefix the
 // client gets the configs that it may read. Also refuses invalid keys, prefixes that no key can have, and more than
-// kMaxInterests.
-Result<> authorize_watch(Context& context, const Call& call, std::span<const view::Interest> interests);
+// kMaxWatchKeys.
+Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx, std::span<const view::WatchKey> watch_keys);
 
 using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::wait_traits<std::chrono::steady_clock>,
                                               asio::io_context::executor_type>;
@@ -41,26 +41,26 @@ using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::w
 class Watch {
  public:
   // requires: authorize_watch() succeeded.
-  // Reports changes of the releases that `who` gets. If it is destroyed while it must wait, the client has broken
+  // Reports changes of the releases that `client` gets. If it is destroyed while it must wait, the client has broken
   // `instance_wait` off.
-  Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests,
+  Watch(ServiceContext& services, SessionPtr session, InstanceIdentity client, std::vector<view::WatchKey> watch_keys,
         InstanceWait instance_wait);
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
-  // When a wait that begins now must end with "no change": at `wanted`, or earlier for InstanceWait::longest().
-  Mono end_of_wait(Mono wanted) const;
+  // When a wait that begins now must end with "no change": at `requested`, or earlier for InstanceWait::longest().
+  SteadyTime clamp_deadline(SteadyTime requested) const;
   // False if there is a response to send: a change, a timeout, the node stops, the caller may no longer watch, or there
   // is no memory for a long list of keys.
-  // Otherwise the caller must await sleep() and call this again.
-  bool must_wait(Mono until);
-  auto sleep() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
+  // Otherwise the caller must await async_wait() and call this again.
+  bool prepare_wait(SteadyTime deadline);
+  auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
-  const std::optional<Error>& refused() const { return refused_; }
-  bool stopping() const { return context_.stopping; }
+  const std::optional<Error>& error() const { return error_; }
+  bool is_stopping() const { return services_.stopping; }
   const identity::CallerPtr& caller() const { return caller_; }
-  const InstanceIdentity& instance() const { return who_; }
+  const InstanceIdentity& instance() const { return instance_; }
   InstanceWait& instance_wait() { return instance_wait_; }
 
   struct Changes {
@@ -68,7 +68,7 @@ class Watch {
     Revision revision = 0;             // the revision from which the next call continues
   };
   // The oldest `limit` (0: all) changes after the revisions of the interests. Contains only changes that the caller may
-  // see, as listed_for(). The cost depends on the number of changes only.
+  // see, as redact_for_listing(). The cost depends on the number of changes only.
   Changes changes(std::size_t limit = 0);
   // Whether changes() would return one. Its cost does not depend on their number.
   bool has_changes() const;
@@ -76,43 +76,43 @@ class Watch {
   void advance(Revision revision);
 
  private:
-  bool register_wait(Mono until);
-  bool still_allowed();
+  bool register_wait(SteadyTime deadline);
+  bool reauthorize();
   bool reserve_memory();  // false: refused
   void release_memory();
-  view::View::Filter may_see() const;
+  view::View::Filter visibility_filter() const;
 
-  Context& context_;
+  ServiceContext& services_;
   SessionPtr session_;
   identity::CallerPtr caller_;
-  const InstanceIdentity who_;
-  std::vector<view::Interest> interests_;
-  WatchMemory::Use memory_{context_.watch_memory};  // while it waits
+  const InstanceIdentity instance_;
+  std::vector<view::WatchKey> watch_keys_;
+  WatchMemoryBudget::Reservation memory_{services_.watch_memory};  // while it waits
   view::Waiter waiter_;
   WatchTimer timer_;
   std::function<void()> wake_;
-  std::optional<Error> refused_;
+  std::optional<Error> error_;
   InstanceWait instance_wait_;
 };
 
 // Waits for the next commit, even if it changes no config. Used like Watch, at the same cost.
 class RevisionWatch {
  public:
-  RevisionWatch(Context& context, SessionPtr session, Revision after);
+  RevisionWatch(ServiceContext& services, SessionPtr session, Revision after);
   ~RevisionWatch();
   RevisionWatch(const RevisionWatch&) = delete;
   RevisionWatch& operator=(const RevisionWatch&) = delete;
 
   // False if this I/O thread has a revision newer than `after`, after a timeout, if the node stops, or if the session
   // has ended.
-  bool must_wait(Mono until);
-  auto sleep() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
+  bool prepare_wait(SteadyTime deadline);
+  auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
   // The newest revision, or `after` if there is no newer one. An error if the session has ended.
-  Result<contract::NewestRevision> revision() const;
+  Result<contract::WatchRevisionsResponse> revision() const;
 
  private:
-  Context& context_;
+  ServiceContext& services_;
   SessionPtr session_;
   const Revision after_;
   view::Waiter waiter_;

@@ -14,56 +14,56 @@
 
 namespace cc::service {
 
-struct WatchMemory {
-  static constexpr std::size_t kUsual = 16u << 10;  // clients that need less are never refused
+struct WatchMemoryBudget {
+  static constexpr std::size_t kGuaranteedBytes = 16u << 10;  // clients that need less are never refused
 
-  std::size_t used = 0;
+  std::size_t used_bytes = 0;
   // For all I/O threads together, about an eighth of the memory. Owners that use little may exceed it by a half.
-  std::size_t max = 4 * cache_size(std::numeric_limits<std::size_t>::max());
-  std::map<identity::Owner, std::size_t> by_owner{};  // only owners that use some
+  std::size_t max_bytes = 4 * per_thread_cache_bytes(std::numeric_limits<std::size_t>::max());
+  std::map<identity::Owner, std::size_t> bytes_by_owner{};  // only owners that use some
 
   // Approximate memory for one key of a client. The view stores the text, too.
-  static constexpr std::size_t of(std::string_view key) {
-    constexpr std::size_t kWithoutText = 300;
-    return kWithoutText + 2 * key.size();
+  static constexpr std::size_t estimate_bytes(std::string_view key) {
+    constexpr std::size_t kOverheadBytes = 300;
+    return kOverheadBytes + 2 * key.size();
   }
 
   // The memory of one client. The destructor releases it.
-  class Use {
+  class Reservation {
    public:
-    explicit Use(WatchMemory& memory) : memory_(memory) {}
-    Use(const Use&) = delete;
-    Use& operator=(const Use&) = delete;
-    ~Use() { remove(bytes_); }
+    explicit Reservation(WatchMemoryBudget& memory) : memory_(memory) {}
+    Reservation(const Reservation&) = delete;
+    Reservation& operator=(const Reservation&) = delete;
+    ~Reservation() { remove(bytes_); }
 
-    // unavailable if the client cannot have `more` bytes.
-    Result<> check(const identity::Owner& owner, std::size_t more) const {
-      if (bytes_ + more <= kUsual || memory_.used + more <= memory_.max) return {};
-      const auto own = memory_.by_owner.find(owner);
-      const bool uses_little = (own == memory_.by_owner.end() ? 0 : own->second) + more <= memory_.max / 8;
-      if (uses_little && memory_.used + more <= memory_.max + memory_.max / 2) return {};
+    // unavailable if the client cannot have `extra_bytes` bytes.
+    Result<> check_capacity(const identity::Owner& owner, std::size_t extra_bytes) const {
+      if (bytes_ + extra_bytes <= kGuaranteedBytes || memory_.used_bytes + extra_bytes <= memory_.max_bytes) return {};
+      const auto it = memory_.bytes_by_owner.find(owner);
+      const bool is_light_user = (it == memory_.bytes_by_owner.end() ? 0 : it->second) + extra_bytes <= memory_.max_bytes / 8;
+      if (is_light_user && memory_.used_bytes + extra_bytes <= memory_.max_bytes + memory_.max_bytes / 2) return {};
       return fail(errors::WatchMemoryExhausted{});
     }
     // All bytes count for the owner of the first ones.
-    void add(const identity::Owner& owner, std::size_t more) {
-      if (more == 0) return;
-      if (bytes_ == 0) own_ = memory_.by_owner.try_emplace(owner).first;
-      bytes_ += more;
-      own_->second += more;
-      memory_.used += more;
+    void add(const identity::Owner& owner, std::size_t extra_bytes) {
+      if (extra_bytes == 0) return;
+      if (bytes_ == 0) owner_entry_ = memory_.bytes_by_owner.try_emplace(owner).first;
+      bytes_ += extra_bytes;
+      owner_entry_->second += extra_bytes;
+      memory_.used_bytes += extra_bytes;
     }
-    void remove(std::size_t less) {
-      if (less == 0) return;
-      bytes_ -= less;
-      memory_.used -= less;
-      own_->second -= less;
-      if (own_->second == 0) memory_.by_owner.erase(own_);
+    void remove(std::size_t freed_bytes) {
+      if (freed_bytes == 0) return;
+      bytes_ -= freed_bytes;
+      memory_.used_bytes -= freed_bytes;
+      owner_entry_->second -= freed_bytes;
+      if (owner_entry_->second == 0) memory_.bytes_by_owner.erase(owner_entry_);
     }
     std::size_t bytes() const { return bytes_; }
 
    private:
-    WatchMemory& memory_;
-    std::map<identity::Owner, std::size_t>::iterator own_;  // valid unless bytes_ is 0
+    WatchMemoryBudget& memory_;
+    std::map<identity::Owner, std::size_t>::iterator owner_entry_;  // valid unless bytes_ is 0
     std::size_t bytes_ = 0;
   };
 };

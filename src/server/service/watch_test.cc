@@ -14,7 +14,7 @@ using std::chrono::minutes;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-struct Ended {
+struct WatchOutcome {
   std::vector<std::string> keys;
   std::vector<Revision> revisions;
   Revision revision = 0;
@@ -22,16 +22,16 @@ struct Ended {
   bool stopping = false;
 };
 
-Task<Ended> watch(Context& context, SessionPtr session, std::vector<view::Interest> interests, Mono until) {
-  Watch watch(context, std::move(session), {}, std::move(interests), {});
-  while (watch.must_wait(until))
-    co_await watch.sleep();
-  Ended ended{.refused = watch.refused(), .stopping = watch.stopping()};
+Task<WatchOutcome> watch(ServiceContext& services, SessionPtr session, std::vector<view::WatchKey> interests, SteadyTime deadline) {
+  Watch watch(services, std::move(session), {}, std::move(interests), {});
+  while (watch.prepare_wait(deadline))
+    co_await watch.async_wait();
+  WatchOutcome ended{.refused = watch.error(), .stopping = watch.is_stopping()};
   if (ended.refused) co_return ended;
   const auto changes = watch.changes();
   ended.revision = changes.revision;
   for (const ReleasePtr& release : changes.releases) {
-    ended.keys.push_back(release->key_text);
+    ended.keys.push_back(release->address_text);
     ended.revisions.push_back(release->revision);
   }
   co_return ended;
@@ -41,24 +41,24 @@ class WatchTest : public testing::Test {
  protected:
   Revision publish(const std::string& key, const std::string& content = "x") {
     const auto change =
-        node.run(service::publish(node.context(), node.admin(),
-                                  {.key = ConfigKey::parse(key).value(), .content = content, .format = Format::text}));
+        node.run(service::publish(node.context(), node.admin_context(),
+                                  {.address = ConfigAddress::parse(key).value(), .content = content, .format = Format::text}));
     if (!change) throw std::runtime_error(change.error().message);
     return change->revision;
   }
   // A change as a commit delivers it to this thread.
-  static Event change(const std::string& key, Revision revision) {
+  static ConfigEvent change(const std::string& key, Revision revision) {
     auto release = std::make_shared<Release>();
-    release->key = ConfigKey::parse(key).value();
-    release->key_text = key;
+    release->address = ConfigAddress::parse(key).value();
+    release->address_text = key;
     release->revision = revision;
     return {.revision = revision, .release = release};
   }
-  auto start(std::vector<view::Interest> interests, const std::string& token, Mono::duration wait = minutes(5)) {
-    return node.start(watch(node.context(), node.as(token).session, std::move(interests), node.clock().now() + wait));
+  auto start(std::vector<view::WatchKey> interests, const std::string& token, SteadyTime::duration wait = minutes(5)) {
+    return node.start(watch(node.context(), node.make_context(token).session, std::move(interests), node.clock().now() + wait));
   }
-  auto start(std::vector<view::Interest> interests, Mono::duration wait = minutes(5)) {
-    return start(std::move(interests), node.token("admin"), wait);
+  auto start(std::vector<view::WatchKey> interests, SteadyTime::duration wait = minutes(5)) {
+    return start(std::move(interests), node.make_bearer_token("admin"), wait);
   }
 
   TestNode node;
@@ -66,37 +66,37 @@ class WatchTest : public testing::Test {
 
 TEST_F(WatchTest, ReturnsNewerReleasesImmediately) {
   const auto revision = publish("dev/shop/default/a");
-  auto watching = start({{.text = "dev/shop/default/a", .after = revision - 1}});
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision - 1}});
   EXPECT_TRUE(watching->done());
   EXPECT_THAT(watching->value().revisions, ElementsAre(revision));
 }
 
 TEST_F(WatchTest, WakesForTheNextChange) {
   const auto revision = publish("dev/shop/default/a");
-  auto watching = start({{.text = "dev/shop/default/a", .after = revision}});
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision}});
   EXPECT_FALSE(watching->done());
-  EXPECT_EQ(node.view().waiters(), 1u);
+  EXPECT_EQ(node.view().waiter_count(), 1u);
   publish("dev/shop/default/ab");
   EXPECT_FALSE(watching->done());
   const auto next = publish("dev/shop/default/a", "y");
   EXPECT_THAT(watching->value().revisions, ElementsAre(next));
-  EXPECT_EQ(node.view().waiters(), 0u);
+  EXPECT_EQ(node.view().waiter_count(), 0u);
 }
 
 TEST_F(WatchTest, WakesForADeletion) {
   const auto revision = publish("dev/shop/default/a");
-  auto watching = start({{.text = "dev/shop/default/a", .after = revision}});
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision}});
   const auto deleted =
-      node.run(delete_config(node.context(), node.admin(), ConfigKey::parse("dev/shop/default/a").value(), "", {}));
+      node.run(delete_config(node.context(), node.admin_context(), ConfigAddress::parse("dev/shop/default/a").value(), "", {}));
   EXPECT_THAT(watching->value().revisions, ElementsAre(deleted->revision));
 }
 
 TEST_F(WatchTest, SeesAChangeBetweenTheResponseAndTheNextRequest) {
-  const Mono until = node.clock().now() + minutes(1);
-  Watch watch(node.context(), node.admin().session, {}, {{.text = "dev/shop/", .prefix = true, .after = 0}}, {});
+  const SteadyTime deadline = node.clock().now() + minutes(1);
+  Watch watch(node.context(), node.admin_context().session, {}, {{.address = "dev/shop/", .is_prefix = true, .after_revision = 0}}, {});
   auto published = publish("dev/shop/default/a", "0");
   for (int i = 1; i <= 20; ++i) {
-    ASSERT_FALSE(watch.must_wait(until));
+    ASSERT_FALSE(watch.prepare_wait(deadline));
     const auto received = watch.changes();
     ASSERT_THAT(received.releases, testing::SizeIs(1));
     ASSERT_EQ(received.releases[0]->revision, published);
@@ -108,87 +108,87 @@ TEST_F(WatchTest, SeesAChangeBetweenTheResponseAndTheNextRequest) {
 TEST_F(WatchTest, SeesAChangeBetweenTwoWaits) {
   // The second change arrives after the first has woken the watcher, and before the watcher runs.
   const auto seen = publish("dev/shop/default/a", "0");
-  auto watching = start({{.text = "dev/shop/default/a", .after = seen}});
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = seen}});
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 1)}), seen + 1);
-  EXPECT_EQ(node.view().waiters(), 0u) << "woken, and has not run yet";
+  EXPECT_EQ(node.view().waiter_count(), 0u) << "woken, and has not run yet";
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
   EXPECT_THAT(watching->value().revisions, ElementsAre(seen + 2));
 
   // The third arrives between that response and the next wait.
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 3)}), seen + 3);
-  watching = start({{.text = "dev/shop/default/a", .after = seen + 2}});
+  watching = start({{.address = "dev/shop/default/a", .after_revision = seen + 2}});
   EXPECT_TRUE(watching->done());
   EXPECT_THAT(watching->value().revisions, ElementsAre(seen + 3));
 }
 
 TEST_F(WatchTest, SeesAChangeWhileItReadsAgain) {
   // After a change that it may not see, it waits again; the change that it may see arrives before it has run.
-  node.user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
+  node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
   const auto seen = publish("dev/other/default/a");
-  auto watching = start({{.text = "dev/", .prefix = true, .after = seen}}, node.token("vera"));
+  auto watching = start({{.address = "dev/", .is_prefix = true, .after_revision = seen}}, node.make_bearer_token("vera"));
   node.view().update(view::pack(std::vector{change("dev/other/default/a", seen + 1)}), seen + 1);
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
   EXPECT_THAT(watching->value().keys, ElementsAre("dev/shop/default/a"));
 }
 
 TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
-  node.user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
+  node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
   const Revision before = node.view().revision();
-  std::vector<Event> events;
+  std::vector<ConfigEvent> events;
   for (int i = 1; i <= 20'000; ++i)
     events.push_back(change("dev/other/default/" + std::to_string(i), before + i));
-  const Revision shown = before + 20'001;
-  events.push_back(change("dev/shop/default/a", shown));
-  node.view().update(view::pack(events), shown);
+  const Revision visible = before + 20'001;
+  events.push_back(change("dev/shop/default/a", visible));
+  node.view().update(view::pack(events), visible);
 
-  Watch watch(node.context(), node.as(node.token("vera")).session, {}, {{.text = "dev/", .prefix = true, .after = 0}},
+  Watch watch(node.context(), node.make_context(node.make_bearer_token("vera")).session, {}, {{.address = "dev/", .is_prefix = true, .after_revision = 0}},
               {});
-  const Mono until = node.clock().now() + minutes(1);
+  const SteadyTime deadline = node.clock().now() + minutes(1);
   int turns = 0;
-  while (watch.must_wait(until)) {
-    EXPECT_EQ(node.view().waiters(), 0u) << "there is more to look at";
+  while (watch.prepare_wait(deadline)) {
+    EXPECT_EQ(node.view().waiter_count(), 0u) << "there is more to look at";
     ++turns;
   }
   EXPECT_GE(turns, 4);
   const auto received = watch.changes(10);
   ASSERT_EQ(received.releases.size(), 1u);
-  EXPECT_EQ(received.releases[0]->revision, shown);
-  EXPECT_EQ(received.revision, shown);
+  EXPECT_EQ(received.releases[0]->revision, visible);
+  EXPECT_EQ(received.revision, visible);
   watch.advance(received.revision);
-  EXPECT_TRUE(watch.must_wait(until));
-  EXPECT_EQ(node.view().waiters(), 1u);
+  EXPECT_TRUE(watch.prepare_wait(deadline));
+  EXPECT_EQ(node.view().waiter_count(), 1u);
 }
 
 TEST_F(WatchTest, EndsAtTheLatestReleaseDespiteConcurrentPublishes) {
   const std::vector<std::string> keys{"dev/shop/default/a", "dev/shop/default/b", "dev/shop/default/c"};
-  constexpr int kEach = 30;
-  std::vector<std::vector<Call>> calls(keys.size());
-  std::vector<std::shared_ptr<TestNode::Running<Revision>>> publishers;
+  constexpr int kPerPublisher = 30;
+  std::vector<std::vector<RequestContext>> calls(keys.size());
+  std::vector<std::shared_ptr<TestNode::TaskHandle<Revision>>> publishers;
   for (std::size_t k = 0; k < keys.size(); ++k) {
-    for (int i = 0; i < kEach; ++i)
-      calls[k].push_back(node.admin());
-    publishers.push_back(node.start([](Context& context, std::string key, std::vector<Call>& mine) -> Task<Revision> {
+    for (int i = 0; i < kPerPublisher; ++i)
+      calls[k].push_back(node.admin_context());
+    publishers.push_back(node.start([](ServiceContext& services, std::string key, std::vector<RequestContext>& out) -> Task<Revision> {
       Revision last = 0;
-      for (std::size_t i = 0; i < mine.size(); ++i) {
+      for (std::size_t i = 0; i < out.size(); ++i) {
         const auto change = co_await service::publish(
-            context, mine[i],
-            {.key = ConfigKey::parse(key).value(), .content = std::to_string(i), .format = Format::text});
+            services, out[i],
+            {.address = ConfigAddress::parse(key).value(), .content = std::to_string(i), .format = Format::text});
         last = change.value().revision;
       }
       co_return last;
     }(node.context(), keys[k], calls[k])));
   }
-  std::vector<std::shared_ptr<TestNode::Running<Revision>>> watchers;
+  std::vector<std::shared_ptr<TestNode::TaskHandle<Revision>>> watchers;
   for (const std::string& key : keys) {
-    watchers.push_back(node.start([](Context& context, SessionPtr session, std::string mine) -> Task<Revision> {
+    watchers.push_back(node.start([](ServiceContext& services, SessionPtr session, std::string out) -> Task<Revision> {
       Revision seen = 0;
       for (;;) {
-        const Ended ended = co_await watch(context, session, {{.text = mine, .after = seen}}, Mono::max());
+        const WatchOutcome ended = co_await watch(services, session, {{.address = out, .after_revision = seen}}, SteadyTime::max());
         if (ended.revisions.empty() || ended.revisions.front() <= seen) throw std::runtime_error("went back");
         seen = ended.revisions.front();
-        if (context.view.find(mine)->content.unguarded() == std::to_string(kEach - 1)) co_return seen;
+        if (services.view.find(out)->content.unchecked_bytes() == std::to_string(kPerPublisher - 1)) co_return seen;
       }
-    }(node.context(), node.admin().session, key)));
+    }(node.context(), node.admin_context().session, key)));
   }
   for (std::size_t k = 0; k < keys.size(); ++k)
     EXPECT_EQ(watchers[k]->value(), publishers[k]->value());
@@ -196,7 +196,7 @@ TEST_F(WatchTest, EndsAtTheLatestReleaseDespiteConcurrentPublishes) {
 
 TEST_F(WatchTest, ReturnsNothingAfterATimeout) {
   const auto revision = publish("dev/shop/default/a");
-  auto watching = start({{.text = "dev/shop/default/a", .after = revision}}, milliseconds(5));
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision}}, milliseconds(5));
   EXPECT_FALSE(watching->done());
   node.clock().advance(milliseconds(5));
   const auto ended = watching->value();
@@ -206,77 +206,77 @@ TEST_F(WatchTest, ReturnsNothingAfterATimeout) {
 }
 
 TEST_F(WatchTest, EndsAtShutdown) {
-  auto watching = start({{.text = "dev/shop/default/a", .after = 0}});
-  stop_waiting(node.context());
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}});
+  cancel_all_waits(node.context());
   EXPECT_TRUE(watching->value().stopping);
 }
 
 TEST_F(WatchTest, FreesItsMemoryWhenTheClientDisconnects) {
-  const std::string token = node.token("admin");
-  const SessionPtr session = node.as(token).session;
+  const std::string token = node.make_bearer_token("admin");
+  const SessionPtr session = node.make_context(token).session;
   auto watching =
-      start({{.text = "dev/shop/default/a", .after = 0}, {.text = "dev/", .prefix = true, .after = 0}}, token);
-  EXPECT_EQ(node.view().waiters(), 1u);
-  EXPECT_EQ(session->waits(), 1u);
+      start({{.address = "dev/shop/default/a", .after_revision = 0}, {.address = "dev/", .is_prefix = true, .after_revision = 0}}, token);
+  EXPECT_EQ(node.view().waiter_count(), 1u);
+  EXPECT_EQ(session->waiter_count(), 1u);
   watching->cancel();
-  node.until([&] { return watching->done(); });
-  EXPECT_TRUE(watching->broken_off());
-  EXPECT_EQ(node.view().waiters(), 0u);
-  EXPECT_EQ(session->waits(), 0u);
+  node.run_until([&] { return watching->done(); });
+  EXPECT_TRUE(watching->has_exception());
+  EXPECT_EQ(node.view().waiter_count(), 0u);
+  EXPECT_EQ(session->waiter_count(), 0u);
   publish("dev/shop/default/a");
 }
 
 TEST_F(WatchTest, RefusesLongListsWithoutMemory) {
-  node.context().watch_memory.max = 1u << 20;
-  std::vector<view::Interest> many;
+  node.context().watch_memory.max_bytes = 1u << 20;
+  std::vector<view::WatchKey> many;
   for (int i = 0; i < 2000; ++i)
-    many.push_back({.text = "dev/shop/default/" + std::to_string(i), .after = 0});
+    many.push_back({.address = "dev/shop/default/" + std::to_string(i), .after_revision = 0});
   auto first = start(many);
   EXPECT_FALSE(first->done());
   const auto second = start(many)->value();
   ASSERT_TRUE(second.refused);
   EXPECT_THAT(second.refused->message, HasReason("watch_memory_exhausted"));
-  auto usual = start({{.text = "dev/shop/default/a", .after = 0}});
+  auto usual = start({{.address = "dev/shop/default/a", .after_revision = 0}});
   EXPECT_FALSE(usual->done());
   first->cancel();
-  node.until([&] { return first->done(); });
+  node.run_until([&] { return first->done(); });
   auto third = start(many);
   EXPECT_FALSE(third->done());
-  stop_waiting(node.context());
+  cancel_all_waits(node.context());
   EXPECT_TRUE(third->value().stopping);
   EXPECT_TRUE(usual->value().stopping);
-  EXPECT_EQ(node.context().watch_memory.used, 0u);
+  EXPECT_EQ(node.context().watch_memory.used_bytes, 0u);
 }
 
 TEST(WatchMemory, KeepsRoomForOwnersThatUseLittle) {
-  const auto ann = identity::Owner::of_user("ann"), bob = identity::Owner::of_user("bob");
-  WatchMemory memory{.max = 1u << 20};
+  const auto ann = identity::Owner::from_user("ann"), bob = identity::Owner::from_user("bob");
+  WatchMemoryBudget memory{.max_bytes = 1u << 20};
   {
-    WatchMemory::Use first(memory), second(memory);
-    first.add(ann, memory.max);
-    EXPECT_FALSE(second.check(ann, 100'000));
-    EXPECT_TRUE(second.check(bob, 100'000));
+    WatchMemoryBudget::Reservation first(memory), second(memory);
+    first.add(ann, memory.max_bytes);
+    EXPECT_FALSE(second.check_capacity(ann, 100'000));
+    EXPECT_TRUE(second.check_capacity(bob, 100'000));
   }
-  EXPECT_TRUE(memory.by_owner.empty());
+  EXPECT_TRUE(memory.bytes_by_owner.empty());
 }
 
 TEST_F(WatchTest, ReturnsAndWakesOnlyForReadableConfigsOfAPrefix) {
-  node.user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
+  node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
   publish("dev/other/default/a");
-  auto watching = start({{.text = "dev/", .prefix = true, .after = 0}}, node.token("vera"));
+  auto watching = start({{.address = "dev/", .is_prefix = true, .after_revision = 0}}, node.make_bearer_token("vera"));
   EXPECT_FALSE(watching->done());
   publish("dev/other/default/b");
-  node.settle();
+  node.run_until_idle();
   EXPECT_FALSE(watching->done());
-  const auto mine = publish("dev/shop/default/a");
+  const auto readable = publish("dev/shop/default/a");
   const auto ended = watching->value();
   EXPECT_THAT(ended.keys, ElementsAre("dev/shop/default/a"));
-  EXPECT_EQ(ended.revision, mine);
+  EXPECT_EQ(ended.revision, readable);
 }
 
 TEST_F(WatchTest, WaitsForARevisionThatOnlyAnotherNodeHas) {
   const auto revision = publish("dev/shop/default/a");
-  auto watching = start({{.text = "dev/shop/default/a", .after = revision + 1}});
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision + 1}});
   publish("dev/shop/default/a", "y");  // the client has this revision from another node
   EXPECT_FALSE(watching->done());
   const auto next = publish("dev/shop/default/a", "z");
@@ -286,7 +286,7 @@ TEST_F(WatchTest, WaitsForARevisionThatOnlyAnotherNodeHas) {
 TEST_F(WatchTest, NeverReturnsADecreasingRevision) {
   const auto revision = publish("dev/shop/default/a");
   auto watching = start(
-      {{.text = "dev/shop/default/a", .after = revision + 7}, {.text = "dev/shop/default/b", .after = revision + 5}},
+      {{.address = "dev/shop/default/a", .after_revision = revision + 7}, {.address = "dev/shop/default/b", .after_revision = revision + 5}},
       milliseconds(5));
   node.clock().advance(milliseconds(5));
   const auto ended = watching->value();
@@ -295,22 +295,22 @@ TEST_F(WatchTest, NeverReturnsADecreasingRevision) {
 }
 
 TEST_F(WatchTest, EndsWhenTheTokenIsRevoked) {
-  auto watching = start({{.text = "dev/shop/default/a", .after = 0}});
-  auto other = start({{.text = "dev/shop/default/a", .after = 0}}, node.token("admin"));
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}});
+  auto other = start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("admin"));
   log::Command command;
   command.mutable_revoke_token()->set_token_id(node.last_token_id());
   command.mutable_revoke_token()->set_user("admin");
-  command.mutable_revoke_token()->set_expires_ms((node.clock().wall() + minutes(60)).time_since_epoch().count());
-  node.must(std::move(command));
+  command.mutable_revoke_token()->set_expires_ms((node.clock().wall_time() + minutes(60)).time_since_epoch().count());
+  node.must_propose(std::move(command));
   const auto ended = other->value();
   ASSERT_TRUE(ended.refused);
   EXPECT_EQ(ended.refused->code, Code::unauthenticated);
-  node.settle();
+  node.run_until_idle();
   EXPECT_FALSE(watching->done()) << "it has a token of its own";
 }
 
 TEST_F(WatchTest, EndsWhenTheTokenExpires) {
-  auto watching = start({{.text = "dev/shop/default/a", .after = 0}}, node.token("admin", milliseconds(5)));
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("admin", milliseconds(5)));
   EXPECT_FALSE(watching->done());
   node.clock().advance(milliseconds(5));
   const auto ended = watching->value();
@@ -320,32 +320,32 @@ TEST_F(WatchTest, EndsWhenTheTokenExpires) {
 
 TEST_F(WatchTest, SupportsTokensThatOutliveEveryWait) {
   auto watching =
-      start({{.text = "dev/shop/default/a", .after = 0}}, node.token("admin", std::chrono::hours(24 * 365 * 400)));
-  node.settle();  // would not return if the wait ended repeatedly
+      start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("admin", std::chrono::hours(24 * 365 * 400)));
+  node.run_until_idle();  // would not return if the wait ended repeatedly
   EXPECT_FALSE(watching->done());
-  EXPECT_EQ(node.view().waiters(), 1u);
+  EXPECT_EQ(node.view().waiter_count(), 1u);
 }
 
 TEST_F(WatchTest, ReturnsNothingAtShutdownWithoutPermission) {
   const Grant grant{.role = Role::viewer, .scope = {.application = "shop"}};
-  node.user("vera", {grant});
+  node.create_user("vera", {grant});
   const auto revision = publish("dev/shop/default/a");
-  Watch watch(node.context(), node.as(node.token("vera")).session, {},
-              {{.text = "dev/shop/default/a", .after = revision}}, {});
-  ASSERT_TRUE(watch.must_wait(node.clock().now() + minutes(1)));
-  node.grant("vera", grant, true);
+  Watch watch(node.context(), node.make_context(node.make_bearer_token("vera")).session, {},
+              {{.address = "dev/shop/default/a", .after_revision = revision}}, {});
+  ASSERT_TRUE(watch.prepare_wait(node.clock().now() + minutes(1)));
+  node.change_grant("vera", grant, true);
   publish("dev/shop/default/a", "secret");
   node.context().stopping = true;
-  EXPECT_FALSE(watch.must_wait(node.clock().now() + minutes(1)));
-  ASSERT_TRUE(watch.refused());
-  EXPECT_EQ(watch.refused()->code, Code::permission_denied);
+  EXPECT_FALSE(watch.prepare_wait(node.clock().now() + minutes(1)));
+  ASSERT_TRUE(watch.error());
+  EXPECT_EQ(watch.error()->code, Code::permission_denied);
 }
 
 TEST_F(WatchTest, EndsWhenAGrantIsRevoked) {
   const Grant grant{.role = Role::viewer, .scope = {.application = "shop"}};
-  node.user("vera", {grant});
-  auto watching = start({{.text = "dev/shop/default/a", .after = 0}}, node.token("vera"));
-  node.grant("vera", grant, true);
+  node.create_user("vera", {grant});
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("vera"));
+  node.change_grant("vera", grant, true);
   const auto ended = watching->value();
   ASSERT_TRUE(ended.refused);
   EXPECT_EQ(ended.refused->code, Code::permission_denied);
@@ -353,31 +353,31 @@ TEST_F(WatchTest, EndsWhenAGrantIsRevoked) {
 
 TEST_F(WatchTest, AnswersManyClientsOfOneConfig) {
   const auto revision = publish("dev/shop/default/a");
-  const std::string token = node.token("admin");
+  const std::string token = node.make_bearer_token("admin");
   std::vector<decltype(start({}))> watching;
   for (int i = 0; i < 500; ++i)
-    watching.push_back(start({{.text = "dev/shop/default/a", .after = revision}}, token));
-  EXPECT_EQ(node.view().waiters(), 500u);
+    watching.push_back(start({{.address = "dev/shop/default/a", .after_revision = revision}}, token));
+  EXPECT_EQ(node.view().waiter_count(), 500u);
   const auto next = publish("dev/shop/default/a", "y");
-  for (auto& one : watching)
-    EXPECT_THAT(one->value().revisions, ElementsAre(next));
+  for (auto& item : watching)
+    EXPECT_THAT(item->value().revisions, ElementsAre(next));
 }
 
 TEST_F(WatchTest, EndsALimitedResponseWithACompleteRevision) {
   log::Command command;
   for (int i = 0; i < 10; ++i) {
-    auto& one = *command.mutable_publish_configs()->add_configs();
-    one.mutable_key()->set_environment("dev");
-    one.mutable_key()->set_application("shop");
-    one.mutable_key()->set_cluster("default");
-    one.mutable_key()->set_name(std::to_string(i));
-    one.set_format("text");
+    auto& item = *command.mutable_publish_configs()->add_configs();
+    item.mutable_address()->set_environment("dev");
+    item.mutable_address()->set_application("shop");
+    item.mutable_address()->set_cluster("default");
+    item.mutable_address()->set_name(std::to_string(i));
+    item.set_format("text");
   }
   publish("dev/shop/default/first");
-  const auto together = node.must(std::move(command)).revision();
+  const auto together = node.must_propose(std::move(command)).revision();
   const auto last = publish("dev/shop/default/last");
-  Watch watch(node.context(), node.admin().session, {}, {{.text = "dev/", .prefix = true, .after = 0}}, {});
-  ASSERT_FALSE(watch.must_wait(node.clock().now() + minutes(1)));
+  Watch watch(node.context(), node.admin_context().session, {}, {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});
+  ASSERT_FALSE(watch.prepare_wait(node.clock().now() + minutes(1)));
   const auto first_part = watch.changes(3);
   EXPECT_EQ(first_part.releases.size(), 11u);
   EXPECT_EQ(first_part.revision, together);
@@ -389,38 +389,38 @@ TEST_F(WatchTest, EndsALimitedResponseWithACompleteRevision) {
 }
 
 TEST_F(WatchTest, RequiresPermission) {
-  node.user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
-  const Call vera = node.as(node.token("vera"));
-  const auto allowed = [&](const Call& call, view::Interest interest) {
-    return authorize_watch(node.context(), call, std::vector{std::move(interest)}).has_value();
+  node.create_user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
+  const RequestContext vera = node.make_context(node.make_bearer_token("vera"));
+  const auto allowed = [&](const RequestContext& ctx, view::WatchKey watch_key) {
+    return authorize_watch(node.context(), ctx, std::vector{std::move(watch_key)}).has_value();
   };
-  EXPECT_TRUE(allowed(vera, {.text = "dev/shop/default/a"}));
-  EXPECT_TRUE(allowed(vera, {.text = "dev/shop/", .prefix = true}));
-  EXPECT_TRUE(allowed(vera, {.text = "dev/", .prefix = true}));
-  EXPECT_TRUE(allowed(vera, {.text = "", .prefix = true}));
-  EXPECT_FALSE(allowed(vera, {.text = "dev/other/default/a"}));
-  EXPECT_FALSE(allowed(vera, {.text = "dev/other/", .prefix = true}));
-  EXPECT_FALSE(allowed(vera, {.text = "prod/", .prefix = true}));
-  EXPECT_FALSE(allowed(node.nobody(), {.text = "", .prefix = true}));
+  EXPECT_TRUE(allowed(vera, {.address = "dev/shop/default/a"}));
+  EXPECT_TRUE(allowed(vera, {.address = "dev/shop/", .is_prefix = true}));
+  EXPECT_TRUE(allowed(vera, {.address = "dev/", .is_prefix = true}));
+  EXPECT_TRUE(allowed(vera, {.address = "", .is_prefix = true}));
+  EXPECT_FALSE(allowed(vera, {.address = "dev/other/default/a"}));
+  EXPECT_FALSE(allowed(vera, {.address = "dev/other/", .is_prefix = true}));
+  EXPECT_FALSE(allowed(vera, {.address = "prod/", .is_prefix = true}));
+  EXPECT_FALSE(allowed(node.anonymous_context(), {.address = "", .is_prefix = true}));
 }
 
 TEST_F(WatchTest, RejectsInvalidAndTooManyKeys) {
-  const Call admin = node.admin();
+  const RequestContext admin = node.admin_context();
   EXPECT_FALSE(authorize_watch(node.context(), admin, {}));
-  EXPECT_FALSE(authorize_watch(node.context(), admin, std::vector<view::Interest>{{.text = "no-key"}}));
-  std::vector<view::Interest> many(kMaxInterests, {.text = "dev/a/b/c"});
+  EXPECT_FALSE(authorize_watch(node.context(), admin, std::vector<view::WatchKey>{{.address = "no-key"}}));
+  std::vector<view::WatchKey> many(kMaxWatchKeys, {.address = "dev/a/b/c"});
   EXPECT_TRUE(authorize_watch(node.context(), admin, many));
-  many.push_back({.text = "dev/a/b/c"});
+  many.push_back({.address = "dev/a/b/c"});
   EXPECT_FALSE(authorize_watch(node.context(), admin, many));
 }
 
 TEST_F(WatchTest, RejectsAnImpossiblePrefix) {
   const auto verdict = [&](std::size_t size) {
-    return authorize_watch(node.context(), node.admin(),
-                           std::vector<view::Interest>{{.text = std::string(size, 'x'), .prefix = true}});
+    return authorize_watch(node.context(), node.admin_context(),
+                           std::vector<view::WatchKey>{{.address = std::string(size, 'x'), .is_prefix = true}});
   };
-  EXPECT_TRUE(verdict(Limits{}.key()));
-  const auto refused = verdict(Limits{}.key() + 1);
+  EXPECT_TRUE(verdict(Limits{}.max_address_bytes()));
+  const auto refused = verdict(Limits{}.max_address_bytes() + 1);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
   EXPECT_LT(refused.error().message.size(), 200u);

@@ -13,56 +13,56 @@ constexpr int kSearchTimeouts = 5;
 
 }  // namespace
 
-void CatchUp::check(const RaftNode& raft, Connected connected, Mono now) {
-  observes_ = raft.observes();
-  connected_ = connected;
-  const bool silent = raft.stale();
+void CatchUpTracker::update(const RaftNode& raft, Connectivity connectivity, SteadyTime now) {
+  is_observer_ = raft.is_observer();
+  connectivity_ = connectivity;
+  const bool silent = raft.is_stale();
   // While this thread applies much, or gets no processor, it reads no messages. That does not show that there is no
   // leader.
-  if (checked_) searched_ += std::min<Mono::duration>(now - *checked_, timeout_);
-  if (!silent) searched_ = {};
-  if (!raft.empty()) checked_ = now;
+  if (updated_at_) search_time_ += std::min<SteadyTime::duration>(now - *updated_at_, election_timeout_);
+  if (!silent) search_time_ = {};
+  if (!raft.empty()) updated_at_ = now;
   // This thread may have been stopped, and then have received a message before this check. A leader may have been
   // replaced in the meantime.
-  const Mono heard = raft.role() == Role::leader ? now : raft.leader_heard();
-  if (silent || heard - heard_ >= timeout_) {
-    ++contact_;
-    found_.reset();
+  const SteadyTime last_contact = raft.role() == Role::leader ? now : raft.last_leader_contact();
+  if (silent || last_contact - last_contact_ >= election_timeout_) {
+    ++epoch_;
+    leader_found_at_.reset();
   }
-  heard_ = std::max(heard_, heard);
-  if (raft.only_voter()) *reached_ = contact_;  // no other node can have acknowledged anything
-  if (!silent && !found_) found_ = now;
-  if (!silent && !done() && (asked_ != contact_ || now >= ask_again_)) ask(now);
-  had_clients_ = had_clients_ || !keeps_clients_away(false, now);
+  last_contact_ = std::max(last_contact_, last_contact);
+  if (raft.is_sole_voter()) *caught_up_epoch_ = epoch_;  // no other node can have acknowledged anything
+  if (!silent && !leader_found_at_) leader_found_at_ = now;
+  if (!silent && !is_caught_up() && (requested_epoch_ != epoch_ || now >= retry_at_)) request_read_index(now);
+  had_clients_ = had_clients_ || !should_divert_clients(false, now);
 }
 
-void CatchUp::closed(Mono now) {
-  found_.reset();
-  connected_.to_majority = false;
-  if (checked_) searched_ += now - std::exchange(*checked_, now);
+void CatchUpTracker::on_log_closed(SteadyTime now) {
+  leader_found_at_.reset();
+  connectivity_.reaches_quorum = false;
+  if (updated_at_) search_time_ += now - std::exchange(*updated_at_, now);
 }
 
-void CatchUp::ask(Mono now) {
-  asked_ = contact_;
-  ask_again_ = now + timeout_;  // the question may be refused
-  requests_.barrier(now + kCommitIndexTimeout, [reached = reached_, contact = contact_](const Result<>& delivered) {
+void CatchUpTracker::request_read_index(SteadyTime now) {
+  requested_epoch_ = epoch_;
+  retry_at_ = now + election_timeout_;  // the question may be refused
+  requests_.read_barrier(now + kCommitIndexTimeout, [reached = caught_up_epoch_, epoch = epoch_](const Result<>& delivered) {
     if (!delivered) return;
-    std::uint64_t newest = *reached;
-    while (newest < contact && !reached->compare_exchange_weak(newest, contact)) {
+    std::uint64_t latest = *reached;
+    while (latest < epoch && !reached->compare_exchange_weak(latest, epoch)) {
     }
   });
 }
 
-bool CatchUp::keeps_clients_away(bool behind_its_site, Mono now) const {
+bool CatchUpTracker::should_divert_clients(bool behind_site, SteadyTime now) const {
   // The first lease comes a moment later. A node that is too far from the leader for one serves all the same.
-  if (done()) return !had_clients_ && !connected_.current && found_ && now - *found_ < timeout_;
+  if (is_caught_up()) return !had_clients_ && !connectivity_.has_lease && leader_found_at_ && now - *leader_found_at_ < election_timeout_;
   // The observers of a site lose and find the voters together, so their clients have no better node.
-  if (observes_ && had_clients_) return false;
-  if (observes_ && !connected_.to_voter && !found_) return searched_ < timeout_;
+  if (is_observer_ && had_clients_) return false;
+  if (is_observer_ && !connectivity_.reaches_voter && !leader_found_at_) return search_time_ < election_timeout_;
   // All nodes are interrupted together by a long apply. Then their clients have no better node either.
-  if (found_) return !had_clients_ || (behind_its_site && now - *found_ >= timeout_);
+  if (leader_found_at_) return !had_clients_ || (behind_site && now - *leader_found_at_ >= election_timeout_);
   // With a majority there is or will be a leader. If this node counted as ready, a rolling update would stop the next.
-  return !had_clients_ && (searched_ < kSearchTimeouts * timeout_ || (connected_.to_majority && !observes_));
+  return !had_clients_ && (search_time_ < kSearchTimeouts * election_timeout_ || (connectivity_.reaches_quorum && !is_observer_));
 }
 
 }  // namespace cc::consensus

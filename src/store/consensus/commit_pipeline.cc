@@ -17,335 +17,335 @@ namespace {
 // Limits of one transaction of the machine, and so of the replay after a crash.
 constexpr std::size_t kMaxUncommitted = 8192;
 constexpr std::size_t kMaxBytesUncommitted = 16u << 20;
-constexpr auto kLongestTransaction = std::chrono::milliseconds(250);
+constexpr auto kMaxTransactionAge = std::chrono::milliseconds(250);
 // A batch of this size is committed before the node reports it. The others excuse its silence only until that report,
 // and writing the pages can take much longer than applying.
-constexpr std::size_t kLargeBatch = 512u << 10;
+constexpr std::size_t kLargeBatchBytes = 512u << 10;
 // Longer than the pauses between the batches of a busy group, also when its nodes wait for a processor.
-constexpr auto kQuiet = std::chrono::milliseconds(50);
+constexpr auto kIdleCommitDelay = std::chrono::milliseconds(50);
 
 }  // namespace
 
 // The newest delivery that has ended, and callbacks that wait for one. Deliveries end in order, on any thread.
-class Pipeline::Deliveries {
+class CommitPipeline::DeliveryTracker {
  public:
   // Runs the callbacks once, when everything up to `index` is visible: now, or when that delivery ends.
-  void when_ended(Index index, std::vector<Awaiting> callbacks) {
+  void when_finished(Index index, std::vector<DeliveryWaiter> callbacks) {
     {
       const std::lock_guard lock(mutex_);
-      if (ended_ < index) {
-        for (Awaiting& each : callbacks)
-          waiting_.push_back({index, each.until, std::move(each.then)});
+      if (finished_index_ < index) {
+        for (DeliveryWaiter& waiter : callbacks)
+          waiters_.push_back({index, waiter.deadline, std::move(waiter.callback)});
         return;
       }
     }
-    for (Awaiting& each : callbacks)
-      each.then({});
+    for (DeliveryWaiter& waiter : callbacks)
+      waiter.callback({});
   }
 
-  void ended(Index index) {
-    std::vector<Awaiting> due;
+  void mark_finished(Index index) {
+    std::vector<DeliveryWaiter> due;
     {
       const std::lock_guard lock(mutex_);
-      ended_ = std::max(ended_, index);
-      due = extract_if(waiting_, [&](const Awaiting& each) { return each.index <= ended_; });
+      finished_index_ = std::max(finished_index_, index);
+      due = extract_if(waiters_, [&](const DeliveryWaiter& waiter) { return waiter.index <= finished_index_; });
     }
-    for (Awaiting& each : due)
-      each.then({});
+    for (DeliveryWaiter& waiter : due)
+      waiter.callback({});
   }
 
-  Index newest() {
+  Index finished_index() {
     const std::lock_guard lock(mutex_);
-    return ended_;
+    return finished_index_;
   }
 
  private:
   std::mutex mutex_;
-  Index ended_ = 0;                // guarded by mutex_
-  std::vector<Awaiting> waiting_;  // guarded by mutex_
+  Index finished_index_ = 0;                // guarded by mutex_
+  std::vector<DeliveryWaiter> waiters_;  // guarded by mutex_
 };
 
-Pipeline::Pipeline(const Clock& clock, Pace& pace, Path folder, const SnapshotStore& snapshots, StateMachine& machine,
-                   Proposals& proposals, const LogCallbacks& callbacks)
+CommitPipeline::CommitPipeline(const Clock& clock, LatencyMonitor& latency_monitor, Path directory, const SnapshotStore& snapshots, StateMachine& state_machine,
+                   ProposalQueue& proposals, const LogCallbacks& callbacks)
     : clock_(clock),
-      pace_(pace),
-      folder_(std::move(folder)),
+      latency_monitor_(latency_monitor),
+      directory_(std::move(directory)),
       snapshots_(snapshots),
-      machine_(machine),
+      state_machine_(state_machine),
       proposals_(proposals),
       callbacks_(callbacks),
-      deliveries_(std::make_shared<Deliveries>()) {}
+      deliveries_(std::make_shared<DeliveryTracker>()) {}
 
 // --- proposals in flight ---
 
-void Pipeline::sent(std::vector<Proposal> batch, Index first) {
-  CHECK(in_flight_.empty() || in_flight_.back().first < first, in_flight_.back().first, first);
+void CommitPipeline::track_in_flight(std::vector<Proposal> batch, Index first_index) {
+  CHECK(in_flight_.empty() || in_flight_.back().first < first_index, in_flight_.back().first, first_index);
   for (Proposal& proposal : batch) {
     proposal.in_doubt = true;
-    in_flight_.emplace_back(first++, std::move(proposal));
+    in_flight_.emplace_back(first_index++, std::move(proposal));
   }
 }
 
-std::vector<Proposal> Pipeline::take_back(const Error& why) {
-  std::vector<Proposal> mine;
+std::vector<Proposal> CommitPipeline::reclaim_in_flight(const Error& error) {
+  std::vector<Proposal> local;
   std::vector<Proposal> from_peer;
   for (auto& [index, proposal] : std::exchange(in_flight_, {}))
-    (proposal.from_peer ? from_peer : mine).push_back(std::move(proposal));
-  proposals_.reject(std::move(from_peer), why);
-  return mine;
+    (proposal.from_peer ? from_peer : local).push_back(std::move(proposal));
+  proposals_.reject(std::move(from_peer), error);
+  return local;
 }
 
 // --- committed entries ---
 
-void Pipeline::begin() {
-  recovered_ = machine_.applied();
+void CommitPipeline::reset() {
+  recovered_ = state_machine_.last_applied();
   log_matches_ = recovered_.index == 0;
-  comparison_.begin({.index = recovered_.index, .hash = machine_.running_hash()});
-  applied_ = reached_ = recovered_.index;
+  hash_checker_.reset({.index = recovered_.index, .hash = state_machine_.running_hash()});
+  applied_ = processed_index_ = recovered_.index;
   last_delivery_ = 0;
   flushed_.store(applied_, std::memory_order_release);
 }
 
-std::unexpected<Error> Pipeline::log_mismatch(const Phrase& what, Index index) const {
+std::unexpected<Error> CommitPipeline::log_mismatch_error(const LocalizedMessage& location, Index index) const {
   return fail(errors::StateOfAnotherLog{
       .applied = recovered_.index,
-      .place = index == recovered_.index ? what : Phrase(errors::RaftPlaceLog{}),
-      .folder = folder_.string(),
-      .found = index == recovered_.index ? Phrase(errors::RaftAnotherCommand{}) : Phrase(errors::RaftNoCommand{})});
+      .place = index == recovered_.index ? location : LocalizedMessage(errors::RaftPlaceLog{}),
+      .folder = directory_.string(),
+      .found = index == recovered_.index ? LocalizedMessage(errors::RaftAnotherCommand{}) : LocalizedMessage(errors::RaftNoCommand{})});
 }
 
-Result<> Pipeline::committed(Index index, std::string_view command) {
+Result<> CommitPipeline::enqueue_committed(Index index, std::string_view command) {
   if (index < recovered_.index) return {};
   if (index == recovered_.index) {
     log_matches_ = crc32(command) == recovered_.crc;
-    if (!log_matches_) return log_mismatch(errors::RaftPlaceLog{}, index);
+    if (!log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, index);
     return {};
   }
   // Must be checked before anything is applied: afterwards the state would seem to belong to this log.
-  if (!log_matches_) return log_mismatch(errors::RaftPlaceLog{}, index);
+  if (!log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, index);
   // The commands before this one were acknowledged, and must not be rolled back with it again.
   if (index == failed_index_) TRYV(commit());
-  Committed& one = committed_.emplace_back(index, std::string(command), std::nullopt);
+  CommittedEntry& entry = committed_.emplace_back(index, std::string(command), std::nullopt);
   committed_bytes_ += command.size();
   // The index identifies the proposal: they are taken back when this node stops leading, before another leader's entry
   // at their place can be on its disk.
   if (!in_flight_.empty() && in_flight_.front().first == index) {
-    one.proposal = std::move(in_flight_.front().second);
+    entry.proposal = std::move(in_flight_.front().second);
     in_flight_.pop_front();
   }
   return {};
 }
 
-bool Pipeline::is_full() const {
+bool CommitPipeline::is_full() const {
   return committed_.size() >= kMaxUncommitted || committed_bytes_ >= kMaxBytesUncommitted;
 }
 
-Result<> Pipeline::restore(const SnapshotReference& reference, bool verified) {
+Result<> CommitPipeline::restore(const SnapshotReference& reference, bool verified) {
   TRYV(commit());
-  const StateMachine::Applied now = machine_.applied();
-  if (now.index > reference.applied.index) return {};
-  if (now.index == reference.applied.index) {
-    log_matches_ = now.crc == reference.applied.crc;
-    if (!log_matches_) return log_mismatch(errors::RaftPlaceSnapshot{}, now.index);
+  const StateMachine::AppliedPosition current = state_machine_.last_applied();
+  if (current.index > reference.applied.index) return {};
+  if (current.index == reference.applied.index) {
+    log_matches_ = current.crc == reference.applied.crc;
+    if (!log_matches_) return log_mismatch_error(errors::RaftPlaceSnapshot{}, current.index);
     return {};
   }
-  const Pace::Applying applying(pace_);
-  if (!verified) TRYV(snapshots_.verify(snapshots_.file(reference), reference));
-  TRYV(unless_failed(machine_.restore(snapshots_.file(reference))));
-  begin();
+  const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
+  if (!verified) TRYV(snapshots_.verify(snapshots_.file_path(reference), reference));
+  TRYV(track_failure(state_machine_.restore(snapshots_.file_path(reference))));
+  reset();
   if (recovered_.index != reference.applied.index || recovered_.crc != reference.applied.crc) {
-    return fail(errors::SnapshotDoesNotMatchLog{.file = snapshots_.file(reference).string()});
+    return fail(errors::SnapshotDoesNotMatchLog{.file = snapshots_.file_path(reference).string()});
   }
   log_matches_ = true;
-  log.info("restored the state from a snapshot", {{"from", now.index}, {"to", recovered_.index}});
+  log.info("restored the state from a snapshot", {{"from", current.index}, {"to", recovered_.index}});
   return {};
 }
 
-Result<std::unique_ptr<StateMachine::Snapshot>> Pipeline::begin_snapshot() {
+Result<std::unique_ptr<StateMachine::Snapshot>> CommitPipeline::begin_snapshot() {
   TRYV(commit());
-  TRY(auto snapshot, machine_.begin_snapshot());
+  TRY(auto snapshot, state_machine_.begin_snapshot());
   // The log up to the snapshot will be removed, so the snapshot must have everything that was applied.
-  if (snapshot->applied().index != applied_) {
+  if (snapshot->last_applied().index != applied_) {
     return fail(Code::internal, fmt::format("the snapshot ends at entry {}, but entry {} is already applied",
-                                            snapshot->applied().index, applied_));
+                                            snapshot->last_applied().index, applied_));
   }
   return snapshot;
 }
 
-Result<> Pipeline::belongs_to_log(Index snapshot, Index last, bool all) const {
-  if (recovered_.index > last) {
-    return fail(errors::StateAheadOfLog{.applied = recovered_.index, .folder = folder_.string(), .last = last});
+Result<> CommitPipeline::check_state_matches_log(Index snapshot_index, Index last_index, bool fully_replayed) const {
+  if (recovered_.index > last_index) {
+    return fail(errors::StateAheadOfLog{.applied = recovered_.index, .folder = directory_.string(), .last = last_index});
   }
-  if (all && recovered_.index > snapshot && !log_matches_) return log_mismatch(errors::RaftPlaceLog{}, last);
+  if (fully_replayed && recovered_.index > snapshot_index && !log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, last_index);
   return {};
 }
 
 // --- the state machine ---
 
-Result<> Pipeline::unless_failed(Result<> outcome) {
+Result<> CommitPipeline::track_failure(Result<> outcome) {
   failed_ = !outcome;
   delivery_pending_ |= failed_;
   return outcome;
 }
 
-Result<> Pipeline::apply() {
+Result<> CommitPipeline::apply() {
   if (committed_.empty()) return {};
-  const Pace::Applying applying(pace_);
-  batch_began_ = clock_.now();
-  if (uncommitted_ == 0) transaction_began_ = batch_began_;
+  const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
+  batch_started_at_ = clock_.now();
+  if (uncommitted_ == 0) transaction_started_at_ = batch_started_at_;
   last_batch_bytes_ = std::exchange(committed_bytes_, 0);
-  for (auto each = committed_.begin(); each != committed_.end(); ++each) {
-    CHECK(each->index > applied_, each->index, applied_);
-    auto outcome = machine_.apply(each->index, each->command);
+  for (auto it = committed_.begin(); it != committed_.end(); ++it) {
+    CHECK(it->index > applied_, it->index, applied_);
+    auto outcome = state_machine_.apply(it->index, it->command);
     if (!outcome) {
-      failed_index_ = each->index;
-      committed_.erase(committed_.begin(), each);  // the others are kept for roll_back()
+      failed_index_ = it->index;
+      committed_.erase(committed_.begin(), it);  // the others are kept for roll_back()
       return std::unexpected(std::move(outcome).error());
     }
-    applied_ = each->index;
-    comparison_.applied({.index = applied_, .hash = machine_.running_hash()});
+    applied_ = it->index;
+    hash_checker_.record_applied({.index = applied_, .hash = state_machine_.running_hash()});
     ++applied_in_batch_;
     ++uncommitted_;
-    uncommitted_bytes_ += each->command.size();
-    if (each->proposal) answered_.push_back({*std::move(each->proposal), *std::move(outcome), each->index});
+    uncommitted_bytes_ += it->command.size();
+    if (it->proposal) applied_proposals_.push_back({*std::move(it->proposal), *std::move(outcome), it->index});
   }
   committed_.clear();
-  batch_ended_ = clock_.now();
+  batch_finished_at_ = clock_.now();
   return {};
 }
 
-Index Pipeline::visible() const {
-  const Index ended = deliveries_->newest();
-  return ended >= last_delivery_ ? std::max(applied_, reached_) : ended;
+Index CommitPipeline::visible_index() const {
+  const Index finished = deliveries_->finished_index();
+  return finished >= last_delivery_ ? std::max(applied_, processed_index_) : finished;
 }
 
-void Pipeline::when_delivered(Index index, Mono until, Log::Then then) {
-  awaiting_.push_back({index, until, std::move(then)});
+void CommitPipeline::when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback) {
+  delivery_waiters_.push_back({index, deadline, std::move(callback)});
 }
 
-void Pipeline::expire(Mono now) {
-  for (Awaiting& each : extract_if(awaiting_, [now](const Awaiting& one) { return one.until <= now; }))
-    each.then(fail(errors::NodeBehindLog{.applied = applied_, .needed = each.index}));
+void CommitPipeline::expire(SteadyTime now) {
+  for (DeliveryWaiter& waiter : extract_if(delivery_waiters_, [now](const DeliveryWaiter& candidate) { return candidate.deadline <= now; }))
+    waiter.callback(fail(errors::NodeBehindLog{.applied = applied_, .needed = waiter.index}));
 }
 
-Result<> Pipeline::deliver() {
+Result<> CommitPipeline::deliver() {
   if (failed_) return fail(Code::internal, "the state machine has failed and was not rolled back");
-  TRYV(unless_failed(apply()));
-  const Index delivered_index = std::max(applied_, reached_);
-  auto due = extract_if(awaiting_, [&](const Awaiting& each) { return each.index <= delivered_index; });
+  TRYV(track_failure(apply()));
+  const Index delivered_index = std::max(applied_, processed_index_);
+  auto due = extract_if(delivery_waiters_, [&](const DeliveryWaiter& waiter) { return waiter.index <= delivered_index; });
   if (applied_in_batch_ == 0 && !delivery_pending_) {
     if (due.empty()) return {};
     if (last_delivery_ == applied_) {
-      deliveries_->when_ended(applied_, std::move(due));
+      deliveries_->when_finished(applied_, std::move(due));
       return {};
     }
   }
-  const Pace::Applying applying(pace_);
+  const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
   struct Delivery {
-    std::vector<Answered> answers;
-    std::vector<Awaiting> awaiting;
+    std::vector<AppliedProposal> proposals;
+    std::vector<DeliveryWaiter> waiters;
   };
-  std::vector<Mono> since;
-  since.reserve(answered_.size());
+  std::vector<SteadyTime> start_times;
+  start_times.reserve(applied_proposals_.size());
   std::uint64_t bytes = 0;
-  for (const Answered& each : answered_) {
-    since.push_back(each.proposal.since);
-    bytes += each.proposal.bytes;
+  for (const AppliedProposal& item : applied_proposals_) {
+    start_times.push_back(item.proposal.proposed_at);
+    bytes += item.proposal.bytes;
   }
-  std::vector<Answered> for_peers = extract_if(answered_, [](const Answered& each) { return each.proposal.from_peer; });
+  std::vector<AppliedProposal> for_peers = extract_if(applied_proposals_, [](const AppliedProposal& item) { return item.proposal.from_peer; });
   auto delivery = std::make_shared<Delivery>();
-  delivery->answers = std::exchange(answered_, {});
-  delivery->awaiting = std::move(due);
+  delivery->proposals = std::exchange(applied_proposals_, {});
+  delivery->waiters = std::move(due);
   // Must precede the answers: a caller that has its answer may propose again, or read its own change.
-  proposals_.done(since.size(), bytes);
+  proposals_.release(start_times.size(), bytes);
   delivered_.store(applied_, std::memory_order_release);
-  auto delivered = unless_failed(machine_.deliver([delivery, deliveries = deliveries_, last = applied_] {
-    deliveries->ended(last);
-    for (Answered& each : delivery->answers)
-      each.proposal.answer(std::move(each.outcome), each.index);
-    for (Awaiting& each : delivery->awaiting)
-      each.then({});
+  auto delivered = track_failure(state_machine_.deliver([delivery, deliveries = deliveries_, last_index = applied_] {
+    deliveries->mark_finished(last_index);
+    for (AppliedProposal& item : delivery->proposals)
+      item.proposal.on_response(std::move(item.outcome), item.index);
+    for (DeliveryWaiter& waiter : delivery->waiters)
+      waiter.callback({});
   }));
   if (!delivered) {
-    std::ranges::move(for_peers, std::back_inserter(delivery->answers));
-    proposals_.failed(delivery->answers.size());
-    for (Answered& each : delivery->answers)
-      each.proposal.answer(fail(unavailable_because(delivered.error())), 0);
-    awaiting_.insert(awaiting_.end(), std::move_iterator(delivery->awaiting.begin()),
-                     std::move_iterator(delivery->awaiting.end()));
+    std::ranges::move(for_peers, std::back_inserter(delivery->proposals));
+    proposals_.record_failures(delivery->proposals.size());
+    for (AppliedProposal& item : delivery->proposals)
+      item.proposal.on_response(fail(to_unavailable_error(delivered.error())), 0);
+    delivery_waiters_.insert(delivery_waiters_.end(), std::move_iterator(delivery->waiters.begin()),
+                     std::move_iterator(delivery->waiters.end()));
     return delivered;
   }
   // Another node waits for its own delivery, so it need not wait for the end of this one. On a busy machine the replies
   // then share a packet with the new commit index.
-  for (Answered& each : for_peers)
-    each.proposal.answer(std::move(each.outcome), each.index);
+  for (AppliedProposal& item : for_peers)
+    item.proposal.on_response(std::move(item.outcome), item.index);
   delivery_pending_ = false;
   last_delivery_ = applied_;
-  const Mono now = clock_.now();
-  for (const Mono& each : since)
-    callbacks_.committed(now - each);
+  const SteadyTime now = clock_.now();
+  for (const SteadyTime& started_at : start_times)
+    callbacks_.on_committed(now - started_at);
   if (const std::size_t count = std::exchange(applied_in_batch_, 0); count > 0)
-    callbacks_.applied(now - batch_began_, count);
+    callbacks_.on_applied(now - batch_started_at_, count);
   return {};
 }
 
-Result<> Pipeline::commit() {
+Result<> CommitPipeline::commit() {
   TRYV(deliver());
   if (uncommitted_ == 0) return {};
   {
-    const Pace::Applying applying(pace_);
-    TRYV(unless_failed(machine_.commit()));
+    const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
+    TRYV(track_failure(state_machine_.commit()));
   }
-  pace_.transaction_ended(applied_, uncommitted_, uncommitted_bytes_);
+  latency_monitor_.on_transaction_committed(applied_, uncommitted_, uncommitted_bytes_);
   uncommitted_ = uncommitted_bytes_ = 0;
   flushed_.store(applied_, std::memory_order_release);
   return {};
 }
 
-Mono Pipeline::commit_due() const {
-  if (uncommitted_ == 0) return Mono::max();
-  if (uncommitted_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted || last_batch_bytes_ >= kLargeBatch)
+SteadyTime CommitPipeline::commit_deadline() const {
+  if (uncommitted_ == 0) return SteadyTime::max();
+  if (uncommitted_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted || last_batch_bytes_ >= kLargeBatchBytes)
     return {};
-  return std::min(batch_ended_ + kQuiet, transaction_began_ + kLongestTransaction);
+  return std::min(batch_finished_at_ + kIdleCommitDelay, transaction_started_at_ + kMaxTransactionAge);
 }
 
-std::size_t Pipeline::roll_back(const Error& why) {
-  machine_.roll_back();
+std::size_t CommitPipeline::roll_back(const Error& error) {
+  state_machine_.roll_back();
   failed_ = false;
   std::vector<Proposal> lost;
-  for (Answered& applied : std::exchange(answered_, {}))
+  for (AppliedProposal& applied : std::exchange(applied_proposals_, {}))
     lost.push_back(std::move(applied.proposal));
-  for (Committed& each : std::exchange(committed_, {})) {
-    if (each.proposal) lost.push_back(*std::move(each.proposal));
+  for (CommittedEntry& entry : std::exchange(committed_, {})) {
+    if (entry.proposal) lost.push_back(*std::move(entry.proposal));
   }
   for (auto& [index, proposal] : std::exchange(in_flight_, {}))
     lost.push_back(std::move(proposal));
   committed_bytes_ = applied_in_batch_ = uncommitted_ = uncommitted_bytes_ = 0;
   const std::size_t count = lost.size();
-  proposals_.reject(std::move(lost), why);
+  proposals_.reject(std::move(lost), error);
   return count;
 }
 
 // --- waiting for a flush ---
 
-void Pipeline::when_flushed(Log::Then then) {
+void CommitPipeline::when_flushed(Log::DoneCallback callback) {
   const std::lock_guard lock(mutex_);
-  waiting_.push_back(std::move(then));
+  flush_waiters_.push_back(std::move(callback));
 }
 
-bool Pipeline::flush_is_requested() const {
+bool CommitPipeline::is_flush_requested() const {
   const std::lock_guard lock(mutex_);
-  return !waiting_.empty();
+  return !flush_waiters_.empty();
 }
 
-void Pipeline::notify_flushed(const Result<>& outcome) {
-  std::vector<Log::Then> waiting;
+void CommitPipeline::notify_flushed(const Result<>& outcome) {
+  std::vector<Log::DoneCallback> waiting;
   {
     const std::lock_guard lock(mutex_);
-    waiting.swap(waiting_);
+    waiting.swap(flush_waiters_);
   }
-  for (Log::Then& each : waiting)
-    each(outcome);
+  for (Log::DoneCallback& callback : waiting)
+    callback(outcome);
 }
 
 }  // namespace cc::consensus

@@ -30,112 +30,112 @@
 
 namespace cc::consensus {
 
-class Pipeline {
+class CommitPipeline {
  public:
-  // `folder` is used in error messages.
-  Pipeline(const Clock& clock, Pace& pace, Path folder, const SnapshotStore& snapshots, StateMachine& machine,
-           Proposals& proposals, const LogCallbacks& callbacks);
+  // `directory` is used in error messages.
+  CommitPipeline(const Clock& clock, LatencyMonitor& latency_monitor, Path directory, const SnapshotStore& snapshots, StateMachine& state_machine,
+           ProposalQueue& proposals, const LogCallbacks& callbacks);
 
   // --- in flight ---
-  void sent(std::vector<Proposal> batch, Index first);  // `first`: the index of the first command
+  void track_in_flight(std::vector<Proposal> batch, Index first_index);  // `first_index`: the index of the first command
   // This node stopped leading, and it is unknown whether the proposals in flight will be committed. Returns this node's
-  // own, to be proposed again; other nodes get `why`.
-  std::vector<Proposal> take_back(const Error& why);
-  std::size_t in_flight() const { return in_flight_.size(); }
+  // own, to be proposed again; other nodes get `error`.
+  std::vector<Proposal> reclaim_in_flight(const Error& error);
+  std::size_t in_flight_count() const { return in_flight_.size(); }
 
   // --- committed entries ---
   // Must be called when a group is opened. All its committed entries follow, beginning with its snapshot.
-  void begin();
+  void reset();
   // The next committed entry. corruption when the machine's state belongs to another log.
-  Result<> committed(Index index, std::string_view command);
+  Result<> enqueue_committed(Index index, std::string_view command);
   // So many entries wait that commit() should not be put off until the end of the turn.
   bool is_full() const;
   // The snapshot of the log: restored when it is newer than the machine's state. `verified`: its file was just
   // verified.
   Result<> restore(const SnapshotReference& reference, bool verified);
   Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot();
-  // After a group was opened: corruption when the machine's state cannot belong to a log that ends at `last`. `all`:
-  // all committed entries were passed to committed(), as in a group of one.
-  Result<> belongs_to_log(Index snapshot, Index last, bool all) const;
+  // After a group was opened: corruption when the machine's state cannot belong to a log that ends at `last_index`. `fully_replayed`:
+  // all committed entries were passed to enqueue_committed(), as in a group of one.
+  Result<> check_state_matches_log(Index snapshot_index, Index last_index, bool fully_replayed) const;
 
   // --- the state machine ---
   // Applies the committed commands and delivers them.
   Result<> deliver();
   // The same, and ends the transaction. After an error it does nothing until roll_back().
   Result<> commit();
-  // When the machine's transaction should end: no command has come for a moment, or it is large or old. Mono::max():
+  // When the machine's transaction should end: no command has come for a moment, or it is large or old. SteadyTime::max():
   // there is none.
-  Mono commit_due() const;
-  Index applied() const { return applied_; }
-  Index visible() const;  // after deliver(): the newest entry of any kind whose delivery has ended
-  // Runs `then` once, on any thread, when everything up to `index` has been delivered; with unavailable after `until`.
-  void when_delivered(Index index, Mono until, Log::Then then);
-  void expire(Mono now);
-  // All commands up to this index were passed to committed(); the other entries are no commands.
-  void reached(Index index) { reached_ = std::max(reached_, index); }
-  bool failed() const { return failed_; }
-  StateComparison& comparison() { return comparison_; }  // has the running hashes of the applied commands
+  SteadyTime commit_deadline() const;
+  Index applied_index() const { return applied_; }
+  Index visible_index() const;  // after deliver(): the newest entry of any kind whose delivery has ended
+  // Runs `callback` once, on any thread, when everything up to `index` has been delivered; with unavailable after `deadline`.
+  void when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback);
+  void expire(SteadyTime now);
+  // All commands up to this index were passed to enqueue_committed(); the other entries are no commands.
+  void advance_to(Index index) { processed_index_ = std::max(processed_index_, index); }
+  bool has_failed() const { return failed_; }
+  StateHashChecker& hash_checker() { return hash_checker_; }  // has the running hashes of the applied commands
 
   // Rolls the machine back and rejects all undelivered proposals. Returns their number.
-  std::size_t roll_back(const Error& why);
+  std::size_t roll_back(const Error& error);
 
   // Any thread. The newest command that the machine has begun to deliver.
-  Index delivered() const { return delivered_.load(std::memory_order_acquire); }
+  Index delivered_index() const { return delivered_.load(std::memory_order_acquire); }
 
   // --- waiting for a flush; any thread ---
-  bool flushed() const {
+  bool is_flushed() const {
     return flushed_.load(std::memory_order_acquire) >= delivered_.load(std::memory_order_acquire);
   }
-  void when_flushed(Log::Then then);
-  bool flush_is_requested() const;
+  void when_flushed(Log::DoneCallback callback);
+  bool is_flush_requested() const;
   void notify_flushed(const Result<>& outcome);  // log thread
 
  private:
-  struct Answered {
+  struct AppliedProposal {
     Proposal proposal;
     Result<std::string> outcome;
     Index index = 0;
   };
-  struct Awaiting {
+  struct DeliveryWaiter {
     Index index;
-    Mono until;
-    Log::Then then;
+    SteadyTime deadline;
+    Log::DoneCallback callback;
   };
-  struct Committed {
+  struct CommittedEntry {
     Index index;
     std::string command;
     std::optional<Proposal> proposal;  // set if it was proposed through this node
   };
 
-  class Deliveries;
+  class DeliveryTracker;
 
   Result<> apply();
-  Result<> unless_failed(Result<> outcome);
-  std::unexpected<Error> log_mismatch(const Phrase& what, Index index) const;
+  Result<> track_failure(Result<> outcome);
+  std::unexpected<Error> log_mismatch_error(const LocalizedMessage& location, Index index) const;
 
   const Clock& clock_;
-  Pace& pace_;
-  const Path folder_;
+  LatencyMonitor& latency_monitor_;
+  const Path directory_;
   const SnapshotStore& snapshots_;
-  StateMachine& machine_;
-  Proposals& proposals_;
+  StateMachine& state_machine_;
+  ProposalQueue& proposals_;
   const LogCallbacks& callbacks_;
 
   std::deque<std::pair<Index, Proposal>> in_flight_;  // oldest first
-  StateComparison comparison_;
-  std::vector<Committed> committed_;
+  StateHashChecker hash_checker_;
+  std::vector<CommittedEntry> committed_;
   std::size_t committed_bytes_ = 0;
-  std::vector<Answered> answered_;  // applied, not delivered
-  std::vector<Awaiting> awaiting_;  // waiting for a delivery
-  const std::shared_ptr<Deliveries> deliveries_;
+  std::vector<AppliedProposal> applied_proposals_;  // applied, not delivered
+  std::vector<DeliveryWaiter> delivery_waiters_;  // waiting for a delivery
+  const std::shared_ptr<DeliveryTracker> deliveries_;
   Index last_delivery_ = 0;           // the newest command that the machine has begun to deliver
   std::size_t applied_in_batch_ = 0;  // number of commands
   std::size_t uncommitted_ = 0;       // commands in the machine's open transaction
   std::size_t uncommitted_bytes_ = 0, last_batch_bytes_ = 0;
-  Mono batch_began_, batch_ended_, transaction_began_;
+  SteadyTime batch_started_at_, batch_finished_at_, transaction_started_at_;
   Index applied_ = 0;                // last index in the machine's state, including its open transaction
-  Index reached_ = 0;                // like applied_, but includes entries that are not commands
-  StateMachine::Applied recovered_;  // state of the machine when the group was opened
+  Index processed_index_ = 0;                // like applied_, but includes entries that are not commands
+  StateMachine::AppliedPosition recovered_;  // state of the machine when the group was opened
   bool failed_ = false;              // the machine failed: only roll_back() is allowed
   bool delivery_pending_ = false;    // deliver() is needed after a failure, even without new commands
   Index failed_index_ = 0;           // the entry that the machine could not apply
@@ -143,7 +143,7 @@ class Pipeline {
 
   std::atomic<Index> delivered_ = 0, flushed_ = 0;
   mutable std::mutex mutex_;
-  std::vector<Log::Then> waiting_;  // guarded by mutex_
+  std::vector<Log::DoneCallback> flush_waiters_;  // guarded by mutex_
 };
 
 }  // namespace cc::consensus

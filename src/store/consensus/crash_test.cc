@@ -22,24 +22,24 @@ extern char** environ;
 namespace cc::consensus {
 namespace {
 
-constexpr const char* kFolder = "CONSENSUS_TEST_FOLDER";
+constexpr const char* kDirectory = "CONSENSUS_TEST_FOLDER";
 constexpr const char* kRound = "CONSENSUS_TEST_ROUND";
 constexpr const char* kBytes = "CONSENSUS_TEST_BYTES";
 constexpr const char* kSnapshots = "CONSENSUS_TEST_SNAPSHOTS";
 constexpr const char* kCopied = "CONSENSUS_TEST_COPIED";
 constexpr int kAcknowledgements = 3;  // file descriptor: one number of eight bytes for each acknowledged command
 
-Options options_in(const Path& folder, unsigned snapshot_after, std::uint64_t copied_state) {
+Options options_in(const Path& directory, unsigned snapshot_after, std::uint64_t copied_state) {
   Options options;
-  options.directory = folder / "raft";
-  options.min_free_disk = 0;
+  options.directory = directory / "raft";
+  options.min_free_bytes = 0;
   options.snapshot_after_entries = snapshot_after;
-  options.copied_state = copied_state;
+  options.max_snapshot_copy_bytes = copied_state;
   options.trailing_entries = 10;
   return options;
 }
 
-std::string command_of(std::uint64_t id, std::size_t bytes) {
+std::string make_command(std::uint64_t id, std::size_t bytes) {
   std::string command = std::to_string(id) + " ";
   command.resize(std::max(command.size(), bytes), 'x');
   return command;
@@ -47,20 +47,20 @@ std::string command_of(std::uint64_t id, std::size_t bytes) {
 
 // Proposes numbers that are unique among all rounds, sixteen at a time, until it is killed.
 TEST(KillTest, DISABLED_Victim) {
-  const char* folder = std::getenv(kFolder);
-  ASSERT_NE(folder, nullptr) << "only the tests below start it";
+  const char* directory = std::getenv(kDirectory);
+  ASSERT_NE(directory, nullptr) << "only the tests below start it";
   const std::uint64_t round = parse_uint(std::getenv(kRound), "round").value();
   const std::size_t bytes = parse_uint(std::getenv(kBytes), "bytes").value();
-  FakeStateMachine machine(Path(folder) / "state");
+  FakeStateMachine state_machine(Path(directory) / "state");
   const auto snapshot_after = static_cast<unsigned>(parse_uint(std::getenv(kSnapshots), "entries").value());
-  auto log = Log::open(options_in(folder, snapshot_after, parse_uint(std::getenv(kCopied), "bytes").value()), machine);
+  auto log = Log::open(options_in(directory, snapshot_after, parse_uint(std::getenv(kCopied), "bytes").value()), state_machine);
   ASSERT_TRUE(log) << log.error().message;
   std::uint64_t next = round * 1'000'000;  // guarded by mutex, so that numbers are proposed in their order
   std::recursive_mutex mutex;              // an answer may run within propose()
   std::function<void()> propose = [&] {
     const std::lock_guard lock(mutex);
     const std::uint64_t id = ++next;
-    (*log)->propose(command_of(id, bytes), std::chrono::seconds(60), [&, id](Result<std::string> result) {
+    (*log)->propose(make_command(id, bytes), std::chrono::seconds(60), [&, id](Result<std::string> result) {
       if (!result || ::write(kAcknowledgements, &id, sizeof id) != sizeof id) std::abort();
       propose();
     });
@@ -82,10 +82,10 @@ class CrashTest : public testing::TestWithParam<Mix> {
  protected:
   // Runs a process until it has acknowledged this many commands, and a little longer; returns all acknowledged
   // commands.
-  std::vector<std::uint64_t> kill_one(int round, std::size_t after) {
+  std::vector<std::uint64_t> run_and_kill(int round, std::size_t after) {
     int ends[2];
     EXPECT_EQ(::pipe2(ends, O_CLOEXEC), 0);
-    ::setenv(kFolder, folder.path().c_str(), 1);
+    ::setenv(kDirectory, directory.path().c_str(), 1);
     ::setenv(kRound, std::to_string(round).c_str(), 1);
     ::setenv(kBytes, std::to_string(GetParam().bytes).c_str(), 1);
     ::setenv(kSnapshots, std::to_string(GetParam().snapshot_after).c_str(), 1);
@@ -118,7 +118,7 @@ class CrashTest : public testing::TestWithParam<Mix> {
     return acknowledged;
   }
 
-  TempDirectory folder;
+  TempDirectory directory;
   const unsigned seed = std::random_device{}();
   std::mt19937 random{seed};
 };
@@ -126,21 +126,21 @@ class CrashTest : public testing::TestWithParam<Mix> {
 TEST_P(CrashTest, LosesAndRepeatsNoAcknowledgedCommand) {
   const Mix mix = GetParam();
   SCOPED_TRACE("seed " + std::to_string(seed));
-  const Path state = folder.path() / "state";
+  const Path state = directory.path() / "state";
   std::vector<std::uint64_t> acknowledged;
   Index snapshot = 0;
   for (int round = 1; round <= mix.rounds; ++round) {
     const std::size_t after = std::uniform_int_distribution<std::size_t>(1, mix.max)(random);
-    for (const std::uint64_t id : kill_one(round, after))
+    for (const std::uint64_t id : run_and_kill(round, after))
       acknowledged.push_back(id);
 
     // Everything is in the log or in its snapshot.
     if (round % 4 == 0 && mix.copied_state > 0) std::filesystem::remove(state);
-    FakeStateMachine machine(state);
-    auto log = Log::open(options_in(folder.path(), mix.snapshot_after, mix.copied_state), machine);
+    FakeStateMachine state_machine(state);
+    auto log = Log::open(options_in(directory.path(), mix.snapshot_after, mix.copied_state), state_machine);
     ASSERT_TRUE(log) << log.error().message << " in round " << round;
     std::vector<std::uint64_t> done;
-    for (const auto& [index, command] : machine.commands()) {
+    for (const auto& [index, command] : state_machine.commands()) {
       done.push_back(std::strtoull(command.c_str(), nullptr, 10));
     }
     const std::set<std::uint64_t> once(done.begin(), done.end());
@@ -148,7 +148,7 @@ TEST_P(CrashTest, LosesAndRepeatsNoAcknowledgedCommand) {
     EXPECT_TRUE(std::ranges::is_sorted(done));
     for (const std::uint64_t id : acknowledged)
       ASSERT_TRUE(once.contains(id)) << id << " lost in round " << round;
-    snapshot = (*log)->status().snapshot;
+    snapshot = (*log)->status().snapshot_index;
   }
   EXPECT_EQ(snapshot > 0, mix.snapshot_after < 10'000);
 }

@@ -16,8 +16,8 @@ using testing::HasSubstr;
 class RecoveryTest : public LogFixture {
  protected:
   void make_log(int commands, const Path& machine_file = {}) {
-    FakeStateMachine machine(machine_file);
-    auto log = opened(options(), machine);
+    FakeStateMachine state_machine(machine_file);
+    auto log = open_log(options(), state_machine);
     ASSERT_TRUE(log);
     propose_many(*log, 0, commands);
   }
@@ -35,148 +35,148 @@ class RecoveryTest : public LogFixture {
     ASSERT_TRUE(bytes.good());
   }
   // Returns the end of the entries in an open segment.
-  static std::uintmax_t end_of_data(const Path& segment) {
+  static std::uintmax_t data_end_offset(const Path& segment) {
     return read_file(segment).value().find_last_not_of('\0') + 1;
   }
 };
 
 TEST_F(RecoveryTest, RebuildsAMissingStateFromTheLog) {
   make_log(100);
-  FakeStateMachine machine;
-  auto log = opened(options(), machine);
+  FakeStateMachine state_machine;
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  ASSERT_EQ(machine.commands().size(), 100u);
-  EXPECT_EQ(texts(machine).back(), "command 99");
+  ASSERT_EQ(state_machine.commands().size(), 100u);
+  EXPECT_EQ(applied_commands(state_machine).back(), "command 99");
 }
 
 TEST_F(RecoveryTest, DoesNotApplyEntriesAgain) {
-  make_log(100, state());
-  FakeStateMachine machine(state());
-  machine.on_apply = [](std::string_view command) {
+  make_log(100, state_file());
+  FakeStateMachine state_machine(state_file());
+  state_machine.on_apply = [](std::string_view command) {
     EXPECT_EQ(command, "new");
     return Result<>{};
   };
-  auto log = opened(options(), machine);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_TRUE(ask(*log, "new").get());
+  EXPECT_TRUE(propose_async(*log, "new").get());
   ASSERT_TRUE(log->flush());
-  EXPECT_EQ(machine.commands().size(), 101u);
+  EXPECT_EQ(state_machine.commands().size(), 101u);
 }
 
 TEST_F(RecoveryTest, UpdatesAStateThatIsBehind) {
-  make_log(100, state());
-  std::filesystem::copy(state(), folder.path() / "old");
+  make_log(100, state_file());
+  std::filesystem::copy(state_file(), temp_dir.path() / "old");
   {
-    FakeStateMachine machine(state());
-    auto log = opened(options(), machine);
+    FakeStateMachine state_machine(state_file());
+    auto log = open_log(options(), state_machine);
     ASSERT_TRUE(log);
     propose_many(*log, 100, 50);
   }
-  FakeStateMachine machine(folder.path() / "old");
-  ASSERT_EQ(machine.commands().size(), 100u);
-  auto log = opened(options(), machine);
+  FakeStateMachine state_machine(temp_dir.path() / "old");
+  ASSERT_EQ(state_machine.commands().size(), 100u);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  ASSERT_EQ(machine.commands().size(), 150u);
-  EXPECT_EQ(texts(machine).back(), "command 149");
+  ASSERT_EQ(state_machine.commands().size(), 150u);
+  EXPECT_EQ(applied_commands(state_machine).back(), "command 149");
 }
 
 TEST_F(RecoveryTest, RejectsAStateAheadOfTheLogWithAnExplanation) {
-  make_log(10, state());
-  std::filesystem::copy(raft(), folder.path() / "old", std::filesystem::copy_options::recursive);
+  make_log(10, state_file());
+  std::filesystem::copy(raft_dir(), temp_dir.path() / "old", std::filesystem::copy_options::recursive);
   {
-    FakeStateMachine machine(state());
-    auto log = opened(options(), machine);
+    FakeStateMachine state_machine(state_file());
+    auto log = open_log(options(), state_machine);
     ASSERT_TRUE(log);
     propose_many(*log, 10, 10);
   }
-  FakeStateMachine machine(state());
-  const Error error = refused(options_for(folder.path() / "old"), machine);
+  FakeStateMachine state_machine(state_file());
+  const Error error = expect_open_error(options_for(temp_dir.path() / "old"), state_machine);
   EXPECT_EQ(error.code, Code::corruption);
   EXPECT_THAT(error.message, HasSubstr("restore"));
-  EXPECT_EQ(machine.commands().size(), 20u);
+  EXPECT_EQ(state_machine.commands().size(), 20u);
 }
 
 TEST_F(RecoveryTest, RejectsAStateWithoutALog) {
-  make_log(10, state());
-  std::filesystem::remove_all(raft());
-  FakeStateMachine machine(state());
+  make_log(10, state_file());
+  std::filesystem::remove_all(raft_dir());
+  FakeStateMachine state_machine(state_file());
   for (int i = 0; i < 2; ++i) {
-    const Error error = refused(options(), machine);
+    const Error error = expect_open_error(options(), state_machine);
     EXPECT_EQ(error.code, Code::corruption);
     EXPECT_THAT(error.message, HasSubstr("backup"));
   }
 }
 
 TEST_F(RecoveryTest, RejectsTheStateOfAnotherLog) {
-  make_log(100, state());
+  make_log(100, state_file());
   FakeStateMachine other;
   {
-    auto log = opened(options_for(folder.path() / "other"), other);
+    auto log = open_log(options_for(temp_dir.path() / "other"), other);
     ASSERT_TRUE(log);
     propose_many(*log, 1000, 50);
   }
-  const Error error = refused(options(), other);
+  const Error error = expect_open_error(options(), other);
   EXPECT_EQ(error.code, Code::corruption);
   EXPECT_THAT(error, HasReason("state_of_another_log"));
-  FakeStateMachine machine(state());
-  EXPECT_TRUE(opened(options(), machine));
+  FakeStateMachine state_machine(state_file());
+  EXPECT_TRUE(open_log(options(), state_machine));
 }
 
 TEST_F(RecoveryTest, RejectsTheFolderOfAnotherNode) {
   make_log(1);
-  FakeStateMachine machine;
-  Options wrong = options();
-  wrong.node_id = 2;
-  const Error error = refused(wrong, machine);
+  FakeStateMachine state_machine;
+  Options invalid = options();
+  invalid.node_id = 2;
+  const Error error = expect_open_error(invalid, state_machine);
   EXPECT_EQ(error.code, Code::conflict);
   EXPECT_THAT(error.message, HasSubstr("node 1"));
 }
 
 TEST_F(RecoveryTest, ReportsAFolderThatCannotBeWritten) {
-  FakeStateMachine machine;
-  EXPECT_EQ(refused(options_for("/proc/self/raft"), machine).code, Code::unavailable);
+  FakeStateMachine state_machine;
+  EXPECT_EQ(expect_open_error(options_for("/proc/self/raft"), state_machine).code, Code::unavailable);
 }
 
 TEST_F(RecoveryTest, RejectsALogWithoutItsBeginning) {
   make_log(10);
-  std::filesystem::remove(raft() / "0000000000000001-0000000000000001");
-  FakeStateMachine machine;
-  const Error error = refused(options(), machine);
+  std::filesystem::remove(raft_dir() / "0000000000000001-0000000000000001");
+  FakeStateMachine state_machine;
+  const Error error = expect_open_error(options(), state_machine);
   EXPECT_EQ(error.code, Code::corruption);
   EXPECT_THAT(error, HasReason("raft_log_lacks_beginning"));
 }
 
 TEST_F(RecoveryTest, RejectsADamagedSegmentAndKeepsIt) {
   make_log(100);
-  const Path segment = file_in(raft(), "0000000000000002-");
+  const Path segment = find_file(raft_dir(), "0000000000000002-");
   flip_byte(segment, std::filesystem::file_size(segment) / 2);
-  FakeStateMachine machine;
-  const Error error = refused(options(), machine);
+  FakeStateMachine state_machine;
+  const Error error = expect_open_error(options(), state_machine);
   EXPECT_EQ(error.code, Code::corruption);
   EXPECT_THAT(error.message, HasSubstr(segment.filename().string()));
   EXPECT_TRUE(std::filesystem::exists(segment));
 }
 
 TEST_F(RecoveryTest, RecoversFromACrashDuringCreation) {
-  ASSERT_TRUE(make_directories(raft(), 0700));
-  ASSERT_TRUE(write_vote(raft(), {.term = 1}));  // the first file of a new log
-  FakeStateMachine machine;
-  auto log = opened(options(), machine);
+  ASSERT_TRUE(make_directories(raft_dir(), 0700));
+  ASSERT_TRUE(write_vote(raft_dir(), {.term = 1}));  // the first file of a new log
+  FakeStateMachine state_machine;
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_TRUE(ask(*log, "hello").get());
+  EXPECT_TRUE(propose_async(*log, "hello").get());
 }
 
 TEST_F(RecoveryTest, LosesNothingInACrash) {
-  FakeStateMachine machine;
-  auto log = opened(options(), machine);
+  FakeStateMachine state_machine;
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
   propose_many(*log, 0, 100);
-  const Path image = crash_image();
+  const Path image = make_crash_image();
   FakeStateMachine after;
-  auto reopened = opened(options_for(image), after);
+  auto reopened = open_log(options_for(image), after);
   ASSERT_TRUE(reopened);
-  EXPECT_EQ(texts(after), texts(machine));
-  EXPECT_TRUE(ask(*reopened, "next").get());
+  EXPECT_EQ(applied_commands(after), applied_commands(state_machine));
+  EXPECT_TRUE(propose_async(*reopened, "next").get());
 }
 
 // Each case leaves another state after a crash during the last write: some of its sectors are written, others are still
@@ -184,37 +184,37 @@ TEST_F(RecoveryTest, LosesNothingInACrash) {
 class TornWrite : public RecoveryTest {
  protected:
   void SetUp() override {
-    FakeStateMachine machine;
-    auto log = opened(options(), machine);
+    FakeStateMachine state_machine;
+    auto log = open_log(options(), state_machine);
     ASSERT_TRUE(log);
     for (int i = 0; i < 10; ++i) {
-      ASSERT_TRUE(ask(*log, std::to_string(i) + std::string(2000, 'x')).get());
-      if (i == 8) end_before = end_of_data(file_in(crash_image(), "open-1"));
+      ASSERT_TRUE(propose_async(*log, std::to_string(i) + std::string(2000, 'x')).get());
+      if (i == 8) end_before = data_end_offset(find_file(make_crash_image(), "open-1"));
     }
-    image = crash_image();
-    segment = file_in(image, "open-1");
-    end = end_of_data(segment);
+    image = make_crash_image();
+    segment = find_file(image, "open-1");
+    end = data_end_offset(segment);
   }
   void expect_commands(std::size_t count) {
-    FakeStateMachine machine;
+    FakeStateMachine state_machine;
     {
-      auto log = opened(options_for(image), machine);
+      auto log = open_log(options_for(image), state_machine);
       ASSERT_TRUE(log);
-      EXPECT_EQ(machine.commands().size(), count);
-      EXPECT_TRUE(ask(*log, "next").get());
+      EXPECT_EQ(state_machine.commands().size(), count);
+      EXPECT_TRUE(propose_async(*log, "next").get());
     }
     FakeStateMachine again;
-    auto log = opened(options_for(image), again);
+    auto log = open_log(options_for(image), again);
     ASSERT_TRUE(log);
-    EXPECT_EQ(texts(again), texts(machine));
-    EXPECT_EQ(texts(again).back(), "next");
+    EXPECT_EQ(applied_commands(again), applied_commands(state_machine));
+    EXPECT_EQ(applied_commands(again).back(), "next");
   }
   // Expects that the log refuses the damaged file, also at the second attempt, and does not change it.
-  void expect_damaged() {
+  void expect_corrupt() {
     const std::string was = read_file(segment).value();
     for (int i = 0; i < 2; ++i) {
-      FakeStateMachine machine;
-      const Error error = refused(options_for(image), machine);
+      FakeStateMachine state_machine;
+      const Error error = expect_open_error(options_for(image), state_machine);
       EXPECT_EQ(error.code, Code::corruption);
       EXPECT_THAT(error.message, HasSubstr(segment.filename().string()));
       EXPECT_TRUE(read_file(segment).value() == was);
@@ -295,27 +295,27 @@ TEST_F(TornWrite, RepairCanBeInterrupted) {
 // Damage that cannot come from an interrupted write may affect acknowledged entries.
 TEST_F(TornWrite, AFlippedBitInTheLastWriteIsDamage) {
   flip_byte(segment, end - 100);
-  expect_damaged();
+  expect_corrupt();
 }
 
 TEST_F(TornWrite, AFlippedBitInTheFirstWriteIsDamageAndLaterEntriesAreKept) {
   flip_byte(segment, 500);
-  expect_damaged();
+  expect_corrupt();
 }
 
 TEST_F(TornWrite, AFlippedBitInAHeaderIsDamage) {
   flip_byte(segment, end_before + 9);
-  expect_damaged();
+  expect_corrupt();
 }
 
 TEST_F(TornWrite, AMissingSectorBeforeTheLastWriteIsDamage) {
   zero(1024, 1536);
-  expect_damaged();
+  expect_corrupt();
 }
 
 TEST_F(TornWrite, AMissingBeginningIsDamage) {
   zero(0, 512);
-  expect_damaged();
+  expect_corrupt();
 }
 
 }  // namespace

@@ -4,21 +4,21 @@
 
 namespace cc::consensus {
 
-EarlyElection::EarlyElection(const Members& members, MemberId self, MemberId leader, const Options& options, Mono now)
-    : begin_(now), end_(now + options.election_timeout), turn_(options.heartbeat_interval) {
-  if (!members.votes(self)) return;
-  for (const Member& member : members.all) {
-    if (!members.votes(member.id) || member.id == leader) continue;
-    ++voters_;
-    if (member.id < self) ++place_;
+EarlyElection::EarlyElection(const MemberList& members, MemberId self, MemberId leader, const Options& options, SteadyTime now)
+    : started_at_(now), deadline_(now + options.election_timeout), turn_duration_(options.heartbeat_interval) {
+  if (!members.is_voter(self)) return;
+  for (const Member& member : members.items) {
+    if (!members.is_voter(member.id) || member.id == leader) continue;
+    ++voter_count_;
+    if (member.id < self) ++rank_;
   }
 }
 
-bool EarlyElection::should_campaign(Mono now, bool candidate) {
-  if (voters_ == 0 || is_over(now)) return false;
-  const std::int64_t turn = (now - begin_) / turn_;
-  if (turn % voters_ != place_) return false;
-  return std::exchange(last_turn_, turn) != turn || !candidate;
+bool EarlyElection::should_campaign(SteadyTime now, bool is_candidate) {
+  if (voter_count_ == 0 || is_expired(now)) return false;
+  const std::int64_t turn = (now - started_at_) / turn_duration_;
+  if (turn % voter_count_ != rank_) return false;
+  return std::exchange(last_turn_, turn) != turn || !is_candidate;
 }
 
 }  // namespace cc::consensus

@@ -16,17 +16,17 @@ namespace cc::consensus {
 class EarlyElection {
  public:
   // `self`: this node. `leader`: the node whose process has ended.
-  EarlyElection(const Members& members, MemberId self, MemberId leader, const Options& options, Mono now);
+  EarlyElection(const MemberList& members, MemberId self, MemberId leader, const Options& options, SteadyTime now);
 
-  bool is_over(Mono now) const { return now >= end_; }
-  // Whether this node campaigns now. `candidate`: it is a candidate already, and may still get the votes that it
+  bool is_expired(SteadyTime now) const { return now >= deadline_; }
+  // Whether this node campaigns now. `is_candidate`: it is a candidate already, and may still get the votes that it
   // requested in this turn. Always false for a node without a vote.
-  bool should_campaign(Mono now, bool candidate);
+  bool should_campaign(SteadyTime now, bool is_candidate);
 
  private:
-  Mono begin_, end_;
-  Mono::duration turn_;
-  std::int64_t place_ = 0, voters_ = 0;  // position of this node among the remaining voters; no voters: it has no vote
+  SteadyTime started_at_, deadline_;
+  SteadyTime::duration turn_duration_;
+  std::int64_t rank_ = 0, voter_count_ = 0;  // position of this node among the remaining voters; no voters: it has no vote
   std::int64_t last_turn_ = -1;          // the last turn in which it campaigned
 };
 

@@ -12,18 +12,18 @@ using std::chrono::milliseconds;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr Mono kBegin{std::chrono::hours(1)};
+constexpr SteadyTime kBegin{std::chrono::hours(1)};
 
-Members members_of(std::initializer_list<MemberId> voters, std::initializer_list<MemberId> observers = {}) {
-  Members members;
+MemberList make_members(std::initializer_list<MemberId> voters, std::initializer_list<MemberId> observers = {}) {
+  MemberList members;
   for (const MemberId id : voters)
-    members.all.push_back({.id = id, .membership = Membership::voter});
+    members.items.push_back({.id = id, .membership = Membership::voter});
   for (const MemberId id : observers)
-    members.all.push_back({.id = id, .membership = Membership::observer});
+    members.items.push_back({.id = id, .membership = Membership::observer});
   return members;
 }
 
-EarlyElection election(const Members& members, MemberId self, MemberId leader) {
+EarlyElection election(const MemberList& members, MemberId self, MemberId leader) {
   Options options;
   options.election_timeout = milliseconds(1000);
   options.heartbeat_interval = milliseconds(100);
@@ -39,25 +39,25 @@ std::vector<int> stands_at(EarlyElection election, bool candidate = false) {
 }
 
 TEST(EarlyElection, LetsTheRemainingVotersTakeTurns) {
-  const Members members = members_of({7, 3, 5});
+  const MemberList members = make_members({7, 3, 5});
   EXPECT_THAT(stands_at(election(members, 3, 5)), ElementsAre(0, 50, 200, 250, 400, 450, 600, 650, 800, 850));
   EXPECT_THAT(stands_at(election(members, 7, 5)), ElementsAre(100, 150, 300, 350, 500, 550, 700, 750, 900, 950));
 }
 
 TEST(EarlyElection, KeepsACandidateWaitingForVotesInItsTurn) {
-  EXPECT_THAT(stands_at(election(members_of({3, 5, 7}), 3, 5), true), ElementsAre(0, 200, 400, 600, 800));
+  EXPECT_THAT(stands_at(election(make_members({3, 5, 7}), 3, 5), true), ElementsAre(0, 200, 400, 600, 800));
 }
 
 TEST(EarlyElection, NeverStartsOnANodeWithoutAVote) {
-  const Members members = members_of({3, 5, 7}, {1});
+  const MemberList members = make_members({3, 5, 7}, {1});
   EXPECT_THAT(stands_at(election(members, 1, 5)), IsEmpty());
   EXPECT_THAT(stands_at(election(members, 3, 5)).front(), 0) << "and does not replace another node";
 }
 
 TEST(EarlyElection, EndsAfterAnElectionTimeout) {
-  const EarlyElection one = election(members_of({3, 5, 7}), 3, 5);
-  EXPECT_FALSE(one.is_over(kBegin + milliseconds(999)));
-  EXPECT_TRUE(one.is_over(kBegin + milliseconds(1000)));
+  const EarlyElection early = election(make_members({3, 5, 7}), 3, 5);
+  EXPECT_FALSE(early.is_expired(kBegin + milliseconds(999)));
+  EXPECT_TRUE(early.is_expired(kBegin + milliseconds(1000)));
 }
 
 }  // namespace

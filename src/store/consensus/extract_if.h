@@ -6,20 +6,20 @@
 
 namespace cc::consensus {
 
-template <class Container, class Matches>
-std::vector<typename Container::value_type> extract_if(Container& all, Matches matches) {
-  std::vector<typename Container::value_type> taken;
-  auto rest = all.begin();
-  for (auto each = all.begin(); each != all.end(); ++each) {
-    if (matches(std::as_const(*each))) {
-      taken.push_back(std::move(*each));
+template <class Container, class Predicate>
+std::vector<typename Container::value_type> extract_if(Container& container, Predicate predicate) {
+  std::vector<typename Container::value_type> extracted;
+  auto rest = container.begin();
+  for (auto it = container.begin(); it != container.end(); ++it) {
+    if (predicate(std::as_const(*it))) {
+      extracted.push_back(std::move(*it));
     } else {
-      if (rest != each) *rest = std::move(*each);
+      if (rest != it) *rest = std::move(*it);
       ++rest;
     }
   }
-  all.erase(rest, all.end());
-  return taken;
+  container.erase(rest, container.end());
+  return extracted;
 }
 
 }  // namespace cc::consensus

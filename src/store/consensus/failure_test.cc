@@ -17,153 +17,153 @@ using testing::HasSubstr;
 
 class FailureTest : public LogFixture {
  protected:
-  static void expect_unavailable(const Result<std::string>& result, const testing::Matcher<std::string>& why) {
+  static void expect_unavailable(const Result<std::string>& result, const testing::Matcher<std::string>& reason) {
     ASSERT_FALSE(result);
     EXPECT_EQ(result.error().code, Code::unavailable);
-    EXPECT_THAT(result.error().message, why);
+    EXPECT_THAT(result.error().message, reason);
   }
 };
 
 TEST_F(FailureTest, RetriesACommandThatCannotBeApplied) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   std::atomic<bool> broken = true;
-  machine.on_apply = [&](std::string_view command) -> Result<> {
+  state_machine.on_apply = [&](std::string_view command) -> Result<> {
     if (command == "poison" && broken) return fail(Code::internal, "the moon is full");
     return {};
   };
-  auto log = opened(options(), machine);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_TRUE(ask(*log, "before").get());
-  expect_unavailable(ask(*log, "poison").get(), HasSubstr("the moon is full"));
-  ASSERT_TRUE(eventually([&] { return machine.roll_backs >= 3; }));  // it keeps trying
+  EXPECT_TRUE(propose_async(*log, "before").get());
+  expect_unavailable(propose_async(*log, "poison").get(), HasSubstr("the moon is full"));
+  ASSERT_TRUE(eventually([&] { return state_machine.rollback_count >= 3; }));  // it keeps trying
   EXPECT_THAT(log->status().error, HasSubstr("the moon is full"));
   EXPECT_EQ(log->status().role, Role::unavailable);
-  EXPECT_FALSE(log->stale()) << "no other node acknowledges anything";
-  expect_unavailable(ask(*log, "meanwhile").get(), HasSubstr("the moon is full"));
+  EXPECT_FALSE(log->is_stale()) << "no other node acknowledges anything";
+  expect_unavailable(propose_async(*log, "meanwhile").get(), HasSubstr("the moon is full"));
   broken = false;
-  ASSERT_TRUE(accepted_at_last(*log, "after"));
-  EXPECT_EQ(texts(machine), (std::vector<std::string>{"before", "poison", "after"}));
+  ASSERT_TRUE(propose_until_accepted(*log, "after"));
+  EXPECT_EQ(applied_commands(state_machine), (std::vector<std::string>{"before", "poison", "after"}));
   EXPECT_EQ(log->status().error, "");
 }
 
 TEST_F(FailureTest, RetriesABatchThatCannotBeDelivered) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   std::atomic<int> failures = 0;
-  machine.on_deliver = [&]() -> Result<> {
+  state_machine.on_deliver = [&]() -> Result<> {
     if (failures > 0 && failures-- > 0) return fail(Code::unavailable, "no server");
     return {};
   };
-  auto log = opened(options(), machine);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_TRUE(ask(*log, "before").get());
+  EXPECT_TRUE(propose_async(*log, "before").get());
   failures = 3;
-  expect_unavailable(ask(*log, "unlucky").get(), HasSubstr("no server"));
-  ASSERT_TRUE(accepted_at_last(*log, "after"));
-  EXPECT_EQ(texts(machine), (std::vector<std::string>{"before", "unlucky", "after"}));
+  expect_unavailable(propose_async(*log, "unlucky").get(), HasSubstr("no server"));
+  ASSERT_TRUE(propose_until_accepted(*log, "after"));
+  EXPECT_EQ(applied_commands(state_machine), (std::vector<std::string>{"before", "unlucky", "after"}));
 }
 
 TEST_F(FailureTest, RetriesACommitAfterTheResponse) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   std::atomic<bool> full = false;
-  machine.on_commit = [&]() -> Result<> {
+  state_machine.on_commit = [&]() -> Result<> {
     if (full) return fail(Code::unavailable, "no room for the state");
     return {};
   };
-  auto log = opened(options(), machine);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_TRUE(ask(*log, "before").get());
+  EXPECT_TRUE(propose_async(*log, "before").get());
   ASSERT_TRUE(log->flush());
   full = true;
-  EXPECT_TRUE(ask(*log, "answered").get());  // the command is in the log
+  EXPECT_TRUE(propose_async(*log, "answered").get());  // the command is in the log
   const auto flushed = log->flush();
   ASSERT_FALSE(flushed);
   EXPECT_THAT(flushed.error().message, HasSubstr("no room for the state"));
-  EXPECT_EQ(texts(machine), std::vector<std::string>{"before"});
+  EXPECT_EQ(applied_commands(state_machine), std::vector<std::string>{"before"});
   full = false;
-  ASSERT_TRUE(accepted_at_last(*log, "after"));
+  ASSERT_TRUE(propose_until_accepted(*log, "after"));
   ASSERT_TRUE(log->flush());
-  EXPECT_EQ(texts(machine), (std::vector<std::string>{"before", "answered", "after"}));
+  EXPECT_EQ(applied_commands(state_machine), (std::vector<std::string>{"before", "answered", "after"}));
 }
 
 TEST_F(FailureTest, KeepsCommandsBeforeOneThatFails) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   std::atomic<bool> broken = true;
-  machine.on_apply = [&](std::string_view command) -> Result<> {
+  state_machine.on_apply = [&](std::string_view command) -> Result<> {
     if (command == "poison" && broken) return fail(Code::internal, "the moon is full");
     return {};
   };
-  auto log = opened(options(), machine);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  std::vector<Reply> answers;
+  std::vector<ResponseFuture> responses;
   for (const char* command : {"one", "two", "three", "poison"})
-    answers.push_back(ask(*log, command));
-  EXPECT_FALSE(answers.back().get());
-  ASSERT_TRUE(eventually([&] { return machine.roll_backs >= 3; }));
-  EXPECT_EQ(texts(machine), (std::vector<std::string>{"one", "two", "three"}));
+    responses.push_back(propose_async(*log, command));
+  EXPECT_FALSE(responses.back().get());
+  ASSERT_TRUE(eventually([&] { return state_machine.rollback_count >= 3; }));
+  EXPECT_EQ(applied_commands(state_machine), (std::vector<std::string>{"one", "two", "three"}));
   broken = false;
-  ASSERT_TRUE(accepted_at_last(*log, "after"));
+  ASSERT_TRUE(propose_until_accepted(*log, "after"));
 }
 
 TEST_F(FailureTest, AnswersAllPendingProposalsWhenTheLogStops) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   std::atomic<bool> broken = false;
-  machine.on_apply = [&](std::string_view) -> Result<> {
+  state_machine.on_apply = [&](std::string_view) -> Result<> {
     if (broken) return fail(Code::unavailable, "stop");
     return {};
   };
-  auto log = opened(options(), machine);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  std::vector<Reply> answers;
+  std::vector<ResponseFuture> responses;
   for (int i = 0; i < 3000; ++i) {
     if (i == 1000) broken = true;
-    answers.push_back(ask(*log, std::to_string(i)));
+    responses.push_back(propose_async(*log, std::to_string(i)));
   }
   std::size_t accepted = 0;
-  for (auto& answer : answers) {
-    if (answer.get()) ++accepted;
+  for (auto& response : responses) {
+    if (response.get()) ++accepted;
   }
   EXPECT_LT(accepted, 3000u);
   broken = false;
-  ASSERT_TRUE(accepted_at_last(*log, "healed"));
-  EXPECT_GT(machine.commands().size(), accepted);
+  ASSERT_TRUE(propose_until_accepted(*log, "healed"));
+  EXPECT_GT(state_machine.commands().size(), accepted);
 }
 
 TEST_F(FailureTest, ShutsDownDuringAFailure) {
-  FakeStateMachine machine;
-  machine.on_apply = [](std::string_view) -> Result<> { return fail(Code::unavailable, "never"); };
+  FakeStateMachine state_machine;
+  state_machine.on_apply = [](std::string_view) -> Result<> { return fail(Code::unavailable, "never"); };
   Options slow = options();
   slow.reopen_delay = std::chrono::hours(1);
-  auto log = opened(slow, machine);
+  auto log = open_log(slow, state_machine);
   ASSERT_TRUE(log);
-  EXPECT_FALSE(ask(*log, "x").get());
+  EXPECT_FALSE(propose_async(*log, "x").get());
   log.reset();
-  EXPECT_EQ(machine.commands().size(), 0u);
+  EXPECT_EQ(state_machine.commands().size(), 0u);
 }
 
 TEST_F(FailureTest, RejectsProposalsBeforeTheDiskIsFull) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   Options demanding = options();
-  demanding.min_free_disk = ~std::uint64_t{0};
-  auto log = opened(demanding, machine);
+  demanding.min_free_bytes = ~std::uint64_t{0};
+  auto log = open_log(demanding, state_machine);
   ASSERT_TRUE(log);
-  expect_unavailable(ask(*log, "x").get(), HasReason("disk_nearly_full"));
+  expect_unavailable(propose_async(*log, "x").get(), HasReason("disk_nearly_full"));
   EXPECT_EQ(log->status().role, Role::leader);
   EXPECT_THAT(log->status().error, HasReason("disk_nearly_full"));
 }
 
 TEST_F(FailureTest, AcceptsEssentialCommandsOnANearlyFullDisk) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   Options demanding = options();
-  demanding.min_free_disk = ~std::uint64_t{0};
-  auto log = opened(demanding, machine);
+  demanding.min_free_bytes = ~std::uint64_t{0};
+  auto log = open_log(demanding, state_machine);
   ASSERT_TRUE(log);
-  const auto refused = ask(*log, "x").get();
-  expect_unavailable(refused, HasReason("disk_nearly_full"));
-  EXPECT_TRUE(nothing_was_done(refused.error())) << refused.error().message;
-  EXPECT_TRUE(ask(*log, "essential: forget").get());
-  expect_unavailable(ask(*log, "y").get(), HasReason("disk_nearly_full"));
+  const auto rejected = propose_async(*log, "x").get();
+  expect_unavailable(rejected, HasReason("disk_nearly_full"));
+  EXPECT_TRUE(is_definitely_not_applied(rejected.error())) << rejected.error().message;
+  EXPECT_TRUE(propose_async(*log, "essential: forget").get());
+  expect_unavailable(propose_async(*log, "y").get(), HasReason("disk_nearly_full"));
   ASSERT_TRUE(log->flush());
-  EXPECT_EQ(texts(machine), (std::vector<std::string>{"essential: forget"}));
+  EXPECT_EQ(applied_commands(state_machine), (std::vector<std::string>{"essential: forget"}));
 }
 
 // The file size limit of the process simulates a full disk.
@@ -186,18 +186,18 @@ class FileSizeLimit {
 };
 
 TEST_F(FailureTest, RecoversWhenAFileCanGrowAgain) {
-  FakeStateMachine machine;
-  auto log = opened(options(), machine);
+  FakeStateMachine state_machine;
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
   std::vector<std::string> acknowledged;
   const auto propose = [&](int i) {
     const std::string command = std::to_string(i) + std::string(300'000, 'x');
-    const auto result = ask(*log, command).get();
+    const auto result = propose_async(*log, command).get();
     if (result) acknowledged.push_back(command);
     return result;
   };
   ASSERT_TRUE(propose(0));
-  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(raft() / "open-2"); }));
+  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(raft_dir() / "open-2"); }));
   {
     const FileSizeLimit limit(2u << 20);
     int next = 1;
@@ -207,12 +207,12 @@ TEST_F(FailureTest, RecoversWhenAFileCanGrowAgain) {
     for (int i = 0; i < 10; ++i)
       expect_unavailable(propose(++next), HasSubstr("disk"));
   }
-  ASSERT_TRUE(accepted_at_last(*log, "healed"));
+  ASSERT_TRUE(propose_until_accepted(*log, "healed"));
   log.reset();
   FakeStateMachine again;
-  auto reopened = opened(options(), again);
+  auto reopened = open_log(options(), again);
   ASSERT_TRUE(reopened);
-  const auto all = texts(again);
+  const auto all = applied_commands(again);
   ASSERT_GE(all.size(), acknowledged.size() + 1);
   for (std::size_t i = 0; i < acknowledged.size(); ++i)
     EXPECT_TRUE(all[i] == acknowledged[i]) << i;
@@ -224,7 +224,7 @@ class PrivilegedFullDiskTest : public FailureTest {
  protected:
   void SetUp() override {
     FailureTest::SetUp();
-    disk = folder.path() / "disk";
+    disk = temp_dir.path() / "disk";
     std::filesystem::create_directory(disk);
     mounted = ::mount("tmpfs", disk.c_str(), "tmpfs", 0, "size=48m") == 0;
     ASSERT_TRUE(mounted) << "mounting a file system needs root";
@@ -248,13 +248,13 @@ class PrivilegedFullDiskTest : public FailureTest {
 };
 
 TEST_F(PrivilegedFullDiskTest, RecoversWhenThereIsSpaceAgain) {
-  FakeStateMachine machine;
-  auto log = opened(options_on_disk(), machine);
+  FakeStateMachine state_machine;
+  auto log = open_log(options_on_disk(), state_machine);
   ASSERT_TRUE(log);
   std::vector<std::string> acknowledged;
   const auto propose = [&](int i) {
     const std::string command = std::to_string(i) + std::string(100'000, 'x');
-    const bool accepted = ask(*log, command).get().has_value();
+    const bool accepted = propose_async(*log, command).get().has_value();
     if (accepted) acknowledged.push_back(command);
     return accepted;
   };
@@ -267,12 +267,12 @@ TEST_F(PrivilegedFullDiskTest, RecoversWhenThereIsSpaceAgain) {
   for (int i = 0; i < 300; ++i)
     propose(next++);
   std::filesystem::remove(disk / "ballast");
-  ASSERT_TRUE(accepted_at_last(*log, "healed"));
+  ASSERT_TRUE(propose_until_accepted(*log, "healed"));
   log.reset();
   FakeStateMachine again;
-  auto reopened = opened(options_on_disk(), again);
+  auto reopened = open_log(options_on_disk(), again);
   ASSERT_TRUE(reopened);
-  const auto all = texts(again);
+  const auto all = applied_commands(again);
   std::size_t found = 0;
   for (const std::string& command : all) {
     if (found < acknowledged.size() && command == acknowledged[found]) ++found;
@@ -282,18 +282,18 @@ TEST_F(PrivilegedFullDiskTest, RecoversWhenThereIsSpaceAgain) {
 }
 
 TEST_F(PrivilegedFullDiskTest, RejectsAndAcceptsProposalsAsFreeSpaceChanges) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   Options guarded = options_on_disk();
-  guarded.min_free_disk = 4u << 20;
-  auto log = opened(guarded, machine);
+  guarded.min_free_bytes = 4u << 20;
+  auto log = open_log(guarded, state_machine);
   ASSERT_TRUE(log);
-  EXPECT_TRUE(ask(*log, "before").get());
+  EXPECT_TRUE(propose_async(*log, "before").get());
   ASSERT_TRUE(eventually([&] { return std::filesystem::exists(guarded.directory / "open-2"); }));
   fill(2u << 20);
-  expect_unavailable(ask(*log, "full").get(), HasReason("disk_nearly_full"));
+  expect_unavailable(propose_async(*log, "full").get(), HasReason("disk_nearly_full"));
   std::filesystem::remove(disk / "ballast");
-  ASSERT_TRUE(accepted_at_last(*log, "after"));
-  EXPECT_EQ(texts(machine), (std::vector<std::string>{"before", "after"}));
+  ASSERT_TRUE(propose_until_accepted(*log, "after"));
+  EXPECT_EQ(applied_commands(state_machine), (std::vector<std::string>{"before", "after"}));
   EXPECT_EQ(log->status().error, "");
 }
 

@@ -31,11 +31,11 @@ class FakeStateMachine final : public StateMachine {
     const std::lock_guard lock(mutex_);
     return committed_;
   }
-  std::vector<std::size_t> batches() const {  // number of commands in each deliver()
+  std::vector<std::size_t> batch_sizes() const {  // number of commands in each deliver()
     const std::lock_guard lock(mutex_);
     return batches_;
   }
-  std::vector<std::size_t> transactions() const {  // number of commands in each commit()
+  std::vector<std::size_t> transaction_sizes() const {  // number of commands in each commit()
     const std::lock_guard lock(mutex_);
     return transactions_;
   }
@@ -43,43 +43,43 @@ class FakeStateMachine final : public StateMachine {
   std::function<Result<>(std::string_view command)> on_apply = [](auto) { return Result<>{}; };
   std::function<Result<>()> on_deliver = [] { return Result<>{}; };
   // Runs the callback of deliver() when the readers have what was delivered.
-  std::function<void(std::move_only_function<void()> then)> on_delivered = [](auto then) { then(); };
+  std::function<void(std::move_only_function<void()> callback)> on_delivered = [](auto callback) { callback(); };
   std::function<Result<>()> on_commit = [] { return Result<>{}; };
   std::function<Result<>()> on_write_snapshot = [] { return Result<>{}; };
-  std::atomic<int> restores = 0;
-  std::atomic<int> roll_backs = 0;
+  std::atomic<int> restore_count = 0;
+  std::atomic<int> rollback_count = 0;
 
-  Applied applied() const override {
+  AppliedPosition last_applied() const override {
     const std::lock_guard lock(mutex_);
-    return applied_in(committed_);
+    return last_position(committed_);
   }
-  std::string group() const override { return applied().index == 0 ? "" : "a list"; }
+  std::string cluster_id() const override { return last_applied().index == 0 ? "" : "a list"; }
 
-  bool essential(std::string_view command) const override { return command.starts_with("essential"); }
+  bool is_essential(std::string_view command) const override { return command.starts_with("essential"); }
 
-  std::optional<std::string> with_leader_time(std::string_view command, Wall) const override {
+  std::optional<std::string> with_leader_time(std::string_view command, Timestamp) const override {
     return command == "late" ? std::optional<std::string>("on time") : std::nullopt;
   }
 
   Result<std::string> apply(Index index, std::string_view command) override {
-    TRYV(unless_failed(on_apply(command)));
+    TRYV(track_failure(on_apply(command)));
     pending_.emplace_back(index, command);
     return "did " + std::string(command.substr(0, 64));
   }
 
-  Result<> deliver(std::move_only_function<void()> then) override {
-    TRYV(unless_failed(on_deliver()));
+  Result<> deliver(std::move_only_function<void()> callback) override {
+    TRYV(track_failure(on_deliver()));
     {
       const std::lock_guard lock(mutex_);
       batches_.push_back(pending_.size() - delivered_);
     }
     delivered_ = pending_.size();
-    on_delivered(std::move(then));
+    on_delivered(std::move(callback));
     return {};
   }
 
   Result<> commit() override {
-    TRYV(unless_failed(on_commit()));
+    TRYV(track_failure(on_commit()));
     if (!file_.empty()) {
       std::ofstream out(file_, std::ios::binary | std::ios::app);
       const std::string record = encode(pending_);
@@ -101,35 +101,35 @@ class FakeStateMachine final : public StateMachine {
     failed_ = false;
     delivered_ = 0;
     pending_.clear();
-    ++roll_backs;
+    ++rollback_count;
   }
 
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override {
-    class Copy final : public Snapshot {
+    class FakeSnapshot final : public Snapshot {
      public:
-      Copy(std::vector<Command> all, std::function<Result<>()> before, Path own)
-          : all_(std::move(all)), before_(std::move(before)), own_(std::move(own)) {}
-      Applied applied() const override { return applied_in(all_); }
-      std::uint64_t bytes() const override { return encode(all_).size(); }
+      FakeSnapshot(std::vector<Command> commands, std::function<Result<>()> before_write, Path state_file)
+          : commands_(std::move(commands)), before_write_(std::move(before_write)), state_file_(std::move(state_file)) {}
+      AppliedPosition last_applied() const override { return last_position(commands_); }
+      std::uint64_t size_bytes() const override { return encode(commands_).size(); }
       Result<> write(const Path& file) override {
-        TRYV(before_());
-        return write_file(file, encode(all_));
+        TRYV(before_write_());
+        return write_file(file, encode(commands_));
       }
-      Result<> secure() override {
-        TRYV(before_());
-        return own_.empty() ? fail(Code::internal, "the machine has no file") : sync_file(own_);
+      Result<> sync_in_place() override {
+        TRYV(before_write_());
+        return state_file_.empty() ? fail(Code::internal, "the machine has no file") : sync_file(state_file_);
       }
 
      private:
-      std::vector<Command> all_;
-      std::function<Result<>()> before_;
-      Path own_;
+      std::vector<Command> commands_;
+      std::function<Result<>()> before_write_;
+      Path state_file_;
     };
-    return std::make_unique<Copy>(commands(), on_write_snapshot, file_);
+    return std::make_unique<FakeSnapshot>(commands(), on_write_snapshot, file_);
   }
 
   Result<> restore(const Path& file) override {
-    ++restores;
+    ++restore_count;
     TRY(const std::string snapshot, read_file(file));
     if (!file_.empty()) TRYV(write_file(file_, snapshot));
     const std::lock_guard lock(mutex_);
@@ -140,13 +140,13 @@ class FakeStateMachine final : public StateMachine {
 
  private:
   // After a failure only roll_back() is allowed.
-  Result<> unless_failed(Result<> outcome) {
+  Result<> track_failure(Result<> outcome) {
     if (failed_) return fail(Code::internal, "the machine has failed and was not rolled back");
     failed_ = !outcome;
     return outcome;
   }
 
-  static Applied applied_in(const std::vector<Command>& commands) {
+  static AppliedPosition last_position(const std::vector<Command>& commands) {
     if (commands.empty()) return {};
     return {commands.back().first, crc32(commands.back().second)};
   }
@@ -168,26 +168,26 @@ class FakeStateMachine final : public StateMachine {
   }
 
   // Appends the commands of all complete records, and returns the size of these records in bytes.
-  static std::size_t decode(std::string_view bytes, std::vector<Command>& to) {
-    std::size_t at = 0;
-    while (bytes.size() - at >= 8) {
-      const std::size_t length = get_little_endian<std::uint32_t>(bytes.substr(at));
-      if (bytes.size() - at - 8 < length) break;
-      std::string_view body = bytes.substr(at + 8, length);
-      if (crc32(body) != get_little_endian<std::uint32_t>(bytes.substr(at + 4))) break;
+  static std::size_t decode(std::string_view bytes, std::vector<Command>& out) {
+    std::size_t offset = 0;
+    while (bytes.size() - offset >= 8) {
+      const std::size_t length = get_little_endian<std::uint32_t>(bytes.substr(offset));
+      if (bytes.size() - offset - 8 < length) break;
+      std::string_view body = bytes.substr(offset + 8, length);
+      if (crc32(body) != get_little_endian<std::uint32_t>(bytes.substr(offset + 4))) break;
       while (!body.empty()) {
         const std::size_t size = get_little_endian<std::uint32_t>(body.substr(8));
-        to.emplace_back(get_little_endian<std::uint64_t>(body), body.substr(12, size));
+        out.emplace_back(get_little_endian<std::uint64_t>(body), body.substr(12, size));
         body.remove_prefix(12 + size);
       }
-      at += 8 + length;
+      offset += 8 + length;
     }
-    return at;
+    return offset;
   }
 
   void load(std::string_view content) {
-    const std::size_t whole = decode(content, committed_);
-    if (whole != content.size()) std::filesystem::resize_file(file_, whole);  // killed in the middle of a batch
+    const std::size_t valid_bytes = decode(content, committed_);
+    if (valid_bytes != content.size()) std::filesystem::resize_file(file_, valid_bytes);  // killed in the middle of a batch
   }
 
   const Path file_;

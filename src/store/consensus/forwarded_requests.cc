@@ -13,89 +13,89 @@ namespace {
 
 // The network drops messages for a node when many bytes wait. One request may be larger.
 constexpr std::size_t kMaxForwardedBytes = 16u << 20, kMaxForwarded = 4096;
-constexpr std::chrono::milliseconds kAfterRefusalByVoter{200};
-constexpr std::chrono::seconds kForDoubtedVoter{3};
+constexpr std::chrono::milliseconds kForwardRetryDelay{200};
+constexpr std::chrono::seconds kSuspectVoterTimeout{3};
 
 }  // namespace
 
-ForwardedRequests::ForwardedRequests(Pipeline& pipeline, Send send, std::uint64_t first_id)
-    : pipeline_(pipeline), send_(std::move(send)), next_id_(first_id) {}
+RequestForwarder::RequestForwarder(CommitPipeline& pipeline, SendFunction send, std::uint64_t first_request_id)
+    : pipeline_(pipeline), send_(std::move(send)), next_id_(first_request_id) {}
 
-void ForwardedRequests::add(std::string bytes, Mono until, Answer answer) {
+void RequestForwarder::enqueue(std::string bytes, SteadyTime deadline, ResponseCallback on_response) {
   const std::lock_guard lock(mutex_);
-  new_.push_back({.bytes = std::move(bytes), .until = until, .answer = std::move(answer)});
+  inbox_.push_back({.bytes = std::move(bytes), .deadline = deadline, .on_response = std::move(on_response)});
 }
 
-void ForwardedRequests::accept_new() {
+void RequestForwarder::drain_inbox() {
   const std::lock_guard lock(mutex_);
-  std::ranges::move(std::exchange(new_, {}), std::back_inserter(waiting_));
+  std::ranges::move(std::exchange(inbox_, {}), std::back_inserter(waiting_));
 }
 
-void ForwardedRequests::run(const NodeId& leader, Mono now) {
-  accept_new();
-  for (const NodeId& voter : std::exchange(doubted_, {})) {
-    for (auto& [id, each] : sent_) {
-      if (each.sent_to == voter) each.until = std::min<Mono>(each.until, now + kForDoubtedVoter);
+void RequestForwarder::send_pending(const NodeId& leader, SteadyTime now) {
+  drain_inbox();
+  for (const NodeId& voter : std::exchange(suspects_, {})) {
+    for (auto& [id, pending] : sent_) {
+      if (pending.sent_to == voter) pending.deadline = std::min<SteadyTime>(pending.deadline, now + kSuspectVoterTimeout);
     }
   }
   if (leader.empty() || now < not_before_) return;
   while (!waiting_.empty() && sent_.size() < kMaxForwarded && bytes_sent_ < kMaxForwardedBytes) {
     const std::uint64_t id = next_id_++;
-    Pending& request = sent_.emplace(id, std::move(waiting_.front())).first->second;
+    PendingRequest& request = sent_.emplace(id, std::move(waiting_.front())).first->second;
     waiting_.pop_front();
     request.sent_to = leader;
     bytes_sent_ += request.bytes.size();
-    send_(leader, encode(Request{.kind = Request::Kind::forward, .id = id, .command = request.bytes, .change_to = {}}));
+    send_(leader, encode(LeaderRequest{.kind = LeaderRequest::Kind::forward, .id = id, .command = request.bytes, .membership_change = {}}));
   }
 }
 
-bool ForwardedRequests::take_reply(Reply& reply, Mono now) {
+bool RequestForwarder::try_handle_reply(LeaderReply& reply, SteadyTime now) {
   auto found = sent_.extract(reply.id);
   if (found.empty()) return false;
-  Pending& request = found.mapped();
+  PendingRequest& request = found.mapped();
   bytes_sent_ -= request.bytes.size();
   if (reply.outcome) {
     // Answered after this node has delivered the entry, so that later reads on this node see it.
-    pipeline_.when_delivered(reply.index, request.until,
-                             [answer = std::move(request.answer), outcome = std::move(reply.outcome),
+    pipeline_.when_delivered(reply.index, request.deadline,
+                             [on_response = std::move(request.on_response), outcome = std::move(reply.outcome),
                               index = reply.index](Result<> delivered) mutable {
-                               if (!delivered) outcome = fail(with_outcome(std::move(delivered).error(), true));
-                               answer(std::move(outcome), index);
+                               if (!delivered) outcome = fail(with_outcome_details(std::move(delivered).error(), true));
+                               on_response(std::move(outcome), index);
                              });
-  } else if (reply.outcome.error().code == Code::unavailable && nothing_was_done(reply.outcome.error())) {
-    not_before_ = now + kAfterRefusalByVoter;
+  } else if (reply.outcome.error().code == Code::unavailable && is_definitely_not_applied(reply.outcome.error())) {
+    not_before_ = now + kForwardRetryDelay;
     waiting_.push_front(std::move(request));
   } else {
-    request.answer(std::move(reply.outcome), 0);
+    request.on_response(std::move(reply.outcome), 0);
   }
   return true;
 }
 
-void ForwardedRequests::expire(Mono now, const Error& why) {
-  accept_new();
-  const auto answer_if_late = [&](Pending& request, bool was_sent) {
-    if (request.until > now) return false;
+void RequestForwarder::expire(SteadyTime now, const Error& error) {
+  drain_inbox();
+  const auto fail_if_expired = [&](PendingRequest& request, bool was_sent) {
+    if (request.deadline > now) return false;
     if (was_sent) bytes_sent_ -= request.bytes.size();
-    request.answer(fail(with_outcome(why, was_sent)), 0);
+    request.on_response(fail(with_outcome_details(error, was_sent)), 0);
     return true;
   };
-  for (auto at = waiting_.begin(); at != waiting_.end();)
-    at = answer_if_late(*at, false) ? waiting_.erase(at) : std::next(at);
-  for (auto at = sent_.begin(); at != sent_.end();)
-    at = answer_if_late(at->second, true) ? sent_.erase(at) : std::next(at);
+  for (auto it = waiting_.begin(); it != waiting_.end();)
+    it = fail_if_expired(*it, false) ? waiting_.erase(it) : std::next(it);
+  for (auto it = sent_.begin(); it != sent_.end();)
+    it = fail_if_expired(it->second, true) ? sent_.erase(it) : std::next(it);
 }
 
-void ForwardedRequests::handle_with(Log::ForwardHandler handler) {
+void RequestForwarder::set_handler(Log::ForwardHandler handler) {
   const std::lock_guard lock(mutex_);
   handler_ = std::move(handler);
 }
 
-void ForwardedRequests::handle_request(const NodeId& from, const Request& request) {
+void RequestForwarder::handle_request(const NodeId& from, const LeaderRequest& request) {
   const auto reply = [this, from, id = request.id](Result<std::string> outcome) {
-    send_(from, encode(Reply{.id = id, .outcome = std::move(outcome), .index = pipeline_.delivered()}));
+    send_(from, encode(LeaderReply{.id = id, .outcome = std::move(outcome), .index = pipeline_.delivered_index()}));
   };
   const std::lock_guard lock(mutex_);
-  if (!handler_) return reply(fail(with_outcome(errors::NoReachableLeader{}, false)));
+  if (!handler_) return reply(fail(with_outcome_details(errors::NoReachableLeader{}, false)));
   handler_(from, std::string(request.command), reply);
 }
 

@@ -3,7 +3,7 @@
 // Unlike a command, such a request may take effect twice. So it is sent again only if the voter says that it has not
 // begun it. A voter that loses the leadership still answers, because its proposals go to the next leader.
 //
-// Log thread only, except add() and handle_with().
+// Log thread only, except enqueue() and set_handler().
 #pragma once
 
 #include <cstddef>
@@ -22,51 +22,51 @@
 
 namespace cc::consensus {
 
-class ForwardedRequests {
+class RequestForwarder {
  public:
-  using Send = std::function<void(NodeId to, std::string bytes)>;  // any thread
-  using Answer = std::move_only_function<void(Result<std::string>, Index)>;
-  // `first_id`: as for LeaderRequests.
-  ForwardedRequests(Pipeline& pipeline, Send send, std::uint64_t first_id);
+  using SendFunction = std::function<void(NodeId to, std::string bytes)>;  // any thread
+  using ResponseCallback = std::move_only_function<void(Result<std::string>, Index)>;
+  // `first_request_id`: as for RequestRouter.
+  RequestForwarder(CommitPipeline& pipeline, SendFunction send, std::uint64_t first_request_id);
 
   // --- at an observer ---
   // Any thread. The caller then wakes the log thread.
-  void add(std::string bytes, Mono until, Answer answer);
+  void enqueue(std::string bytes, SteadyTime deadline, ResponseCallback on_response);
   // Called in each turn: sends the waiting requests. `leader` may be empty.
-  void run(const NodeId& leader, Mono now);
+  void send_pending(const NodeId& leader, SteadyTime now);
   // False if the reply is not for one of these requests. Otherwise it is moved from.
-  bool take_reply(Reply& reply, Mono now);
+  bool try_handle_reply(LeaderReply& reply, SteadyTime now);
   // Replies of this node may be lost: they are awaited only for a moment.
-  void doubt(const NodeId& voter) { doubted_.push_back(voter); }
-  // Answers requests whose deadline has passed with `why`.
-  void expire(Mono now, const Error& why);
+  void mark_suspect(const NodeId& voter) { suspects_.push_back(voter); }
+  // Answers requests whose deadline has passed with `error`.
+  void expire(SteadyTime now, const Error& error);
 
   // --- at a voter ---
-  void handle_with(Log::ForwardHandler handler);  // any thread
-  void handle_request(const NodeId& from, const Request& request);
+  void set_handler(Log::ForwardHandler handler);  // any thread
+  void handle_request(const NodeId& from, const LeaderRequest& request);
 
  private:
-  struct Pending {
+  struct PendingRequest {
     std::string bytes;
-    Mono until;
-    Answer answer;
+    SteadyTime deadline;
+    ResponseCallback on_response;
     NodeId sent_to{};
   };
-  void accept_new();
+  void drain_inbox();
 
-  Pipeline& pipeline_;
-  const Send send_;
+  CommitPipeline& pipeline_;
+  const SendFunction send_;
 
   std::mutex mutex_;
-  std::vector<Pending> new_;     // guarded by mutex_
+  std::vector<PendingRequest> inbox_;     // guarded by mutex_
   Log::ForwardHandler handler_;  // guarded by mutex_, also while it runs
 
-  std::deque<Pending> waiting_;
-  std::map<std::uint64_t, Pending> sent_;  // by id
+  std::deque<PendingRequest> waiting_;
+  std::map<std::uint64_t, PendingRequest> sent_;  // by id
   std::size_t bytes_sent_ = 0;             // of these
-  std::vector<NodeId> doubted_;            // since the last turn
+  std::vector<NodeId> suspects_;            // since the last turn
   std::uint64_t next_id_;
-  Mono not_before_{};  // after a refusal
+  SteadyTime not_before_{};  // after a refusal
 };
 
 }  // namespace cc::consensus

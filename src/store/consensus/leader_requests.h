@@ -5,7 +5,7 @@
 //   propose ──► Proposals ─┬─ leads: one batch for the group ──► Pipeline answers
 //                          └─ else: a request each to the leader; its reply waits here until this node has delivered it
 //
-// Log thread only, except barrier() and change().
+// Log thread only, except read_barrier() and change().
 #pragma once
 
 #include <cstdint>
@@ -28,85 +28,85 @@
 
 namespace cc::consensus {
 
-class LeaderRequests {
+class RequestRouter {
  public:
-  using Send = std::function<void(NodeId to, std::string bytes)>;
-  // `first_id`: where the numbers of requests and reads begin. It must differ widely between all processes.
-  LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send, std::uint64_t first_id);
+  using SendFunction = std::function<void(NodeId to, std::string bytes)>;
+  // `first_request_id`: where the numbers of requests and reads begin. It must differ widely between all processes.
+  RequestRouter(ProposalQueue& proposals, CommitPipeline& pipeline, SendFunction send, std::uint64_t first_request_id);
 
   // Any thread. The caller then wakes the log thread.
-  void barrier(Mono until, Log::Then then);
-  void change(Change change, Mono until, Log::Then then);
-  ForwardedRequests& forwarded() { return forwarded_; }
+  void read_barrier(SteadyTime deadline, Log::DoneCallback callback);
+  void change_membership(MembershipChange change, SteadyTime deadline, Log::DoneCallback callback);
+  RequestForwarder& forwarder() { return forwarder_; }
 
-  // Called in each turn while the group is open: handles or forwards pending requests. `may_append`:
+  // Called in each turn while the group is open: handles or forwards pending requests. `can_append`:
   // there is enough disk space for new entries.
-  void run(RaftNode& raft, bool may_append, Mono now);
+  void process(RaftNode& raft, bool can_append, SteadyTime now);
   // Answers requests whose deadline has passed.
-  void expire(Mono now) { expire(now, why_not_); }
-  // Answers all requests as if their deadlines had passed. `why`: the reason, if it is not that there is no leader.
-  void give_up(const std::optional<Error>& why) { expire(Mono::max(), why ? why : why_not_); }
-  // This node no longer leads, or the group is closed. `commit`: the commit index at that time.
-  void stopped_leading(const Error& why, Index commit);
-  // The group is closed: answers all pending requests with `why`.
-  void reject_all(const Error& why);
+  void expire(SteadyTime now) { expire(now, last_rejection_); }
+  // Answers all requests as if their deadlines had passed. `error`: the reason, if it is not that there is no leader.
+  void expire_all(const std::optional<Error>& error) { expire(SteadyTime::max(), error ? error : last_rejection_); }
+  // This node no longer leads, or the group is closed. `commit_index`: the commit index at that time.
+  void on_leadership_lost(const Error& error, Index commit_index);
+  // The group is closed: answers all pending requests with `error`.
+  void reject_all(const Error& error);
 
-  void handle_request(RaftNode& raft, NodeId from, const Request& request, Mono now);
-  void handle_reply(Reply reply, Mono now);
-  void ask_again(NodeId node);  // repeats the requests to this node, because its replies may have been lost
+  void handle_request(RaftNode& raft, NodeId from, const LeaderRequest& request, SteadyTime now);
+  void handle_reply(LeaderReply reply, SteadyTime now);
+  void resend_to(NodeId node);  // repeats the requests to this node, because its replies may have been lost
 
  private:
-  struct Barrier {
-    Mono until;
-    std::move_only_function<void(Result<Index>)> done;  // called with the index that must be delivered first
+  struct ReadBarrier {
+    SteadyTime deadline;
+    std::move_only_function<void(Result<Index>)> on_done;  // called with the index that must be delivered first
   };
-  struct Changing {
-    Change change;
-    Mono until;
-    std::move_only_function<void(Result<Index>)> done;
+  struct PendingChange {
+    MembershipChange change;
+    SteadyTime deadline;
+    std::move_only_function<void(Result<Index>)> on_done;
     bool from_peer = false;
     Index index = 0;               // of its log entry, once proposed; 1 for a leadership transfer
-    NodeId led_by;                 // leadership transfer: the leader at the time of the request
+    NodeId original_leader;                 // leadership transfer: the leader at the time of the request
     int attempts = 0;              // leadership transfer: number of failed attempts
-    std::optional<Error> why_not;  // the reason why it could not be proposed
+    std::optional<Error> last_error;  // the reason why it could not be proposed
   };
-  using Forwarded = std::variant<Proposal, Changing>;
+  using ForwardedRequest = std::variant<Proposal, PendingChange>;
 
-  std::move_only_function<void(Result<Index>)> when_delivered(Mono until, Log::Then then);
-  void accept_new();
-  void read(RaftNode& raft, Mono now);
-  void lead(RaftNode& raft, bool may_append);
-  void begin(RaftNode& raft, Changing& changing);
-  void answer_changes(RaftNode& raft);
-  static std::optional<Result<Index>> outcome_of(const RaftNode& raft, Changing& changing);
-  void follow(NodeId leader, Mono now);
-  void requeue_unanswered();
-  void ask(NodeId leader, Request request, Forwarded forwarded);
-  void expire(Mono now, const std::optional<Error>& reason);
-  static Error not_in_time(const Changing& changing, const Error& why);
-  Log::Timeout timeout(Mono until, Mono now) const;
+  std::move_only_function<void(Result<Index>)> defer_until_delivered(SteadyTime deadline, Log::DoneCallback callback);
+  void drain_inbox();
+  void process_reads(RaftNode& raft, SteadyTime now);
+  void process_as_leader(RaftNode& raft, bool can_append);
+  void start_change(RaftNode& raft, PendingChange& pending);
+  void complete_changes(RaftNode& raft);
+  static std::optional<Result<Index>> poll_change(const RaftNode& raft, PendingChange& pending);
+  void forward_to_leader(NodeId leader, SteadyTime now);
+  void requeue_outstanding();
+  void send_request(NodeId leader, LeaderRequest request, ForwardedRequest forwarded);
+  void expire(SteadyTime now, const std::optional<Error>& reason);
+  static Error change_timeout_error(const PendingChange& pending, const Error& error);
+  Log::Timeout remaining_timeout(SteadyTime deadline, SteadyTime now) const;
 
-  Proposals& proposals_;
-  Pipeline& pipeline_;
-  const Send send_;
-  ForwardedRequests forwarded_;
+  ProposalQueue& proposals_;
+  CommitPipeline& pipeline_;
+  const SendFunction send_;
+  RequestForwarder forwarder_;
 
   std::mutex mutex_;
-  std::vector<Barrier> new_barriers_;  // guarded by mutex_
-  std::vector<Changing> new_changes_;  // guarded by mutex_
+  std::vector<ReadBarrier> new_barriers_;  // guarded by mutex_
+  std::vector<PendingChange> new_changes_;  // guarded by mutex_
 
-  std::vector<Barrier> barriers_;                          // not sent yet
-  std::map<std::uint64_t, std::vector<Barrier>> reading_;  // by the context of their first read request
-  Mono read_asked_{};                                      // the time of the last read request
-  std::uint64_t next_read_;                   // random start: unique among nodes; its answer also answers earlier reads
-  std::vector<Changing> changes_;             // index == 0: not proposed yet
-  std::map<std::uint64_t, Forwarded> asked_;  // requests to the leader, by id
-  std::size_t bytes_asked_ = 0;               // size of the commands among them
-  NodeId asked_of_;
+  std::vector<ReadBarrier> barriers_;                          // not sent yet
+  std::map<std::uint64_t, std::vector<ReadBarrier>> pending_reads_;  // by the context of their first read request
+  SteadyTime read_requested_at_{};                                      // the time of the last read request
+  std::uint64_t next_read_context_;                   // random start: unique among nodes; its answer also answers earlier reads
+  std::vector<PendingChange> changes_;             // index == 0: not proposed yet
+  std::map<std::uint64_t, ForwardedRequest> outstanding_;  // requests to the leader, by id
+  std::size_t outstanding_bytes_ = 0;               // size of the commands among them
+  NodeId current_leader_;
   std::uint64_t next_id_;         // random start: a reply may be for the process before a restart
-  Mono not_before_{};             // earliest time of the next request after the leader has refused one
-  Log::Timeout pause_{};          // before that request
-  std::optional<Error> why_not_;  // the leader's last refusal
+  SteadyTime not_before_{};             // earliest time of the next request after the leader has refused one
+  Log::Timeout backoff_{};          // before that request
+  std::optional<Error> last_rejection_;  // the leader's last refusal
 };
 
 }  // namespace cc::consensus

@@ -11,33 +11,33 @@
 
 namespace cc::consensus {
 
-class Leaderless {
+class LeaderlessTimer {
  public:
-  explicit Leaderless(std::chrono::milliseconds election_timeout) : timeout_(std::max(election_timeout, kShortest)) {}
+  explicit LeaderlessTimer(std::chrono::milliseconds election_timeout) : timeout_(std::max(election_timeout, kMinTimeout)) {}
 
-  // In each iteration of the loop. `contact`: RaftNode::last_contact(). `reaches_majority`: an election can succeed.
-  void check(Mono contact, bool reaches_majority, Mono now) {
+  // In each iteration of the loop. `last_contact`: RaftNode::last_contact(). `can_reach_quorum`: an election can succeed.
+  void update(SteadyTime last_contact, bool can_reach_quorum, SteadyTime now) {
     // While this thread does not run, it reads no messages. That does not show that there is no leader.
-    const Mono::duration passed =
-        std::min<Mono::duration>(now - std::exchange(checked_, now).value_or(now), timeout_ / 4);
-    const bool majority_is_back = reaches_majority && !reaches_majority_;  // an election begins
-    lasted_ = contact > contact_ || contact >= now || majority_is_back ? Mono::duration{} : lasted_ + passed;
-    contact_ = contact;
-    reaches_majority_ = reaches_majority;
+    const SteadyTime::duration elapsed =
+        std::min<SteadyTime::duration>(now - std::exchange(updated_at_, now).value_or(now), timeout_ / 4);
+    const bool quorum_regained = can_reach_quorum && !can_reach_quorum_;  // an election begins
+    leaderless_time_ = last_contact > last_contact_ || last_contact >= now || quorum_regained ? SteadyTime::duration{} : leaderless_time_ + elapsed;
+    last_contact_ = last_contact;
+    can_reach_quorum_ = can_reach_quorum;
   }
 
-  bool is_hopeless() const { return lasted_ >= (reaches_majority_ ? kElection : 1) * timeout_; }
+  bool has_expired() const { return leaderless_time_ >= (can_reach_quorum_ ? kMaxElectionTimeouts : 1) * timeout_; }
 
  private:
-  static constexpr std::chrono::milliseconds kShortest{1000};
+  static constexpr std::chrono::milliseconds kMinTimeout{1000};
   // In election timeouts: an election begins within two, and so does the second one after a split vote.
-  static constexpr int kElection = 4;
+  static constexpr int kMaxElectionTimeouts = 4;
 
   const std::chrono::milliseconds timeout_;
-  Mono contact_{};
-  bool reaches_majority_ = true;
-  std::optional<Mono> checked_;
-  Mono::duration lasted_{};
+  SteadyTime last_contact_{};
+  bool can_reach_quorum_ = true;
+  std::optional<SteadyTime> updated_at_;
+  SteadyTime::duration leaderless_time_{};
 };
 
 }  // namespace cc::consensus

@@ -36,13 +36,13 @@ std::string_view to_string(Membership membership) noexcept {
   return "voter";
 }
 
-std::string_view to_string(UnfinishedWork::Kind kind) noexcept {
+std::string_view to_string(PendingWork::Kind kind) noexcept {
   switch (kind) {
-    case UnfinishedWork::Kind::write:
+    case PendingWork::Kind::write:
       return "write";
-    case UnfinishedWork::Kind::apply:
+    case PendingWork::Kind::apply:
       return "apply";
-    case UnfinishedWork::Kind::commit:
+    case PendingWork::Kind::commit:
       return "commit";
   }
   return "write";
@@ -50,7 +50,7 @@ std::string_view to_string(UnfinishedWork::Kind kind) noexcept {
 
 Log::Log(std::unique_ptr<LogThread> thread) : thread_(std::move(thread)), replica_(thread_->replica()) {}
 
-Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, LogCallbacks callbacks) {
+Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& state_machine, LogCallbacks callbacks) {
   if (options.node_id.empty()) return fail(errors::RaftNodeIdNotSet{});
   if (options.heartbeat_interval.count() < 1 || options.heartbeat_interval >= options.election_timeout) {
     return fail(errors::RaftHeartbeatTooLong{.interval = format_duration(options.heartbeat_interval),
@@ -59,77 +59,77 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, L
   if (!options.peers.empty() && std::ranges::find(options.peers, options.node_id, &Peer::id) == options.peers.end()) {
     return fail(errors::RaftPeersLackThisNode{.node = options.node_id.text()});
   }
-  cc_raft_set_panic_hook([](const char* what) { log.error("raft-rs failed", {{"reason", what}}); });
-  TRY(LogFolder folder, LogFolder::open(options.directory, options.node_id));
-  auto thread = std::make_unique<LogThread>(std::move(options), machine, std::move(callbacks), std::move(folder));
+  cc_raft_set_panic_hook([](const char* message) { log.error("raft-rs failed", {{"reason", message}}); });
+  TRY(LogDirectory directory, LogDirectory::open(options.directory, options.node_id));
+  auto thread = std::make_unique<LogThread>(std::move(options), state_machine, std::move(callbacks), std::move(directory));
   TRYV(thread->start());
   return std::unique_ptr<Log>(new Log(std::move(thread)));
 }
 
 Log::~Log() = default;
 
-void Log::propose(std::string command, Timeout timeout, Answer answer) {
-  command += replica_.stamp();
-  replica_.propose(command, timeout, std::move(answer));
+void Log::propose(std::string command, Timeout timeout, ResponseCallback on_response) {
+  command += replica_.origin_suffix();
+  replica_.propose(command, timeout, std::move(on_response));
 }
 
-void Log::read_barrier(Timeout timeout, Then then) {
-  replica_.read_barrier(timeout, std::move(then));
+void Log::read_barrier(Timeout timeout, DoneCallback callback) {
+  replica_.read_barrier(timeout, std::move(callback));
 }
 
-bool Log::alone() const noexcept {
-  return replica_.alone();
+bool Log::is_single_node() const noexcept {
+  return replica_.is_single_node();
 }
 
-bool Log::observes() const noexcept {
-  return replica_.observes();
+bool Log::is_observer() const noexcept {
+  return replica_.is_observer();
 }
 
-void Log::forward(std::string request, Timeout timeout, Answer answer) {
-  replica_.forward(std::move(request), timeout, std::move(answer));
+void Log::forward(std::string request, Timeout timeout, ResponseCallback on_response) {
+  replica_.forward(std::move(request), timeout, std::move(on_response));
 }
 
-void Log::handle_forwarded(ForwardHandler handler) {
-  replica_.handle_forwarded(std::move(handler));
+void Log::set_forward_handler(ForwardHandler handler) {
+  replica_.set_forward_handler(std::move(handler));
 }
 
-bool Log::stale() const noexcept {
-  return replica_.stale();
+bool Log::is_stale() const noexcept {
+  return replica_.is_stale();
 }
 
-Index Log::delivered() const noexcept {
-  return replica_.delivered();
+Index Log::delivered_index() const noexcept {
+  return replica_.delivered_index();
 }
 
-Index Log::settled() const noexcept {
-  return replica_.settled().get();
+Index Log::propagated_index() const noexcept {
+  return replica_.propagated_index().get();
 }
 
-void Log::when_settled(Index index, std::move_only_function<void()> then) {
-  replica_.settled().when_reached(index, std::move(then));
+void Log::when_propagated(Index index, std::move_only_function<void()> callback) {
+  replica_.propagated_index().when_reached(index, std::move(callback));
 }
 
-void Log::change(Change change, Timeout timeout, Then then) {
-  replica_.change(std::move(change), timeout, std::move(then));
+void Log::change_membership(MembershipChange change, Timeout timeout, DoneCallback callback) {
+  replica_.change_membership(std::move(change), timeout, std::move(callback));
 }
 
-void Log::call(PeerQuestion question, Timeout timeout, Answer answer) {
-  replica_.call(std::move(question), timeout, std::move(answer));
+void Log::query_peer(PeerQuery query, Timeout timeout, ResponseCallback on_response) {
+  replica_.query_peer(std::move(query), timeout, std::move(on_response));
 }
 
-void Log::answer_calls(Responder responder) {
-  replica_.answer_calls(std::move(responder));
+void Log::set_query_handler(QueryHandler handler) {
+  replica_.set_query_handler(std::move(handler));
 }
 
-void Log::flush(Then then) {
-  replica_.flush(std::move(then));
+void Log::flush(DoneCallback callback) {
+  replica_.flush(std::move(callback));
 }
 
 Result<> Log::flush(std::chrono::milliseconds timeout) {
-  if (replica_.flushed()) return {};
+  if (replica_.is_flushed()) return {};
   const auto flushed = std::make_shared<std::promise<Result<>>>();
   auto outcome = flushed->get_future();
-  flush([flushed](Result<> how) { flushed->set_value(std::move(how)); });
+  flush([flushed](Result<> result) { flushed->set_value(std::move(result)); });
   if (outcome.wait_for(timeout) != std::future_status::ready) {
     return fail(errors::StateFlushTimedOut{.timeout = format_duration(timeout)});
   }
@@ -141,17 +141,17 @@ Result<> Log::reload_tls() {
   return network != nullptr ? network->reload_tls() : Result<>();
 }
 
-std::optional<Wall> Log::certificate_expires() const {
+std::optional<Timestamp> Log::certificate_expiry() const {
   const Network* const network = thread_->network();
-  return network != nullptr ? network->certificate_expires() : std::nullopt;
+  return network != nullptr ? network->certificate_expiry() : std::nullopt;
 }
 
 Status Log::status() const {
   return replica_.status();
 }
 
-void Log::snapshot_now() {
-  replica_.snapshot_now();
+void Log::request_snapshot() {
+  replica_.request_snapshot();
 }
 
 }  // namespace cc::consensus

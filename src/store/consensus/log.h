@@ -37,22 +37,22 @@ class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
-  struct Applied {
+  struct AppliedPosition {
     Index index = 0;
     std::uint32_t crc = 0;  // CRC-32 of the last applied command
   };
-  virtual Applied applied() const = 0;
+  virtual AppliedPosition last_applied() const = 0;
   // Identifies the group that the state belongs to: equal on all its nodes, different for every other group; "" before
   // the first command. Nodes of different groups reject each other. Log thread only.
-  virtual std::string group() const = 0;
+  virtual std::string cluster_id() const = 0;
 
   // Versions of the commands: the newest that this machine knows, and the newest that the group may use. Nodes exchange
   // them; a node that does not know the used version is rejected. Log thread only.
-  struct Versions {
-    std::uint64_t known = 0, used = 0;
-    friend bool operator==(const Versions&, const Versions&) = default;
+  struct CommandVersions {
+    std::uint64_t supported = 0, active = 0;
+    friend bool operator==(const CommandVersions&, const CommandVersions&) = default;
   };
-  virtual Versions versions() const { return {}; }
+  virtual CommandVersions command_versions() const { return {}; }
 
   // Applies one committed command, and returns the answer for its proposer. The same command may come again at another
   // index, if a leader failed after committing it and before answering: then it changes nothing and gets the first
@@ -64,25 +64,25 @@ class StateMachine {
   virtual std::uint64_t running_hash() const { return 0; }
 
   // Whether the command is accepted when the disk is nearly full, because it frees space or must not wait. Any thread.
-  virtual bool essential(std::string_view /*command*/) const { return false; }
+  virtual bool is_essential(std::string_view /*command*/) const { return false; }
 
   // Called on the leader for commands of other nodes. A returned command replaces this one: the time of a change is
   // that of the leader, whichever node has received the request. Log thread only.
-  virtual std::optional<std::string> with_leader_time(std::string_view /*command*/, Wall /*now*/) const { return {}; }
+  virtual std::optional<std::string> with_leader_time(std::string_view /*command*/, Timestamp /*now*/) const { return {}; }
 
   // What Log::propose() appends to each command of this node, so that the command names it. Any thread.
-  virtual std::string stamp(const NodeId& /*node*/) const { return {}; }
+  virtual std::string origin_suffix(const NodeId& /*node*/) const { return {}; }
 
   // Called on the leader for commands of observers. Returns the command to be proposed, or why an observer may not
   // propose it. Log thread only.
-  virtual Result<std::string> from_observer(std::string_view command, const NodeId& /*observer*/, Wall /*now*/) const {
+  virtual Result<std::string> sanitize_observer_command(std::string_view command, const NodeId& /*observer*/, Timestamp /*now*/) const {
     return std::string(command);
   }
 
-  // Ends a batch: makes everything that was applied since the last one visible, then runs `then` exactly once, on any
-  // thread. The commands are durable in the log; the machine's own file need not have them yet. After an error `then`
+  // Ends a batch: makes everything that was applied since the last one visible, then runs `callback` exactly once, on any
+  // thread. The commands are durable in the log; the machine's own file need not have them yet. After an error `callback`
   // has not run and never will, and roll_back() follows.
-  virtual Result<> deliver(std::move_only_function<void()> then) = 0;
+  virtual Result<> deliver(std::move_only_function<void()> callback) = 0;
   // Commits the transaction, which may span many delivered batches: applied() includes them from now on.
   virtual Result<> commit() = 0;
   // Undoes everything since the last commit(). Commands that were delivered already are applied and delivered again.
@@ -92,11 +92,11 @@ class StateMachine {
   class Snapshot {
    public:
     virtual ~Snapshot() = default;
-    virtual Applied applied() const = 0;
-    virtual std::uint64_t bytes() const = 0;       // approximate size of the file
+    virtual AppliedPosition last_applied() const = 0;
+    virtual std::uint64_t size_bytes() const = 0;       // approximate size of the file
     virtual Result<> write(const Path& file) = 0;  // any thread, once; `file` is new
     // Instead of write(): guarantees that the machine's own file has at least this state, also after a power failure.
-    virtual Result<> secure() = 0;
+    virtual Result<> sync_in_place() = 0;
   };
   // requires: nothing is applied that is not committed
   virtual Result<std::unique_ptr<Snapshot>> begin_snapshot() = 0;
@@ -122,19 +122,19 @@ struct Options {
   std::string site{};       // name of the place where this node runs; empty: the default site
   std::vector<Peer> peers;  // members of a new group, this node included; empty: a group of one
   bool join = false;        // with an empty folder, wait until a group adds this node; do not form one
-  // With an empty folder, ask the group to add this node as a voter or an observer: Status::applicants.
+  // With an empty folder, ask the group to add this node as a voter or an observer: Status::join_requests.
   std::optional<Membership> join_as{};
   bool observer_only = false;  // it lacks the secrets of voters, so the others give it no vote
-  // A new group begins with a backup, and is not formed empty: LogCallbacks::may_restore. The same on all `peers`.
-  bool restore = false;
+  // A new group begins with a backup, and is not formed empty: LogCallbacks::on_restore_allowed. The same on all `peers`.
+  bool restore_from_backup = false;
   // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
   // may be wrong. The only voter then fails to open, with `corruption`.
   bool fetch_state = false;
-  std::string listen;  // host:port to listen on for the other nodes; empty: `address`
+  std::string listen_address;  // host:port to listen on for the other nodes; empty: `address`
   // Shared by all nodes of the group: they authenticate each other with it. Required when there are peers.
   std::string secret;
   std::string previous_secret{};                         // also accepted from nodes that connect; empty: none
-  std::string settings_id{};                             // told to the other nodes: Status::Server::settings_id
+  std::string encryption_public_key{};                             // told to the other nodes: Status::MemberStatus::encryption_public_key
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // between nodes; all three or none
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds heartbeat_interval{100};
@@ -145,14 +145,14 @@ struct Options {
   unsigned snapshot_after_entries = 0;  // or after so many entries; 0: no such limit
   // A larger state is copied only when another node needs the copy. Otherwise the log is truncated up to what the
   // machine's own file contains.
-  std::uint64_t copied_state = 256u << 20;
+  std::uint64_t max_snapshot_copy_bytes = 256u << 20;
   unsigned trailing_entries = 1024;         // entries kept after a snapshot for slow peers
-  std::uint64_t min_free_disk = 64u << 20;  // below this, only essential proposals are accepted
+  std::uint64_t min_free_bytes = 64u << 20;  // below this, only essential proposals are accepted
   // Called by the log thread when there is not enough space even for essential proposals; may free some.
-  std::function<void()> make_room{};
+  std::function<void()> on_disk_full{};
   // Is told the clocks of the other nodes, and decides about the time of their commands; must outlive the log. Null:
   // clocks are not compared.
-  GroupClock* clock = nullptr;
+  SynchronizedClock* clock = nullptr;
   std::chrono::milliseconds reopen_delay{1000};  // delay after a failure; increases up to eight times this value
   std::uint64_t max_pending_bytes = 256u << 20;  // proposals in flight; further ones are rejected with `exhausted`
   std::stop_token stop{};  // once it is requested, reading and writing of snapshots ends early, with `unavailable`
@@ -162,24 +162,24 @@ enum class Role { unavailable, follower, candidate, leader };
 std::string_view to_string(Role role) noexcept;
 
 // A change of the members or of the leader.
-struct Change {
+struct MembershipChange {
   enum class Kind {
-    add,
+    add_voter,
     add_observer,
     promote,
     demote,
     remove,
-    readdress,  // the leader does this itself when a node reports a new address
-    transfer,   // leadership to `node`, or to the voter with the longest log; never to one that has lost its state
+    update_address,  // the leader does this itself when a node reports a new address
+    transfer_leadership,   // leadership to `node`, or to the voter with the longest log; never to one that has lost its state
     step_down,  // this node transfers leadership to the voter with the longest log; no effect on a follower
   };
-  Kind kind = Kind::add;
+  Kind kind = Kind::add_voter;
   NodeId node;
   std::string address;  // add, add_observer, readdress
 };
 
 // Something that a node has begun and not finished.
-struct UnfinishedWork {
+struct PendingWork {
   enum class Kind {
     write,   // to the log on this node's disk
     apply,   // of committed commands to the state
@@ -188,42 +188,42 @@ struct UnfinishedWork {
   Kind kind = Kind::write;
   std::chrono::milliseconds age{};
 };
-std::string_view to_string(UnfinishedWork::Kind kind) noexcept;
+std::string_view to_string(PendingWork::Kind kind) noexcept;
 
-// A copy of the latest state of the log thread. Cheap. `oldest_work`, `stalled` and `left_behind` are as of the call,
+// A copy of the latest state of the log thread. Cheap. `oldest_pending_work`, `stalled` and `left_behind` are as of the call,
 // so they are also true while that thread hangs.
 struct Status {
   Role role = Role::unavailable;
   NodeId node_id, leader_id;
   std::string leader_address;
   Term term = 0;
-  Index first = 0, last = 0, commit = 0, applied = 0;
-  Term last_term = 0;           // of entry `last`
-  Index snapshot = 0;           // index of the last snapshot
+  Index first_index = 0, last_index = 0, commit_index = 0, applied_index = 0;
+  Term last_term = 0;           // of entry `last_index`
+  Index snapshot_index = 0;           // index of the last snapshot
   std::uint64_t log_bytes = 0;  // on disk
   std::uint64_t snapshot_bytes = 0;
   std::uint64_t elections = 0, snapshots_taken = 0, proposals = 0, proposals_failed = 0;
-  std::uint64_t pending = 0;
+  std::uint64_t proposals_pending = 0;
   std::string error;      // the reason why it is unavailable; otherwise empty
-  std::string waits_for;  // what a node without a log waits for, as text
-  struct Server {
+  std::string wait_reason;  // what a node without a log waits for, as text
+  struct MemberStatus {
     NodeId id;
     std::string address;
     Membership membership;
     std::string site{};         // its Options::site. It is in the log, so it is also known without a connection
-    std::string settings_id{};  // its Options::settings_id; empty while it is not connected
+    std::string encryption_public_key{};  // its Options::encryption_public_key; empty while it is not connected
     // Status::slow, stalled and left_behind of this member, by its last report. The leader gets those of all members;
     // other nodes those of the voters and of their site. False without a recent report.
     bool slow = false, stalled = false, left_behind = false;
     // Known to the leader only, for other nodes:
     bool reachable = false;  // heard from within the election timeout
-    Index match = 0;         // last index on the disk of this member
+    Index match_index = 0;         // last index on the disk of this member
   };
-  std::vector<Server> servers;
-  StateMachine::Versions versions;         // of this node
-  std::uint64_t version_known_by_all = 0;  // newest version that all members know; 0: some are not connected
-  std::vector<NodeId> other_states;        // members with another StateMachine::running_hash() at the same entry
-  std::vector<ClockDifference> clocks;     // members whose clocks differ from those of the others
+  std::vector<MemberStatus> members;
+  StateMachine::CommandVersions versions;         // of this node
+  std::uint64_t max_common_version = 0;  // newest version that all members know; 0: some are not connected
+  std::vector<NodeId> diverged_members;        // members with another StateMachine::running_hash() at the same entry
+  std::vector<ClockSkew> clock_skews;     // members whose clocks differ from those of the others
   // Reads on this node may be older than what other nodes have acknowledged: there is no leader, this node has not
   // heard from it for longer than the election timeout, or it does not have everything yet that was committed when it
   // found the leader. Always false on the only voter.
@@ -235,8 +235,8 @@ struct Status {
   bool catching_up = false;
   // Clients should use other nodes: this one has been stale() for ten leases, and another node of its site is not.
   bool left_behind = false;
-  std::optional<UnfinishedWork> oldest_work{};
-  // `oldest_work` is older than two election timeouts, and than two seconds. Changes do not complete at this node now;
+  std::optional<PendingWork> oldest_pending_work{};
+  // `oldest_pending_work` is older than two election timeouts, and than two seconds. Changes do not complete at this node now;
   // neither at any other if the leader is stalled.
   bool stalled = false;
   // A majority of the voters writes or applies much faster (pace.h). A slow node does not lead if another can. If its
@@ -245,50 +245,50 @@ struct Status {
   // The leader has reported that this node is no longer a member: its data is not updated any more.
   bool removed = false;
   // Connected nodes without a log that are no members, and ask to be added: by Log::change(), if the caller agrees.
-  struct Applicant {
+  struct JoinRequest {
     NodeId id;
     std::string address;
     Membership membership = Membership::voter;
-    bool may_vote = true;  // false: NodeInfo::observer_only
-    friend bool operator==(const Applicant&, const Applicant&) = default;
+    bool can_vote = true;  // false: NodeInfo::observer_only
+    friend bool operator==(const JoinRequest&, const JoinRequest&) = default;
   };
-  std::vector<Applicant> applicants{};
+  std::vector<JoinRequest> join_requests{};
   // Set while so many voters have returned with empty folders that no leader can be elected. It names the
-  // Log::recovery_code() of the node with which to continue. Its sentence is also in `error`.
-  std::optional<Error> majority_lost{};
+  // Log::read_recovery_code() of the node with which to continue. Its sentence is also in `error`.
+  std::optional<Error> quorum_loss{};
 };
 
 // Details of an error from propose(): the command is not in the log, and never will be.
-inline constexpr std::string_view kNothingChanged = R"({"changed":false})";
-bool nothing_was_done(const Error& error);
+inline constexpr std::string_view kNotAppliedDetails = R"({"changed":false})";
+bool is_definitely_not_applied(const Error& error);
 
 // Durations, for metrics: called on the log thread.
 struct LogCallbacks {
   // The time from the proposal of a command until its delivery.
-  std::function<void(std::chrono::nanoseconds)> committed = [](auto) {};
+  std::function<void(std::chrono::nanoseconds)> on_committed = [](auto) {};
   // The time to apply and deliver one batch, and its number of commands.
-  std::function<void(std::chrono::nanoseconds, std::size_t)> applied = [](auto, auto) {};
+  std::function<void(std::chrono::nanoseconds, std::size_t)> on_applied = [](auto, auto) {};
   // The time to write one batch of entries to the disk.
-  std::function<void(std::chrono::nanoseconds)> written = [](auto) {};
+  std::function<void(std::chrono::nanoseconds)> on_written = [](auto) {};
   // This node began to lead in a term, or (false) no longer does.
-  std::function<void(bool leads, Term term)> leads = [](auto, auto) {};
+  std::function<void(bool is_leader, Term term)> on_leadership_changed = [](auto, auto) {};
   // Most members reject this node, for a reason that it cannot fix by itself: it should stop.
-  std::function<void(const Error&)> refused = [](auto&) {};
+  std::function<void(const Error&)> on_rejected = [](auto&) {};
   // At this entry, the majority of the voters has another running hash: the node must stop serving its state. Repeated
   // until the log is closed.
-  std::function<void(Index)> outvoted = [](auto) {};
+  std::function<void(Index)> on_state_diverged = [](auto) {};
   // With Options::restore, once: all initial members are connected and have no log, and this node is the first of them.
   // The others wait until it returns with a log from create_from_snapshot().
-  std::function<void()> may_restore = [] {};
+  std::function<void()> on_restore_allowed = [] {};
 };
 
-// A question to another member: Log::call().
-struct PeerQuestion {
+// A question to another member: Log::query_peer().
+struct PeerQuery {
   static constexpr std::size_t kMaxBytes = 256u << 10;  // of a question, and of an answer
   NodeId to;
-  std::string bytes;
-  std::size_t max_answer_bytes = 0;  // a longer answer counts as none
-  NodeId asker{};                    // set by the nodes that receive it
+  std::string payload;
+  std::size_t max_response_bytes = 0;  // a longer answer counts as none
+  NodeId origin_node{};                    // set by the nodes that receive it
 };
 
 class LogThread;
@@ -296,8 +296,8 @@ class Replica;
 
 class Log {
  public:
-  using Answer = std::move_only_function<void(Result<std::string>)>;
-  using Then = std::move_only_function<void(Result<>)>;
+  using ResponseCallback = std::move_only_function<void(Result<std::string>)>;
+  using DoneCallback = std::move_only_function<void(Result<>)>;
   using Timeout = std::chrono::milliseconds;  // from the time of the call
 
   // Opens the log and starts the log thread. Returns when what is on disk has been read and, in a group of one,
@@ -305,67 +305,67 @@ class Log {
   //   corruption  the state machine is ahead of the log or of another log; the message says what to do
   //   conflict    the folder belongs to another node id
   //   unavailable no room, no permission
-  static Result<std::unique_ptr<Log>> open(Options options, StateMachine& machine, LogCallbacks callbacks = {});
+  static Result<std::unique_ptr<Log>> open(Options options, StateMachine& state_machine, LogCallbacks callbacks = {});
   // Stops the log thread. Pending proposals are answered with `unavailable`.
   ~Log();
 
-  // Any thread, any node. Runs `answer` exactly once, on any thread: with the result of apply(), after deliver() has
-  // made it visible on this node and it is settled(); or with `unavailable` (no leader in time, disk failure,
+  // Any thread, any node. Runs `on_response` exactly once, on any thread: with the result of apply(), after deliver() has
+  // made it visible on this node and it is propagated_index(); or with `unavailable` (no leader in time, disk failure,
   // shutdown), `exhausted` or `timeout`. After `unavailable` and `timeout` the outcome is unknown, unless
-  // nothing_was_done(). If the leader changes, the command is proposed again. A node that has had no leader for longer
+  // is_definitely_not_applied(). If the leader changes, the command is proposed again. A node that has had no leader for longer
   // than an election takes, or cannot reach a majority, does not wait for `timeout`; neither do read_barrier() and
   // change(). Nor do they wait at a node that is behind the others of its site, and whose disk has not finished a write
   // for an election timeout.
-  void propose(std::string command, Timeout timeout, Answer answer);
+  void propose(std::string command, Timeout timeout, ResponseCallback on_response);
 
-  // For linearizable reads. Any thread, any node: runs `then` once, on any thread, when this node has delivered
+  // For linearizable reads. Any thread, any node: runs `callback` once, on any thread, when this node has delivered
   // everything that any node had acknowledged before the call; `unavailable` if no leader answered in time.
-  void read_barrier(Timeout timeout, Then then);
+  void read_barrier(Timeout timeout, DoneCallback callback);
   // For reads without read_barrier(): Status::stale, or this node may lack what is settled at another node of its site.
   // Any thread; costs at most a look at the clock.
-  bool stale() const noexcept;
+  bool is_stale() const noexcept;
 
   // The newest entry that StateMachine::deliver() was called for. Any thread; costs nothing.
-  Index delivered() const noexcept;
+  Index delivered_index() const noexcept;
   // Each other node of this site has delivered the entries up to here, or is stale(): settling.h. The greatest Index if
   // there is no other. Any thread; costs nothing.
-  Index settled() const noexcept;
-  // Any thread. Runs `then` once, on any thread, when `index` is settled, or the log stops. That takes little more than
-  // a lease at most. requires: index <= delivered()
-  void when_settled(Index index, std::move_only_function<void()> then);
+  Index propagated_index() const noexcept;
+  // Any thread. Runs `callback` once, on any thread, when `index` is settled, or the log stops. That takes little more than
+  // a lease at most. requires: index <= delivered_index()
+  void when_propagated(Index index, std::move_only_function<void()> callback);
   // Whether this node is the only member of the group: no other node can have acknowledged a newer change. Any thread;
   // costs nothing.
-  bool alone() const noexcept;
+  bool is_single_node() const noexcept;
   // Whether this node is an observer, or can only become one. Any thread; costs nothing.
-  bool observes() const noexcept;
+  bool is_observer() const noexcept;
 
-  // Passes the request of a client to the leader. Any thread: runs `answer` once, on any thread, with what that node's
+  // Passes the request of a client to the leader. Any thread: runs `on_response` once, on any thread, with what that node's
   // ForwardHandler has answered, after this node has delivered all that the other one had by then, and that is settled.
   // Errors: as propose(). But a request that a voter may have begun is not sent again.
-  void forward(std::string request, Timeout timeout, Answer answer);
+  void forward(std::string request, Timeout timeout, ResponseCallback on_response);
   // Sets what handles forwarded requests; null refuses them, and is the default. It is called on the log thread, must
-  // not block, and is not called any more when this returns. `answer`: any thread, at most once, while the log exists.
-  // After `unavailable` with kNothingChanged the observer tries again.
-  using ForwardHandler = std::function<void(const NodeId& from, std::string request, Answer answer)>;
-  void handle_forwarded(ForwardHandler handler);
+  // not block, and is not called any more when this returns. `on_response`: any thread, at most once, while the log exists.
+  // After `unavailable` with kNotAppliedDetails the observer tries again.
+  using ForwardHandler = std::function<void(const NodeId& from, std::string request, ResponseCallback on_response)>;
+  void set_forward_handler(ForwardHandler handler);
 
-  // Any thread, any node: runs `then` once when the change is committed, or the new leader leads; waits while another
+  // Any thread, any node: runs `callback` once when the change is committed, or the new leader leads; waits while another
   // change is in progress. invalid_argument, not_found or already_exists for an impossible change. After `timeout` and
   // `unavailable` the outcome is unknown.
-  void change(Change change, Timeout timeout, Then then);
+  void change_membership(MembershipChange change, Timeout timeout, DoneCallback callback);
 
-  // Asks another member for something that is not in the log. Any thread: runs `answer` once, on the log thread, with
+  // Asks another member for something that is not in the log. Any thread: runs `on_response` once, on the log thread, with
   // the result of that node's responder. Otherwise with `unavailable`, and at once if the node is known to be down.
-  void call(PeerQuestion question, Timeout timeout, Answer answer);
+  void query_peer(PeerQuery query, Timeout timeout, ResponseCallback on_response);
   // Sets what answers the calls of other members; until then they fail. It runs on a thread of its own, for one call at
   // a time, until the log is destroyed.
-  using Responder = std::function<Result<std::string>(const NodeId& asker, std::string_view question)>;
-  void answer_calls(Responder responder);
+  using QueryHandler = std::function<Result<std::string>(const NodeId& origin_node, std::string_view query)>;
+  void set_query_handler(QueryHandler handler);
 
   // Waits until the machine has committed everything that was delivered before the call: under load it commits many
-  // batches at once. Any thread: runs `then` once, on the log thread; `unavailable` if the log is closed before that
+  // batches at once. Any thread: runs `callback` once, on the log thread; `unavailable` if the log is closed before that
   // because of a failure.
-  void flush(Then then);
+  void flush(DoneCallback callback);
   // The same, blocking; costs nothing when everything is committed. `timeout` when the machine takes longer than
   // `timeout`. Not on the log thread.
   Result<> flush(std::chrono::milliseconds timeout = std::chrono::seconds(10));
@@ -373,39 +373,39 @@ class Log {
   // Any thread. Reads the TLS files again, for new connections between nodes. On an error the old files stay in use.
   Result<> reload_tls();
   // When this node's own certificate expires; nullopt without TLS. Any thread.
-  std::optional<Wall> certificate_expires() const;
+  std::optional<Timestamp> certificate_expiry() const;
 
   Status status() const;  // any thread
   // Any thread. Requests a snapshot, and does not wait for it. Segments of the log that end two or more entries before
   // it are then removed, whatever other members still need. The next entry begins a new segment.
-  void snapshot_now();
+  void request_snapshot();
 
   // The newest entry of a log. Among several nodes of a group, the one with the greatest value has everything that was
   // acknowledged by a majority that it was part of (section 5.4.1 of the Raft paper): terms are compared before
   // indexes.
-  struct LastEntry {
+  struct EntryId {
     Term term = 0;
     Index index = 0;
-    friend auto operator<=>(const LastEntry&, const LastEntry&) = default;
+    friend auto operator<=>(const EntryId&, const EntryId&) = default;
   };
   // For a stopped node. Repairs what a crash left in the folder, and changes nothing else. not_found when there is no
   // log; conflict when the folder belongs to another node id.
-  static Result<LastEntry> last_entry_on_disk(const Options& options);
+  static Result<EntryId> read_last_entry_id(const Options& options);
   // For a stopped node whose group has permanently lost the majority of its voters: makes this node a group of one, and
   // returns the last entry of its log. Entries that only the lost nodes had are lost. The other nodes must be wiped and
-  // join again. Fails like last_entry_on_disk().
-  // Others::start_anew: the other nodes stay members without a vote, as if they had returned with new folders. So they
+  // join again. Fails like read_last_entry_id().
+  // PeerRecoveryMode::rejoin: the other nodes stay members without a vote, as if they had returned with new folders. So they
   // join when they are empty, and their old folders are rejected.
-  enum class Others { removed, start_anew };
-  static Result<LastEntry> recover(const Options& options, Others others = Others::removed);
+  enum class PeerRecoveryMode { remove, rejoin };
+  static Result<EntryId> force_new_cluster(const Options& options, PeerRecoveryMode peer_mode = PeerRecoveryMode::remove);
   // For a stopped node: a text that names the node, its folder and its last entry. No other folder has the same, and
-  // neither has this one after recover() or any other entry. Fails like last_entry_on_disk().
-  static Result<std::string> recovery_code(const Options& options);
+  // neither has this one after force_new_cluster() or any other entry. Fails like read_last_entry_id().
+  static Result<std::string> read_recovery_code(const Options& options);
   // For a stopped node without a log, when all nodes form a new group from the same backup: creates a log that begins
-  // with a snapshot, as if entry `end` had been applied last. `snapshot` is a file written by the machine, and is
+  // with a snapshot, as if entry `last_entry` had been applied last. `snapshot` is a file written by the machine, and is
   // moved. already_exists when there is a log. With Options::restore only this node restores: it is the only voter
   // until the other initial members have caught up.
-  static Result<> create_from_snapshot(const Options& options, const Path& snapshot, const LastEntry& end);
+  static Result<> create_from_snapshot(const Options& options, const Path& snapshot, const EntryId& last_entry);
 
  private:
   explicit Log(std::unique_ptr<LogThread> thread);

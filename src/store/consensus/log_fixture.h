@@ -21,27 +21,27 @@ namespace cc::consensus {
 
 class LogFixture : public testing::Test {
  protected:
-  using Reply = std::future<Result<std::string>>;
+  using ResponseFuture = std::future<Result<std::string>>;
 
   Options options() const {
     Options options;
-    options.directory = raft();
-    options.min_free_disk = 0;
+    options.directory = raft_dir();
+    options.min_free_bytes = 0;
     options.reopen_delay = std::chrono::milliseconds(10);
     return options;
   }
-  Path raft() const { return folder.path() / "raft"; }
-  Path state() const { return folder.path() / "state"; }
+  Path raft_dir() const { return temp_dir.path() / "raft"; }
+  Path state_file() const { return temp_dir.path() / "state"; }
 
   // A copy of the files as a crash at this moment would leave them. requires: the log is idle
-  Path crash_image() const {
-    const Path image = folder.path() / ("image" + std::to_string(++images));
-    std::filesystem::copy(raft(), image, std::filesystem::copy_options::recursive);
+  Path make_crash_image() const {
+    const Path image = temp_dir.path() / ("image" + std::to_string(++image_count));
+    std::filesystem::copy(raft_dir(), image, std::filesystem::copy_options::recursive);
     return image;
   }
 
   // A file of the folder whose name starts with `prefix`.
-  static Path file_in(const Path& directory, std::string_view prefix) {
+  static Path find_file(const Path& directory, std::string_view prefix) {
     for (const auto& entry : std::filesystem::directory_iterator(directory)) {
       if (entry.path().filename().string().starts_with(prefix)) return entry.path();
     }
@@ -49,16 +49,16 @@ class LogFixture : public testing::Test {
     return {};
   }
 
-  static std::unique_ptr<Log> opened(Options options, StateMachine& machine) {
-    auto log = Log::open(std::move(options), machine);
+  static std::unique_ptr<Log> open_log(Options options, StateMachine& state_machine) {
+    auto log = Log::open(std::move(options), state_machine);
     if (!log) {
       ADD_FAILURE() << log.error().message;
       return nullptr;
     }
     return *std::move(log);
   }
-  static Error refused(Options options, StateMachine& machine) {
-    auto log = Log::open(std::move(options), machine);
+  static Error expect_open_error(Options options, StateMachine& state_machine) {
+    auto log = Log::open(std::move(options), state_machine);
     if (!log) return log.error();
     ADD_FAILURE() << "the log opened";
     return {};
@@ -66,38 +66,38 @@ class LogFixture : public testing::Test {
 
   static constexpr std::chrono::seconds kTimeout{60};  // only ends a test that has failed
 
-  static Reply ask(Log& log, std::string command) {
+  static ResponseFuture propose_async(Log& log, std::string command) {
     auto promise = std::make_shared<std::promise<Result<std::string>>>();
-    auto answer = promise->get_future();
+    auto response = promise->get_future();
     log.propose(std::move(command), kTimeout,
                 [promise](Result<std::string> result) { promise->set_value(std::move(result)); });
-    return answer;
+    return response;
   }
 
   static void propose_many(Log& log, int first, int count) {
-    std::vector<Reply> answers;
+    std::vector<ResponseFuture> responses;
     for (int i = first; i < first + count; ++i)
-      answers.push_back(ask(log, "command " + std::to_string(i)));
-    for (auto& answer : answers) {
-      const auto result = answer.get();
+      responses.push_back(propose_async(log, "command " + std::to_string(i)));
+    for (auto& response : responses) {
+      const auto result = response.get();
       ASSERT_TRUE(result) << result.error().message;
     }
     EXPECT_TRUE(log.flush());
   }
 
-  static bool accepted_at_last(Log& log, const std::string& command) {
-    return eventually([&] { return ask(log, command).get().has_value(); }) && log.flush();
+  static bool propose_until_accepted(Log& log, const std::string& command) {
+    return eventually([&] { return propose_async(log, command).get().has_value(); }) && log.flush();
   }
 
-  static std::vector<std::string> texts(const FakeStateMachine& machine) {
-    std::vector<std::string> all;
-    for (const auto& [index, command] : machine.commands())
-      all.push_back(command);
-    return all;
+  static std::vector<std::string> applied_commands(const FakeStateMachine& state_machine) {
+    std::vector<std::string> commands;
+    for (const auto& [index, command] : state_machine.commands())
+      commands.push_back(command);
+    return commands;
   }
 
-  TempDirectory folder;
-  mutable int images = 0;
+  TempDirectory temp_dir;
+  mutable int image_count = 0;
 };
 
 }  // namespace cc::consensus

@@ -12,13 +12,13 @@ namespace cc::consensus {
 namespace {
 
 // A snapshot that is already in a file.
-class Written final : public StateMachine::Snapshot {
+class FileSnapshot final : public StateMachine::Snapshot {
  public:
-  Written(Path file, Index index) : file_(std::move(file)), index_(index) {}
-  StateMachine::Applied applied() const override { return {.index = index_}; }
-  std::uint64_t bytes() const override { return 0; }
+  FileSnapshot(Path file, Index index) : file_(std::move(file)), index_(index) {}
+  StateMachine::AppliedPosition last_applied() const override { return {.index = index_}; }
+  std::uint64_t size_bytes() const override { return 0; }
   Result<> write(const Path& to) override { return move_file(file_, to); }
-  Result<> secure() override { return fail(Code::internal, "no machine has it"); }
+  Result<> sync_in_place() override { return fail(Code::internal, "no machine has it"); }
 
  private:
   Path file_;
@@ -27,34 +27,34 @@ class Written final : public StateMachine::Snapshot {
 
 }  // namespace
 
-Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot, const LastEntry& end) {
-  Members founders = initial_members_from_backup(options, end);
-  if (founders.empty()) return fail(errors::RestoreOnJoiningNode{});
-  const Member* const self = options.restore ? nullptr : founders.find_node(options.node_id);
-  TRY(const LogFolder folder, LogFolder::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
-  TRY(const bool exists, folder.prepare());
+Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot, const EntryId& last_entry) {
+  MemberList initial_members = initial_members_from_backup(options, last_entry);
+  if (initial_members.empty()) return fail(errors::RestoreOnJoiningNode{});
+  const Member* const self = options.restore_from_backup ? nullptr : initial_members.find_node(options.node_id);
+  TRY(const LogDirectory directory, LogDirectory::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
+  TRY(const bool exists, directory.recover());
   if (exists) {
-    return fail(errors::RestoreOverExistingLog{.folder = folder.path().string()});
+    return fail(errors::RestoreOverExistingLog{.folder = directory.path().string()});
   }
-  if (options.restore) {
-    for (Member& member : founders.all) {
+  if (options.restore_from_backup) {
+    for (Member& member : initial_members.items) {
       if (member.node == options.node_id) {
-        member.id = folder.member();
+        member.id = directory.member_id();
       } else {
         member.membership = Membership::joining;
       }
     }
   } else {
-    TRYV(DuplicateRestores(folder.path()).begin(folder.member()));
+    TRYV(RestoreRegistry(directory.path()).generate_restore_id(directory.member_id()));
   }
-  const SnapshotFiles snapshots(folder.path(), 0, options.stop);
+  const FileSnapshotStore snapshots(directory.path(), 0, options.stop);
   TRYV(snapshots.prepare());
-  Written written(snapshot, end.index);
-  TRY(const SnapshotReference reference, snapshots.write(written));
-  OfflineStorage storage(folder);
-  TRY(const auto nothing, (*storage).load());
-  TRYV((*storage).store(end.term, 0));
-  return storage.put_snapshot({.index = end.index, .term = end.term, .members = founders, .members_index = end.index},
+  FileSnapshot file_snapshot(snapshot, last_entry.index);
+  TRY(const SnapshotReference reference, snapshots.write(file_snapshot));
+  OfflineStorage storage(directory);
+  TRY(const auto unused, (*storage).load());
+  TRYV((*storage).save_vote(last_entry.term, 0));
+  return storage.save_snapshot({.index = last_entry.index, .term = last_entry.term, .members = initial_members, .members_index = last_entry.index},
                               reference.encode(), 0);
 }
 

@@ -14,14 +14,14 @@
 
 namespace cc::consensus {
 
-LogThread::LogThread(Options options, StateMachine& machine, LogCallbacks callbacks, LogFolder folder)
-    : folder_(std::move(folder)),
-      snapshots_(folder_.path(), options.min_free_disk, options.stop),
+LogThread::LogThread(Options options, StateMachine& state_machine, LogCallbacks callbacks, LogDirectory directory)
+    : directory_(std::move(directory)),
+      snapshots_(directory_.path(), options.min_free_bytes, options.stop),
       replica_({.clock = clock_,
                 .disk = *this,
                 .wake = [this] { wake(); },
-                .first_id = get_little_endian<std::uint64_t>(random_bytes(sizeof(std::uint64_t)))},
-               std::move(options), machine, std::move(callbacks)) {}
+                .first_request_id = get_little_endian<std::uint64_t>(random_bytes(sizeof(std::uint64_t)))},
+               std::move(options), state_machine, std::move(callbacks)) {}
 
 LogThread::~LogThread() {
   replica_.stop();
@@ -36,7 +36,7 @@ Result<> LogThread::start() {
 }
 
 std::unique_ptr<LogStorage> LogThread::open_log() {
-  return std::make_unique<LogFiles>(io_, folder_);
+  return std::make_unique<FileLogStorage>(io_, directory_);
 }
 
 void LogThread::wake() {
@@ -44,16 +44,16 @@ void LogThread::wake() {
 }
 
 void LogThread::run(std::promise<Result<>> opened) {
-  sigset_t all;
-  sigfillset(&all);
-  pthread_sigmask(SIG_BLOCK, &all, nullptr);  // signals are for the main thread; the threads of the disk inherit this
+  sigset_t all_signals;
+  sigfillset(&all_signals);
+  pthread_sigmask(SIG_BLOCK, &all_signals, nullptr);  // signals are for the main thread; the threads of the disk inherit this
   pthread_setname_np(pthread_self(), "cc-log");
 
   const auto work = boost::asio::make_work_guard(io_);
   Result<> outcome = open();
   if (!outcome) replica_.stop();
   opened.set_value(std::move(outcome));
-  for (Mono next = replica_.turn(); !replica_.stopped(); next = replica_.turn()) {
+  for (SteadyTime next = replica_.poll(); !replica_.is_stopped(); next = replica_.poll()) {
     io_.run_one_until(next);
     io_.poll();  // a write that has ended must not count as unfinished in this turn
     woken_ = false;
@@ -65,18 +65,18 @@ Result<> LogThread::open() {
   TRYV(replica_.open());
   const Options& options = replica_.options();
   if (options.secret.empty()) return {};
-  TRY(network_, listen_on_tcp({.listen = options.listen.empty() ? options.address : options.listen,
+  TRY(network_, make_tcp_network({.listen_address = options.listen_address.empty() ? options.address : options.listen_address,
                                .secret = options.secret,
                                .previous_secret = options.previous_secret,
                                .tls_certificate_file = options.tls_certificate_file,
                                .tls_key_file = options.tls_key_file,
                                .tls_ca_file = options.tls_ca_file,
-                               .files = snapshots_.folder(),
+                               .snapshot_dir = snapshots_.directory(),
                                .timeout = options.election_timeout,
                                .clock = options.clock,
-                               .addresses_file = folder_.path() / "addresses",
-                               .may_listen_everywhere = options.listen.empty()},
-                              replica_.info(), replica_));
+                               .addresses_file = directory_.path() / "addresses",
+                               .allow_wildcard_fallback = options.listen_address.empty()},
+                              replica_.node_info(), replica_));
   replica_.connect(*network_);
   return {};
 }

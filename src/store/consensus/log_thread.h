@@ -16,7 +16,7 @@ namespace cc::consensus {
 
 class LogThread final : Replica::Disk {
  public:
-  LogThread(Options options, StateMachine& machine, LogCallbacks callbacks, LogFolder folder);
+  LogThread(Options options, StateMachine& state_machine, LogCallbacks callbacks, LogDirectory directory);
   ~LogThread() override;  // stops the replica, and waits for the thread
 
   Result<> start();  // once. Returns when the log is open; fails as Log::open()
@@ -27,18 +27,18 @@ class LogThread final : Replica::Disk {
 
  private:
   // Replica::Disk
-  MemberId member() const override { return folder_.member(); }
+  MemberId member_id() const override { return directory_.member_id(); }
   std::unique_ptr<LogStorage> open_log() override;
   SnapshotStore& snapshots() override { return snapshots_; }
-  Result<std::uint64_t> free_bytes() const override { return free_space(folder_.path()); }
-  Usage usage() const override { return {.log = folder_.log_bytes(), .snapshots = snapshots_.bytes_on_disk()}; }
+  Result<std::uint64_t> free_bytes() const override { return free_disk_bytes(directory_.path()); }
+  Usage usage() const override { return {.log_bytes = directory_.log_bytes(), .snapshot_bytes = snapshots_.bytes_on_disk()}; }
 
   void run(std::promise<Result<>> opened);
   Result<> open();
   void wake();
 
-  const LogFolder folder_;
-  SnapshotFiles snapshots_;
+  const LogDirectory directory_;
+  FileSnapshotStore snapshots_;
   const SystemClock clock_{};
   boost::asio::io_context io_{1};
   std::atomic<bool> woken_ = false;  // a turn is asked for, and has not begun

@@ -1,4 +1,4 @@
-// Log::last_entry_on_disk() and Log::recover(): continuing with one node after the loss of a majority.
+// Log::read_last_entry_id() and Log::force_new_cluster(): continuing with one node after the loss of a majority.
 #include <memory>
 #include <string>
 #include <utility>
@@ -14,51 +14,51 @@
 namespace cc::consensus {
 namespace {
 
-Result<LogFolder> open_existing(const Options& options) {
-  TRY(LogFolder folder, LogFolder::open(options.directory, options.node_id));
-  TRY(const bool exists, folder.prepare());
-  if (exists) return folder;
-  return fail(errors::RaftLogNotFound{.folder = folder.path().string()});
+Result<LogDirectory> open_existing(const Options& options) {
+  TRY(LogDirectory directory, LogDirectory::open(options.directory, options.node_id));
+  TRY(const bool exists, directory.recover());
+  if (exists) return directory;
+  return fail(errors::RaftLogNotFound{.folder = directory.path().string()});
 }
 
-Log::LastEntry end_of(const LogFiles::Stored& stored) {
+Log::EntryId last_entry_id(const FileLogStorage::PersistentState& stored) {
   if (stored.entries.empty()) return {.term = stored.snapshot.term, .index = stored.snapshot.index};
-  return {.term = stored.entries.back().term, .index = stored.first + stored.entries.size() - 1};
+  return {.term = stored.entries.back().term, .index = stored.first_index + stored.entries.size() - 1};
 }
 
 }  // namespace
 
-Result<Log::LastEntry> Log::last_entry_on_disk(const Options& options) {
-  TRY(const LogFolder folder, open_existing(options));
-  OfflineStorage storage(folder);
+Result<Log::EntryId> Log::read_last_entry_id(const Options& options) {
+  TRY(const LogDirectory directory, open_existing(options));
+  OfflineStorage storage(directory);
   TRY(const auto loaded, (*storage).load());
-  return end_of(loaded.stored);
+  return last_entry_id(loaded.stored);
 }
 
-Result<std::string> Log::recovery_code(const Options& options) {
-  TRY(const LastEntry end, last_entry_on_disk(options));
-  TRY(const LogFolder folder, LogFolder::open(options.directory, options.node_id));
-  return recovery_code_of(options.node_id, folder.member(), end);
+Result<std::string> Log::read_recovery_code(const Options& options) {
+  TRY(const EntryId last_entry, read_last_entry_id(options));
+  TRY(const LogDirectory directory, LogDirectory::open(options.directory, options.node_id));
+  return make_recovery_code(options.node_id, directory.member_id(), last_entry);
 }
 
-Result<Log::LastEntry> Log::recover(const Options& options, Others others) {
-  TRY(const LogFolder folder, open_existing(options));
-  OfflineStorage storage(folder);
+Result<Log::EntryId> Log::force_new_cluster(const Options& options, PeerRecoveryMode peer_mode) {
+  TRY(const LogDirectory directory, open_existing(options));
+  OfflineStorage storage(directory);
   TRY(const auto loaded, (*storage).load());
-  Members alone;
-  alone.all.push_back({.id = folder.member(), .address = options.address, .node = options.node_id});
-  if (others == Others::start_anew) {
-    TRY(RestartPoint newest, restart_point(loaded.stored, folder.member(), end_of(loaded.stored).index));
-    for (Member& member : newest.members.all) {
+  MemberList new_members;
+  new_members.items.push_back({.id = directory.member_id(), .address = options.address, .node = options.node_id});
+  if (peer_mode == PeerRecoveryMode::rejoin) {
+    TRY(InitialState latest, compute_initial_state(loaded.stored, directory.member_id(), last_entry_id(loaded.stored).index));
+    for (Member& member : latest.members.items) {
       if (member.node == options.node_id) continue;
-      member.id = new_member();  // no folder has it
+      member.id = generate_member_id();  // no folder has it
       if (member.membership == Membership::voter) member.membership = Membership::joining;
-      alone.all.push_back(std::move(member));
+      new_members.items.push_back(std::move(member));
     }
   }
-  const auto list = std::make_shared<const std::string>(alone.encode());
+  const auto list = std::make_shared<const std::string>(new_members.encode());
   TRYV(storage.append({.term = loaded.stored.term, .kind = EntryKind::members, .bytes = *list, .owner = list}));
-  return end_of(loaded.stored);
+  return last_entry_id(loaded.stored);
 }
 
 }  // namespace cc::consensus

@@ -18,23 +18,23 @@ using google::protobuf::io::CodedOutputStream;
 
 // The generated code would copy the payload once more in each direction, so this field is written and read here.
 constexpr std::uint8_t kPayloadTag = peer::Message::kPayloadFieldNumber << 3 | 2;  // 2: bytes behind their length
-constexpr std::size_t kMaxBesidePayload = 4u << 20;  // parsed, a list takes many times the space of its bytes
+constexpr std::size_t kMaxEnvelopeBytes = 4u << 20;  // parsed, a list takes many times the space of its bytes
 constexpr int kMaxListedVoters = 65535;
 // Sums and multiples of a peer's times must not overflow.
-constexpr std::uint64_t kLatestReportedNs = (1ull << 62) - 1, kLongestReportedWorkNs = 1ull << 52;
+constexpr std::uint64_t kMaxReportedTimeNs = (1ull << 62) - 1, kMaxReportedWorkNs = 1ull << 52;
 
-constexpr std::array<std::pair<Change::Kind, peer::Request::Kind>, 8> kKindsOfChanges{{
-    {Change::Kind::add, peer::Request::ADD},
-    {Change::Kind::add_observer, peer::Request::ADD_OBSERVER},
-    {Change::Kind::promote, peer::Request::PROMOTE},
-    {Change::Kind::demote, peer::Request::DEMOTE},
-    {Change::Kind::remove, peer::Request::REMOVE},
-    {Change::Kind::readdress, peer::Request::READDRESS},
-    {Change::Kind::transfer, peer::Request::TRANSFER},
-    {Change::Kind::step_down, peer::Request::STEP_DOWN},
+constexpr std::array<std::pair<MembershipChange::Kind, peer::Request::Kind>, 8> kChangeKinds{{
+    {MembershipChange::Kind::add_voter, peer::Request::ADD},
+    {MembershipChange::Kind::add_observer, peer::Request::ADD_OBSERVER},
+    {MembershipChange::Kind::promote, peer::Request::PROMOTE},
+    {MembershipChange::Kind::demote, peer::Request::DEMOTE},
+    {MembershipChange::Kind::remove, peer::Request::REMOVE},
+    {MembershipChange::Kind::update_address, peer::Request::UPDATE_ADDRESS},
+    {MembershipChange::Kind::transfer_leadership, peer::Request::TRANSFER},
+    {MembershipChange::Kind::step_down, peer::Request::STEP_DOWN},
 }};
 
-std::string with_payload(const peer::Message& message, std::string_view payload) {
+std::string serialize_with_payload(const peer::Message& message, std::string_view payload) {
   std::array<std::uint8_t, 6> head{kPayloadTag};
   std::uint8_t* const end =
       CodedOutputStream::WriteVarint32ToArray(static_cast<std::uint32_t>(payload.size()), &head[1]);
@@ -55,37 +55,37 @@ std::string_view take_payload(std::string_view& bytes) {
   return field.substr(field.size() - static_cast<std::size_t>(size));
 }
 
-std::uint64_t ns_on_wire(std::chrono::nanoseconds time) {
+std::uint64_t to_wire_ns(std::chrono::nanoseconds time) {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(time.count(), 0));
 }
 
-using MessageContent = decltype(Received::what);
+using MessageContent = decltype(DecodedMessage::content);
 
 Result<MessageContent> decode_request(const peer::Request& in, std::string_view payload) {
-  Request request{.id = in.id(), .timeout = Log::Timeout(in.timeout_ms())};
+  LeaderRequest request{.id = in.id(), .timeout = Log::Timeout(in.timeout_ms())};
   if (in.kind() == peer::Request::PROPOSE || in.kind() == peer::Request::FORWARD) {
-    if (in.kind() == peer::Request::FORWARD) request.kind = Request::Kind::forward;
+    if (in.kind() == peer::Request::FORWARD) request.kind = LeaderRequest::Kind::forward;
     request.command = payload;
     return request;
   }
-  const auto* const kinds = std::ranges::find(kKindsOfChanges, in.kind(), [](const auto& each) { return each.second; });
-  if (kinds == kKindsOfChanges.end()) return not_understood();
-  request.kind = Request::Kind::change;
-  request.change_to = {.kind = kinds->first, .address = in.address()};
+  const auto* const kinds = std::ranges::find(kChangeKinds, in.kind(), [](const auto& pair) { return pair.second; });
+  if (kinds == kChangeKinds.end()) return unknown_message_error();
+  request.kind = LeaderRequest::Kind::change;
+  request.membership_change = {.kind = kinds->first, .address = in.address()};
   if (!in.node().empty()) {
-    TRY(request.change_to.node, NodeId::parse(in.node(), "a node"));
+    TRY(request.membership_change.node, NodeId::parse(in.node(), "a node"));
   }
   return request;
 }
 
-Reply decode_reply(const peer::Reply& in, std::string_view payload) {
-  Reply reply{.id = in.id(), .outcome = std::string(payload), .index = in.index()};
+LeaderReply decode_reply(const peer::Reply& in, std::string_view payload) {
+  LeaderReply reply{.id = in.id(), .outcome = std::string(payload), .index = in.index()};
   if (in.has_error()) reply.outcome = fail(from_wire(in.error()), *std::move(reply.outcome));
   return reply;
 }
 
 Result<MessageContent> decode_voter_list(const peer::VoterList& in) {
-  if (in.nodes_size() > kMaxListedVoters) return not_understood();
+  if (in.nodes_size() > kMaxListedVoters) return unknown_message_error();
   VoterList list{.index = in.index(), .nodes = {}};
   for (const std::string& text : in.nodes()) {
     TRY(NodeId node, NodeId::parse(text, "a node"));
@@ -94,41 +94,41 @@ Result<MessageContent> decode_voter_list(const peer::VoterList& in) {
   return list;
 }
 
-Result<MessageContent> decode_call_request(const peer::CallRequest& in, std::string_view payload) {
-  TRY(NodeId to, NodeId::parse(in.to(), "a node"));
-  NodeId asker;
-  if (!in.asker().empty()) {
-    TRY(asker, NodeId::parse(in.asker(), "a node"));
+Result<MessageContent> decode_query_request(const peer::CallRequest& in, std::string_view payload) {
+  TRY(NodeId to, NodeId::parse(in.target_node(), "a node"));
+  NodeId origin_node;
+  if (!in.origin_node().empty()) {
+    TRY(origin_node, NodeId::parse(in.origin_node(), "a node"));
   }
-  return CallRequest{.id = in.id(),
+  return QueryRequest{.id = in.id(),
                      .timeout = Log::Timeout(in.timeout_ms()),
-                     .question = {.to = std::move(to),
-                                  .bytes = std::string(payload),
-                                  .max_answer_bytes = in.max_answer_bytes(),
-                                  .asker = std::move(asker)}};
+                     .query = {.to = std::move(to),
+                                  .payload = std::string(payload),
+                                  .max_response_bytes = in.max_response_bytes(),
+                                  .origin_node = std::move(origin_node)}};
 }
 
 Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {
   using std::chrono::nanoseconds;
-  if (std::max(in.sent_ns(), in.sent_after_ns()) > kLatestReportedNs) return not_understood();
-  return ProgressReport{.delivered = in.delivered(),
-                        .sent = Mono(nanoseconds(in.sent_ns())),
-                        .sent_after = Mono(nanoseconds(in.sent_after_ns())),
-                        .follows = in.follows(),
-                        .committed = in.committed(),
-                        .current = in.current(),
-                        .waits = in.waits(),
+  if (std::max(in.sent_ns(), in.sent_after_ns()) > kMaxReportedTimeNs) return unknown_message_error();
+  return ProgressReport{.delivered_index = in.delivered_index(),
+                        .sent_at = SteadyTime(nanoseconds(in.sent_ns())),
+                        .sent_after = SteadyTime(nanoseconds(in.sent_after_ns())),
+                        .follower_term = in.follower_term(),
+                        .commit_index = in.commit_index(),
+                        .is_current = in.is_current(),
+                        .has_waiters = in.has_waiters(),
                         .slow = in.slow(),
                         .stalled = in.stalled(),
-                        .left_behind = in.left_behind(),
-                        .times = {.write = nanoseconds(std::min(in.write_ns(), kLongestReportedWorkNs)),
-                                  .apply = nanoseconds(std::min(in.apply_ns(), kLongestReportedWorkNs))}};
+                        .left_behind = in.persistently_stale(),
+                        .latencies = {.write = nanoseconds(std::min(in.write_ns(), kMaxReportedWorkNs)),
+                                  .apply = nanoseconds(std::min(in.apply_ns(), kMaxReportedWorkNs))}};
 }
 
 Result<MessageContent> decode_content(const peer::Message& in, std::string_view payload) {
   switch (in.kind_case()) {
     case peer::Message::kRaft:
-      return RaftMessage{.snapshot = in.raft().snapshot(), .bytes = payload};
+      return RaftMessage{.is_snapshot = in.raft().snapshot(), .bytes = payload};
     case peer::Message::kRequest:
       return decode_request(in.request(), payload);
     case peer::Message::kReply:
@@ -139,54 +139,54 @@ Result<MessageContent> decode_content(const peer::Message& in, std::string_view 
     case peer::Message::kVoters:
       return decode_voter_list(in.voters());
     case peer::Message::kCall:
-      return decode_call_request(in.call(), payload);
+      return decode_query_request(in.call(), payload);
     case peer::Message::kCallResponse:
-      return CallResponse{.id = in.call_response().id(),
-                          .answer = in.call_response().answered() ? std::optional<std::string>(payload) : std::nullopt};
+      return QueryResponse{.id = in.call_response().id(),
+                          .payload = in.call_response().handled() ? std::optional<std::string>(payload) : std::nullopt};
     case peer::Message::kProgress:
       return decode_progress_report(in.progress());
     case peer::Message::KIND_NOT_SET:  // also a kind of a later release
       break;
   }
-  return not_understood();
+  return unknown_message_error();
 }
 
 }  // namespace
 
-std::unexpected<Error> not_understood() {
+std::unexpected<Error> unknown_message_error() {
   return fail(errors::PeerMessageUnknown{});
 }
 
 std::string encode(const cc_message& message) {
   peer::Message out;
   out.mutable_raft()->set_snapshot(message.kind == CC_MESSAGE_SNAPSHOT);
-  return with_payload(out, {static_cast<const char*>(message.bytes.data), message.bytes.size});
+  return serialize_with_payload(out, {static_cast<const char*>(message.bytes.data), message.bytes.size});
 }
 
-std::string encode(const Request& request) {
+std::string encode(const LeaderRequest& request) {
   peer::Message message;
   peer::Request& out = *message.mutable_request();
   out.set_id(request.id);
   out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
-  if (request.kind != Request::Kind::change) {
-    out.set_kind(request.kind == Request::Kind::propose ? peer::Request::PROPOSE : peer::Request::FORWARD);
-    return with_payload(message, request.command);
+  if (request.kind != LeaderRequest::Kind::change) {
+    out.set_kind(request.kind == LeaderRequest::Kind::propose ? peer::Request::PROPOSE : peer::Request::FORWARD);
+    return serialize_with_payload(message, request.command);
   }
-  for (const auto& [kind, on_wire] : kKindsOfChanges) {
-    if (kind == request.change_to.kind) out.set_kind(on_wire);
+  for (const auto& [kind, on_wire] : kChangeKinds) {
+    if (kind == request.membership_change.kind) out.set_kind(on_wire);
   }
-  out.set_node(request.change_to.node.text());
-  out.set_address(request.change_to.address);
+  out.set_node(request.membership_change.node.text());
+  out.set_address(request.membership_change.address);
   return message.SerializeAsString();
 }
 
-std::string encode(const Reply& reply) {
+std::string encode(const LeaderReply& reply) {
   peer::Message message;
   peer::Reply& out = *message.mutable_reply();
   out.set_id(reply.id);
   out.set_index(reply.index);
   if (!reply.outcome) *out.mutable_error() = to_wire(reply.outcome.error());
-  return with_payload(message, reply.outcome ? *reply.outcome : reply.outcome.error().details);
+  return serialize_with_payload(message, reply.outcome ? *reply.outcome : reply.outcome.error().details);
 }
 
 std::string encode(const HashReport& report) {
@@ -208,22 +208,22 @@ std::string encode(const VoterList& list) {
   return message.SerializeAsString();
 }
 
-std::string encode(const CallRequest& request) {
+std::string encode(const QueryRequest& request) {
   peer::Message message;
   peer::CallRequest& out = *message.mutable_call();
   out.set_id(request.id);
   out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
-  out.set_to(request.question.to.text());
-  if (!request.question.asker.empty()) out.set_asker(request.question.asker.text());
-  out.set_max_answer_bytes(static_cast<std::uint32_t>(request.question.max_answer_bytes));
-  return with_payload(message, request.question.bytes);
+  out.set_target_node(request.query.to.text());
+  if (!request.query.origin_node.empty()) out.set_origin_node(request.query.origin_node.text());
+  out.set_max_response_bytes(static_cast<std::uint32_t>(request.query.max_response_bytes));
+  return serialize_with_payload(message, request.query.payload);
 }
 
-std::string encode(const CallResponse& response) {
+std::string encode(const QueryResponse& response) {
   peer::Message message;
   message.mutable_call_response()->set_id(response.id);
-  message.mutable_call_response()->set_answered(response.answer.has_value());
-  return response.answer ? with_payload(message, *response.answer) : message.SerializeAsString();
+  message.mutable_call_response()->set_handled(response.payload.has_value());
+  return response.payload ? serialize_with_payload(message, *response.payload) : message.SerializeAsString();
 }
 
 std::string encode(const ProgressReport& report) {
@@ -232,34 +232,34 @@ std::string encode(const ProgressReport& report) {
       report;
   peer::Message message;
   peer::ProgressReport& out = *message.mutable_progress();
-  out.set_delivered(delivered);
-  out.set_sent_ns(ns_on_wire(sent.time_since_epoch()));
-  out.set_sent_after_ns(ns_on_wire(sent_after.time_since_epoch()));
-  out.set_follows(follows);
-  out.set_committed(committed);
-  out.set_current(current);
-  out.set_waits(waits);
+  out.set_delivered_index(delivered);
+  out.set_sent_ns(to_wire_ns(sent.time_since_epoch()));
+  out.set_sent_after_ns(to_wire_ns(sent_after.time_since_epoch()));
+  out.set_follower_term(follows);
+  out.set_commit_index(committed);
+  out.set_is_current(current);
+  out.set_has_waiters(waits);
   out.set_slow(slow);
   out.set_stalled(stalled);
-  out.set_left_behind(left_behind);
-  out.set_write_ns(ns_on_wire(times.write));
-  out.set_apply_ns(ns_on_wire(times.apply));
+  out.set_persistently_stale(left_behind);
+  out.set_write_ns(to_wire_ns(times.write));
+  out.set_apply_ns(to_wire_ns(times.apply));
   return message.SerializeAsString();
 }
 
-Result<Received> decode(std::string bytes) {
-  auto kept = std::make_shared<const std::string>(std::move(bytes));
-  std::string_view rest = *kept;
+Result<DecodedMessage> decode(std::string bytes) {
+  auto buffer = std::make_shared<const std::string>(std::move(bytes));
+  std::string_view rest = *buffer;
   std::string_view payload = take_payload(rest);
-  if (rest.size() > kMaxBesidePayload) return not_understood();
+  if (rest.size() > kMaxEnvelopeBytes) return unknown_message_error();
   const auto message = parse_as<peer::Message>(rest);
-  if (!message) return not_understood();
+  if (!message) return unknown_message_error();
   if (!message->payload().empty()) {  // Protocol Buffers allows fields in any order
-    kept = std::make_shared<const std::string>(message->payload());
-    payload = *kept;
+    buffer = std::make_shared<const std::string>(message->payload());
+    payload = *buffer;
   }
-  TRY(MessageContent what, decode_content(*message, payload));
-  return Received{.bytes = std::move(kept), .what = std::move(what)};
+  TRY(MessageContent content, decode_content(*message, payload));
+  return DecodedMessage{.buffer = std::move(buffer), .content = std::move(content)};
 }
 
 }  // namespace cc::consensus

@@ -19,54 +19,54 @@
 
 namespace cc::consensus {
 
-struct Request {
+struct LeaderRequest {
   enum class Kind : std::uint8_t { propose = 1, change, forward };
   Kind kind = Kind::propose;
   std::uint64_t id = 0;  // chosen by the requesting node
   Log::Timeout timeout{};
   std::string_view command;  // for Kind::propose; for Kind::forward the request of the client
-  Change change_to;          // for Kind::change
+  MembershipChange membership_change;          // for Kind::change
 };
 
-struct Reply {
+struct LeaderReply {
   std::uint64_t id = 0;
   Result<std::string> outcome;  // what apply() returned
   Index index = 0;              // the requesting node answers its client after delivering this entry
 };
 
 // peer_calls.h
-struct CallRequest {
+struct QueryRequest {
   std::uint64_t id = 0;  // chosen by the sender
   Log::Timeout timeout{};
-  PeerQuestion question;
+  PeerQuery query;
 };
-struct CallResponse {
+struct QueryResponse {
   std::uint64_t id = 0;
-  std::optional<std::string> answer{};  // nullopt: there is none
+  std::optional<std::string> payload{};  // nullopt: there is none
 };
 
 std::string encode(const cc_message& message);
-std::string encode(const Request& request);
-std::string encode(const Reply& reply);
+std::string encode(const LeaderRequest& request);
+std::string encode(const LeaderReply& reply);
 std::string encode(const HashReport& report);
 std::string encode(const VoterList& list);
-std::string encode(const CallRequest& request);
-std::string encode(const CallResponse& response);
+std::string encode(const QueryRequest& request);
+std::string encode(const QueryResponse& response);
 std::string encode(const ProgressReport& report);
 
 struct RaftMessage {
-  bool snapshot = false;  // the message offers a snapshot
+  bool is_snapshot = false;  // the message offers a snapshot
   std::string_view bytes;
 };
 
-struct Received {
-  std::shared_ptr<const std::string> bytes;  // `what` refers to these bytes
-  std::variant<RaftMessage, Request, Reply, HashReport, VoterList, CallRequest, CallResponse, ProgressReport> what;
+struct DecodedMessage {
+  std::shared_ptr<const std::string> buffer;  // `content` refers to these bytes
+  std::variant<RaftMessage, LeaderRequest, LeaderReply, HashReport, VoterList, QueryRequest, QueryResponse, ProgressReport> content;
 };
 // Any thread. Ignores unknown fields; corruption for an unknown kind. raft-rs checks the content of a Raft message.
-Result<Received> decode(std::string bytes);
+Result<DecodedMessage> decode(std::string bytes);
 
 // corruption: another node has sent an unknown message.
-std::unexpected<Error> not_understood();
+std::unexpected<Error> unknown_message_error();
 
 }  // namespace cc::consensus

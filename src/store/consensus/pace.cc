@@ -9,176 +9,176 @@ namespace cc::consensus {
 namespace {
 
 // A busy machine delays any work by tens of milliseconds, so a shorter election timeout does not lower the limits.
-constexpr std::chrono::milliseconds kShortestTimeout{1000};
-constexpr int kQuickWorkInATimeout = 10;  // work that takes less is never slow
-constexpr int kMuchSlower = 4;
+constexpr std::chrono::milliseconds kMinTimeout{1000};
+constexpr int kSlowThresholdDivisor = 10;  // work that takes less is never slow
+constexpr int kSlownessFactor = 4;
 constexpr int kTimeoutsUntilStalled = 2;
 // Applying cannot be probed, so an idle node gets another chance.
-constexpr int kTimeoutsUntilApplyIsForgotten = 10;
+constexpr int kApplySampleTtlTimeouts = 10;
 
-std::int64_t units_of_work(std::size_t bytes, std::size_t commands) {
-  constexpr std::size_t kBytesOfAUnit = 1u << 20, kCommandsOfAUnit = 32;
-  return static_cast<std::int64_t>(1 + bytes / kBytesOfAUnit + commands / kCommandsOfAUnit);
+std::int64_t work_units(std::size_t bytes, std::size_t commands) {
+  constexpr std::size_t kBytesPerUnit = 1u << 20, kCommandsPerUnit = 32;
+  return static_cast<std::int64_t>(1 + bytes / kBytesPerUnit + commands / kCommandsPerUnit);
 }
 
 }  // namespace
 
-void Pace::Recent::add(Mono::duration time) {
-  times = {std::max(time, Mono::duration(1)), times[0], times[1]};
+void LatencyMonitor::RecentSamples::add(SteadyTime::duration time) {
+  samples = {std::max(time, SteadyTime::duration(1)), samples[0], samples[1]};
 }
 
-Mono::duration Pace::Recent::shortest() const {
-  return std::ranges::min(times);
+SteadyTime::duration LatencyMonitor::RecentSamples::min() const {
+  return std::ranges::min(samples);
 }
 
-Mono::duration Pace::Recent::longest() const {
-  return std::ranges::max(times);
+SteadyTime::duration LatencyMonitor::RecentSamples::max() const {
+  return std::ranges::max(samples);
 }
 
-Pace::Pace(const Clock& clock, const Options& options)
-    : clock_(clock), timeout_(std::max(options.election_timeout, kShortestTimeout)), running_at_(clock.now()) {}
+LatencyMonitor::LatencyMonitor(const Clock& clock, const Options& options)
+    : clock_(clock), timeout_(std::max(options.election_timeout, kMinTimeout)), last_active_at_(clock.now()) {}
 
 // --- the work ---
 
-void Pace::write_began(Write kind, std::size_t bytes, Index last) {
-  if (kind == Write::append) written_up_to_ = last;
-  Writing& write = writing_[std::to_underlying(kind)];
-  CHECK(write.began.load() == Mono::max(), std::to_underlying(kind));
-  write.units = units_of_work(bytes, 0);
-  write.time_applying = time_applying_;
-  write.began = clock_.now();
+void LatencyMonitor::on_write_started(WriteKind kind, std::size_t bytes, Index last_index) {
+  if (kind == WriteKind::append) appending_index_ = last_index;
+  PendingWrite& write = pending_writes_[std::to_underlying(kind)];
+  CHECK(write.started_at.load() == SteadyTime::max(), std::to_underlying(kind));
+  write.units = work_units(bytes, 0);
+  write.apply_time_at_start = total_apply_time_;
+  write.started_at = clock_.now();
 }
 
-void Pace::write_ended(Write kind) {
-  Writing& write = writing_[std::to_underlying(kind)];
-  CHECK(write.began.load() != Mono::max(), std::to_underlying(kind));
+void LatencyMonitor::on_write_finished(WriteKind kind) {
+  PendingWrite& write = pending_writes_[std::to_underlying(kind)];
+  CHECK(write.started_at.load() != SteadyTime::max(), std::to_underlying(kind));
   written_at_ = clock_.now();
-  writes_.add(time_of(write, written_at_));
-  write.began = Mono::max();
+  writes_.add(write_latency(write, written_at_));
+  write.started_at = SteadyTime::max();
 }
 
-void Pace::forget_writes() {
-  for (Writing& write : writing_)
-    write.began = Mono::max();
-  uncommitted_since_ = Mono::max();
-  uncommitted_ = 0;
+void LatencyMonitor::reset_writes() {
+  for (PendingWrite& write : pending_writes_)
+    write.started_at = SteadyTime::max();
+  uncommitted_since_ = SteadyTime::max();
+  uncommitted_index_ = 0;
 }
 
 // While this thread applies, it does not see that a write has ended.
-Mono::duration Pace::time_of(const Writing& write, Mono now) const {
-  const Mono began = write.began;
-  if (began == Mono::max()) return {};
-  return (now - began - (time_applying_ - write.time_applying)) / write.units;
+SteadyTime::duration LatencyMonitor::write_latency(const PendingWrite& write, SteadyTime now) const {
+  const SteadyTime started_at = write.started_at;
+  if (started_at == SteadyTime::max()) return {};
+  return (now - started_at - (total_apply_time_ - write.apply_time_at_start)) / write.units;
 }
 
-Mono::duration Pace::time_of_unfinished_write() const {
-  const Mono now = clock_.now();
-  return std::max(time_of(writing_[0], now), time_of(writing_[1], now));
+SteadyTime::duration LatencyMonitor::pending_write_latency() const {
+  const SteadyTime now = clock_.now();
+  return std::max(write_latency(pending_writes_[0], now), write_latency(pending_writes_[1], now));
 }
 
 // A large write gets more time, unless a majority has written the same entries already.
-bool Pace::write_hangs() const {
-  const Writing& append = writing_[std::to_underlying(Write::append)];
-  const bool others_have_it = written_up_to_ != 0 && written_up_to_ <= commit_;
-  return time_of_unfinished_write() >= timeout_ ||
-         (others_have_it && time_of(append, clock_.now()) * append.units >= timeout_);
+bool LatencyMonitor::is_write_hung() const {
+  const PendingWrite& append = pending_writes_[std::to_underlying(WriteKind::append)];
+  const bool is_committed = appending_index_ != 0 && appending_index_ <= commit_index_;
+  return pending_write_latency() >= timeout_ ||
+         (is_committed && write_latency(append, clock_.now()) * append.units >= timeout_);
 }
 
-Pace::Applying::Applying(Pace& pace) : pace_(pace), began_(pace.clock_.now()) {
-  pace_.running_at_ = began_;
-  CHECK(!pace_.applying_.exchange(true));
+LatencyMonitor::ScopedApplyTimer::ScopedApplyTimer(LatencyMonitor& monitor) : monitor_(monitor), started_at_(monitor.clock_.now()) {
+  monitor_.last_active_at_ = started_at_;
+  CHECK(!monitor_.applying_.exchange(true));
 }
 
-Pace::Applying::~Applying() {
-  const Mono now = pace_.clock_.now();
-  pace_.time_applying_ += now - began_;
-  pace_.running_at_ = now;
-  pace_.applying_ = false;
+LatencyMonitor::ScopedApplyTimer::~ScopedApplyTimer() {
+  const SteadyTime now = monitor_.clock_.now();
+  monitor_.total_apply_time_ += now - started_at_;
+  monitor_.last_active_at_ = now;
+  monitor_.applying_ = false;
 }
 
-void Pace::transaction_ended(Index last, std::size_t commands, std::size_t bytes) {
-  const Mono::duration took = time_applying_ - std::exchange(applying_before_transaction_, time_applying_);
-  transactions_.add(took / units_of_work(bytes, commands));
-  transaction_ended_at_ = clock_.now();
-  transaction_ended_with_ = last;
+void LatencyMonitor::on_transaction_committed(Index last_index, std::size_t commands, std::size_t bytes) {
+  const SteadyTime::duration elapsed = total_apply_time_ - std::exchange(apply_time_at_last_commit_, total_apply_time_);
+  transactions_.add(elapsed / work_units(bytes, commands));
+  last_transaction_at_ = clock_.now();
+  last_transaction_index_ = last_index;
 }
 
-void Pace::log_reached(Index last, Index commit) {
-  commit_ = commit;
-  if (commit < uncommitted_ && uncommitted_ <= last) return;
-  uncommitted_ = last > commit ? last : 0;
-  uncommitted_since_ = last > commit ? clock_.now() : Mono::max();
+void LatencyMonitor::on_log_advanced(Index last_index, Index commit_index) {
+  commit_index_ = commit_index;
+  if (commit_index < uncommitted_index_ && uncommitted_index_ <= last_index) return;
+  uncommitted_index_ = last_index > commit_index ? last_index : 0;
+  uncommitted_since_ = last_index > commit_index ? clock_.now() : SteadyTime::max();
 }
 
 // --- the comparison ---
 
-WorkTimes Pace::longest() const {
-  return {.write = std::max(writes_.longest(), time_of_unfinished_write()), .apply = transactions_.longest()};
+Latencies LatencyMonitor::max_latencies() const {
+  return {.write = std::max(writes_.max(), pending_write_latency()), .apply = transactions_.max()};
 }
 
 // The best times of this node are compared with the worst of the others. So when all disks become slow together, the
 // node that notices it first does not take the others for fast.
-void Pace::compare(const std::vector<Voter>& others, std::size_t majority) {
-  WorkTimes own{.write = writes_.shortest(), .apply = transactions_.shortest()};
-  if (slow_) own = {.write = writes_.times[0], .apply = transactions_.times[0]};  // until it has been quick once
-  if (slow_ || write_hangs()) own.write = std::max(own.write, time_of_unfinished_write());
-  if (clock_.now() - transaction_ended_at_ >= kTimeoutsUntilApplyIsForgotten * timeout_) own.apply = {};
+void LatencyMonitor::compare_with_peers(const std::vector<VoterStats>& peers, std::size_t quorum_size) {
+  Latencies local{.write = writes_.min(), .apply = transactions_.min()};
+  if (slow_) local = {.write = writes_.samples[0], .apply = transactions_.samples[0]};  // until it has been quick once
+  if (slow_ || is_write_hung()) local.write = std::max(local.write, pending_write_latency());
+  if (clock_.now() - last_transaction_at_ >= kApplySampleTtlTimeouts * timeout_) local.apply = {};
 
-  const auto is_much_longer = [this](Mono::duration time, Mono::duration than) {
-    return time > timeout_ / kQuickWorkInATimeout && than > Mono::duration{} && time / kMuchSlower > than;
+  const auto is_much_longer = [this](SteadyTime::duration time, SteadyTime::duration baseline) {
+    return time > timeout_ / kSlowThresholdDivisor && baseline > SteadyTime::duration{} && time / kSlownessFactor > baseline;
   };
-  const auto faster = std::ranges::count_if(others, [&](const Voter& other) {
+  const auto faster = std::ranges::count_if(peers, [&](const VoterStats& peer) {
     // Some commands take long on every node. The times of a node that has not applied them yet do not show that.
-    const bool applied_the_same = other.delivered >= transaction_ended_with_;
-    return is_much_longer(own.write, other.longest.write) ||
-           (applied_the_same && is_much_longer(own.apply, other.longest.apply));
+    const bool is_caught_up = peer.delivered_index >= last_transaction_index_;
+    return is_much_longer(local.write, peer.max_latencies.write) ||
+           (is_caught_up && is_much_longer(local.apply, peer.max_latencies.apply));
   });
   // Only a node that the group can do without becomes slow. It stays so if another one fails, or it would be elected.
-  slow_ = std::cmp_greater_equal(faster, slow_ ? 1 : majority);
+  slow_ = std::cmp_greater_equal(faster, slow_ ? 1 : quorum_size);
 }
 
-bool Pace::wants_probe() const {
+bool LatencyMonitor::should_probe() const {
   const bool writes =
-      std::ranges::any_of(writing_, [](const Writing& each) { return each.began.load() != Mono::max(); });
+      std::ranges::any_of(pending_writes_, [](const PendingWrite& write) { return write.started_at.load() != SteadyTime::max(); });
   const bool is_in_doubt =
-      writes_.shortest() == Mono::duration{} || writes_.longest() > timeout_ / kQuickWorkInATimeout;
+      writes_.min() == SteadyTime::duration{} || writes_.max() > timeout_ / kSlowThresholdDivisor;
   return !writes && is_in_doubt && clock_.now() - written_at_ >= timeout_;
 }
 
 // --- any thread ---
 
-std::optional<UnfinishedWork> Pace::oldest_work(Mono now) const {
-  using Kind = UnfinishedWork::Kind;
-  Mono oldest = Mono::max();
+std::optional<PendingWork> LatencyMonitor::oldest_pending_work(SteadyTime now) const {
+  using Kind = PendingWork::Kind;
+  SteadyTime oldest = SteadyTime::max();
   Kind kind = Kind::write;
-  const auto consider = [&](Kind each, Mono since) {
+  const auto consider = [&](Kind candidate, SteadyTime since) {
     if (since >= oldest) return;
     oldest = since;
-    kind = each;
+    kind = candidate;
   };
-  for (const Writing& write : writing_)
-    consider(Kind::write, write.began);
+  for (const PendingWrite& write : pending_writes_)
+    consider(Kind::write, write.started_at);
   // Beside applying, only the disk can hold the log thread: it syncs a vote, or looks at the folder.
-  const Mono running_at = running_at_;
+  const SteadyTime last_active_at = last_active_at_;
   const bool applying = applying_;
-  if (applying || now - running_at >= timeout_) consider(applying ? Kind::apply : Kind::write, running_at);
+  if (applying || now - last_active_at >= timeout_) consider(applying ? Kind::apply : Kind::write, last_active_at);
   // What this node is doing itself is the cause, and comes first.
-  if (oldest == Mono::max() || now - oldest < timeout_) consider(Kind::commit, uncommitted_since_);
-  if (oldest == Mono::max()) return std::nullopt;
-  return UnfinishedWork{.kind = kind,
+  if (oldest == SteadyTime::max() || now - oldest < timeout_) consider(Kind::commit, uncommitted_since_);
+  if (oldest == SteadyTime::max()) return std::nullopt;
+  return PendingWork{.kind = kind,
                         .age = std::chrono::floor<std::chrono::milliseconds>(std::max(now, oldest) - oldest)};
 }
 
-bool Pace::is_stalled(const std::optional<UnfinishedWork>& oldest) const {
+bool LatencyMonitor::is_stalled(const std::optional<PendingWork>& oldest) const {
   return oldest && oldest->age > kTimeoutsUntilStalled * timeout_;
 }
 
-bool Pace::disk_hangs(Mono now) const {
-  const auto is_overdue = [&](const Writing& write) {
-    const Mono began = write.began;
-    return began < now && now - began >= timeout_;
+bool LatencyMonitor::is_disk_hung(SteadyTime now) const {
+  const auto is_overdue = [&](const PendingWrite& write) {
+    const SteadyTime started_at = write.started_at;
+    return started_at < now && now - started_at >= timeout_;
   };
-  return (slow_ && std::ranges::any_of(writing_, is_overdue)) || (!applying_ && now - running_at_.load() >= timeout_);
+  return (slow_ && std::ranges::any_of(pending_writes_, is_overdue)) || (!applying_ && now - last_active_at_.load() >= timeout_);
 }
 
 }  // namespace cc::consensus

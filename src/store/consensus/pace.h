@@ -17,87 +17,87 @@ namespace cc::consensus {
 
 // Of one write to the log, and of one transaction of the state machine. Large ones count as several, so that their
 // size does not make a node slow. Zero: there was none.
-struct WorkTimes {
-  Mono::duration write{}, apply{};
-  friend bool operator==(const WorkTimes&, const WorkTimes&) = default;
+struct Latencies {
+  SteadyTime::duration write{}, apply{};
+  friend bool operator==(const Latencies&, const Latencies&) = default;
 };
 
 // Log thread only, except where it says otherwise.
-class Pace {
+class LatencyMonitor {
  public:
-  Pace(const Clock& clock, const Options& options);
+  LatencyMonitor(const Clock& clock, const Options& options);
 
   // --- the work ---
-  void turn_began() { running_at_ = clock_.now(); }
+  void on_poll_started() { last_active_at_ = clock_.now(); }
   // A probe measures the disk while there is nothing to append. One write of each kind can be in progress.
-  enum class Write { append, probe };
-  void write_began(Write kind, std::size_t bytes, Index last = 0);  // `last`: of the entries in it
-  void write_ended(Write kind);
-  void forget_writes();  // the log was closed
+  enum class WriteKind { append, probe };
+  void on_write_started(WriteKind kind, std::size_t bytes, Index last_index = 0);  // `last_index`: of the entries in it
+  void on_write_finished(WriteKind kind);
+  void reset_writes();  // the log was closed
   // Exists during each call of the state machine.
-  class Applying {
+  class ScopedApplyTimer {
    public:
-    explicit Applying(Pace& pace);
-    Applying(const Applying&) = delete;
-    ~Applying();
+    explicit ScopedApplyTimer(LatencyMonitor& monitor);
+    ScopedApplyTimer(const ScopedApplyTimer&) = delete;
+    ~ScopedApplyTimer();
 
    private:
-    Pace& pace_;
-    const Mono began_;
+    LatencyMonitor& monitor_;
+    const SteadyTime started_at_;
   };
-  void transaction_ended(Index last, std::size_t commands, std::size_t bytes);
-  void log_reached(Index last, Index commit);
-  Mono::duration time_applying() const { return time_applying_; }  // since the start
+  void on_transaction_committed(Index last_index, std::size_t commands, std::size_t bytes);
+  void on_log_advanced(Index last_index, Index commit_index);
+  SteadyTime::duration total_apply_time() const { return total_apply_time_; }  // since the start
 
   // --- the comparison ---
-  WorkTimes longest() const;  // of the recent ones, and of a write in progress
-  struct Voter {
-    Index delivered = 0;
-    WorkTimes longest;
+  Latencies max_latencies() const;  // of the recent ones, and of a write in progress
+  struct VoterStats {
+    Index delivered_index = 0;
+    Latencies max_latencies;
   };
-  // Decides slow(). `others`: the other voters that have reported recently.
-  void compare(const std::vector<Voter>& others, std::size_t majority);
-  bool slow() const { return slow_; }
+  // Decides is_slow(). `peers`: the other voters that have reported recently.
+  void compare_with_peers(const std::vector<VoterStats>& peers, std::size_t quorum_size);
+  bool is_slow() const { return slow_; }
   // A recent write was slow, and no other one shows whether that lasts. Or the process is new, and knows nothing.
-  bool wants_probe() const;
+  bool should_probe() const;
 
   // --- any thread ---
-  std::optional<UnfinishedWork> oldest_work(Mono now) const;
-  bool is_stalled(const std::optional<UnfinishedWork>& oldest) const;  // Status::stalled
+  std::optional<PendingWork> oldest_pending_work(SteadyTime now) const;
+  bool is_stalled(const std::optional<PendingWork>& oldest) const;  // Status::stalled
   // A write of a slow node has taken an election timeout, or the log thread has been in a call of the disk for so long.
-  bool disk_hangs(Mono now) const;
+  bool is_disk_hung(SteadyTime now) const;
 
  private:
   // The last three times, newest first. Each can be long by chance.
-  struct Recent {
-    std::array<Mono::duration, 3> times{};
-    void add(Mono::duration time);
-    Mono::duration shortest() const;
-    Mono::duration longest() const;
+  struct RecentSamples {
+    std::array<SteadyTime::duration, 3> samples{};
+    void add(SteadyTime::duration time);
+    SteadyTime::duration min() const;
+    SteadyTime::duration max() const;
   };
-  struct Writing {
-    std::atomic<Mono> began = Mono::max();  // the greatest time: there is none
+  struct PendingWrite {
+    std::atomic<SteadyTime> started_at = SteadyTime::max();  // the greatest time: there is none
     std::int64_t units = 1;
-    Mono::duration time_applying{};  // when it began
+    SteadyTime::duration apply_time_at_start{};  // when it began
   };
 
-  Mono::duration time_of(const Writing& write, Mono now) const;
-  Mono::duration time_of_unfinished_write() const;
-  bool write_hangs() const;
+  SteadyTime::duration write_latency(const PendingWrite& write, SteadyTime now) const;
+  SteadyTime::duration pending_write_latency() const;
+  bool is_write_hung() const;
 
   const Clock& clock_;
-  const Mono::duration timeout_;  // the election timeout, and at least a second
-  std::array<Writing, 2> writing_;
-  std::atomic<Mono> running_at_;  // the last sign of the log thread
+  const SteadyTime::duration timeout_;  // the election timeout, and at least a second
+  std::array<PendingWrite, 2> pending_writes_;
+  std::atomic<SteadyTime> last_active_at_;  // the last sign of the log thread
   std::atomic<bool> applying_ = false;
-  std::atomic<Mono> uncommitted_since_ = Mono::max();
-  Index commit_ = 0, written_up_to_ = 0;  // the latter: by the append in progress
-  Index uncommitted_ = 0;                 // the entry that has waited since then
+  std::atomic<SteadyTime> uncommitted_since_ = SteadyTime::max();
+  Index commit_index_ = 0, appending_index_ = 0;  // the latter: by the append in progress
+  Index uncommitted_index_ = 0;                 // the entry that has waited since then
 
-  Recent writes_, transactions_;
-  Mono written_at_{}, transaction_ended_at_{};
-  Index transaction_ended_with_ = 0;
-  Mono::duration time_applying_{}, applying_before_transaction_{};
+  RecentSamples writes_, transactions_;
+  SteadyTime written_at_{}, last_transaction_at_{};
+  Index last_transaction_index_ = 0;
+  SteadyTime::duration total_apply_time_{}, apply_time_at_last_commit_{};
   std::atomic<bool> slow_ = false;
 };
 

@@ -12,123 +12,123 @@
 namespace cc::consensus {
 namespace {
 
-constexpr Log::Timeout kLongestCall = std::chrono::seconds(30);
+constexpr Log::Timeout kMaxCallTimeout = std::chrono::seconds(30);
 
-std::unexpected<Error> call_not_answered(const NodeId& node) {
+std::unexpected<Error> no_response_error(const NodeId& node) {
   return fail(errors::NodeDidNotAnswer{.node = node.text()});
 }
 
 }  // namespace
 
-PeerCalls::PeerCalls(NodeId self, Mono::duration silence, Send send, std::uint64_t first_id)
-    : self_(std::move(self)), silence_(silence), send_(std::move(send)), next_id_(first_id) {}
+PeerRpc::PeerRpc(NodeId self, SteadyTime::duration liveness_timeout, SendFunction send, std::uint64_t first_request_id)
+    : self_(std::move(self)), liveness_timeout_(liveness_timeout), send_(std::move(send)), next_id_(first_request_id) {}
 
-PeerCalls::~PeerCalls() = default;
+PeerRpc::~PeerRpc() = default;
 
-void PeerCalls::call(PeerQuestion question, Mono until, Log::Answer answer) {
+void PeerRpc::call(PeerQuery query, SteadyTime deadline, Log::ResponseCallback on_response) {
   const std::lock_guard lock(mutex_);
-  new_calls_.push_back({.question = std::move(question), .until = until, .answer = std::move(answer)});
+  new_calls_.push_back({.query = std::move(query), .deadline = deadline, .on_response = std::move(on_response)});
 }
 
-void PeerCalls::answer_with(Log::Responder responder) {
+void PeerRpc::set_handler(Log::QueryHandler handler) {
   const std::lock_guard lock(mutex_);
-  responder_ = std::move(responder);
+  handler_ = std::move(handler);
 }
 
-void PeerCalls::add(Call call) {
-  const bool too_large = std::max(call.question.bytes.size(), call.question.max_answer_bytes) > PeerQuestion::kMaxBytes;
-  if (too_large || calls_.size() >= kMaxOpen) return call.answer(call_not_answered(call.question.to));
+void PeerRpc::add(Call call) {
+  const bool too_large = std::max(call.query.payload.size(), call.query.max_response_bytes) > PeerQuery::kMaxBytes;
+  if (too_large || calls_.size() >= kMaxPendingCalls) return call.on_response(no_response_error(call.query.to));
   calls_.emplace(next_id_++, std::move(call));
 }
 
-void PeerCalls::accept_new() {
+void PeerRpc::drain_inbox() {
   std::vector<Call> calls;
   {
     const std::lock_guard lock(mutex_);
     calls.swap(new_calls_);
   }
-  for (Call& each : calls)
-    add(std::move(each));
+  for (Call& pending : calls)
+    add(std::move(pending));
 }
 
-bool PeerCalls::is_alive(const NodeId& node, Mono now) const {
-  const auto heard = heard_.find(node);
-  return heard != heard_.end() && now - heard->second < silence_;
+bool PeerRpc::is_alive(const NodeId& node, SteadyTime now) const {
+  const auto contact = last_contact_.find(node);
+  return contact != last_contact_.end() && now - contact->second < liveness_timeout_;
 }
 
-NodeId PeerCalls::route_of(const Call& call, const NodeId& leader, Mono now) const {
+NodeId PeerRpc::find_next_hop(const Call& call, const NodeId& leader, SteadyTime now) const {
   if (!call.sent_to.empty()) return is_alive(call.sent_to, now) ? call.sent_to : NodeId();
-  if (is_alive(call.question.to, now)) return call.question.to;
+  if (is_alive(call.query.to, now)) return call.query.to;
   return !call.relayed && is_alive(leader, now) ? leader : NodeId();
 }
 
-PeerCalls::Calls::iterator PeerCalls::finish(Calls::iterator call, std::optional<std::string> answer) {
+PeerRpc::CallMap::iterator PeerRpc::finish(CallMap::iterator call, std::optional<std::string> response) {
   Call& done = call->second;
-  if (!done.sent_to.empty()) in_flight_[done.sent_to] -= done.bytes();
-  if (answer && answer->size() <= done.question.max_answer_bytes) {
-    done.answer(*std::move(answer));
+  if (!done.sent_to.empty()) in_flight_[done.sent_to] -= done.reserved_bytes();
+  if (response && response->size() <= done.query.max_response_bytes) {
+    done.on_response(*std::move(response));
   } else {
-    done.answer(call_not_answered(done.question.to));
+    done.on_response(no_response_error(done.query.to));
   }
   return calls_.erase(call);
 }
 
-void PeerCalls::run(const NodeId& leader, Mono now) {
-  accept_new();
-  for (auto at = calls_.begin(); at != calls_.end();) {
-    Call& call = at->second;
-    const NodeId next = route_of(call, leader, now);
-    if (next.empty() || call.until <= now) {
-      at = finish(at, std::nullopt);
+void PeerRpc::process(const NodeId& leader, SteadyTime now) {
+  drain_inbox();
+  for (auto it = calls_.begin(); it != calls_.end();) {
+    Call& call = it->second;
+    const NodeId next = find_next_hop(call, leader, now);
+    if (next.empty() || call.deadline <= now) {
+      it = finish(it, std::nullopt);
       continue;
     }
-    if (call.sent_to.empty() && in_flight_[next] + call.bytes() <= kWindow) {
+    if (call.sent_to.empty() && in_flight_[next] + call.reserved_bytes() <= kWindowBytes) {
       call.sent_to = next;
-      in_flight_[next] += call.bytes();
-      send_(next, encode(CallRequest{.id = at->first,
-                                     .timeout = std::chrono::ceil<Log::Timeout>(call.until - now),
-                                     .question = call.question}));
+      in_flight_[next] += call.reserved_bytes();
+      send_(next, encode(QueryRequest{.id = it->first,
+                                     .timeout = std::chrono::ceil<Log::Timeout>(call.deadline - now),
+                                     .query = call.query}));
     }
-    ++at;
+    ++it;
   }
 }
 
-void PeerCalls::handle_request(const NodeId& from, CallRequest request, Mono now) {
+void PeerRpc::handle_request(const NodeId& from, QueryRequest request, SteadyTime now) {
   const auto respond = [this, from, id = request.id,
-                        max = request.question.max_answer_bytes](Result<std::string> answer) {
-    CallResponse response{.id = id};
-    if (answer && answer->size() <= std::min(max, PeerQuestion::kMaxBytes)) response.answer = *std::move(answer);
+                        max = request.query.max_response_bytes](Result<std::string> result) {
+    QueryResponse response{.id = id};
+    if (result && result->size() <= std::min(max, PeerQuery::kMaxBytes)) response.payload = *std::move(result);
     send_(from, encode(response));
   };
-  const Mono until = now + std::min(request.timeout, kLongestCall);
-  if (request.question.asker.empty()) request.question.asker = from;
-  if (request.question.to != self_)
-    return add({.question = std::move(request.question), .until = until, .answer = respond, .relayed = true});
+  const SteadyTime deadline = now + std::min(request.timeout, kMaxCallTimeout);
+  if (request.query.origin_node.empty()) request.query.origin_node = from;
+  if (request.query.to != self_)
+    return add({.query = std::move(request.query), .deadline = deadline, .on_response = respond, .relayed = true});
 
-  Log::Responder responder;
+  Log::QueryHandler handler;
   {
     const std::lock_guard lock(mutex_);
-    responder = responder_;
+    handler = handler_;
   }
-  if (!responder || unanswered_ >= kMaxOpen || request.question.bytes.size() > PeerQuestion::kMaxBytes)
-    return respond(call_not_answered(self_));
-  if (!answering_) answering_ = std::make_unique<boost::asio::thread_pool>(1);
-  ++unanswered_;
-  boost::asio::post(*answering_,
-                    [this, respond, until, responder = std::move(responder), question = std::move(request.question)] {
-                      if (std::chrono::steady_clock::now() < until) respond(responder(question.asker, question.bytes));
-                      --unanswered_;
+  if (!handler || pending_queries_ >= kMaxPendingCalls || request.query.payload.size() > PeerQuery::kMaxBytes)
+    return respond(no_response_error(self_));
+  if (!handler_pool_) handler_pool_ = std::make_unique<boost::asio::thread_pool>(1);
+  ++pending_queries_;
+  boost::asio::post(*handler_pool_,
+                    [this, respond, deadline, handler = std::move(handler), query = std::move(request.query)] {
+                      if (std::chrono::steady_clock::now() < deadline) respond(handler(query.origin_node, query.payload));
+                      --pending_queries_;
                     });
 }
 
-void PeerCalls::handle_response(const NodeId& from, CallResponse response) {
+void PeerRpc::handle_response(const NodeId& from, QueryResponse response) {
   const auto call = calls_.find(response.id);
-  if (call != calls_.end() && call->second.sent_to == from) finish(call, std::move(response.answer));
+  if (call != calls_.end() && call->second.sent_to == from) finish(call, std::move(response.payload));
 }
 
-void PeerCalls::stop() {
-  answering_.reset();  // waits for the running answer, and drops the others
-  accept_new();
+void PeerRpc::stop() {
+  handler_pool_.reset();  // waits for the running answer, and drops the others
+  drain_inbox();
   while (!calls_.empty())
     finish(calls_.begin(), std::nullopt);
 }

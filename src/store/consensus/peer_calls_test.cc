@@ -17,13 +17,13 @@ namespace {
 using namespace std::chrono_literals;
 
 // The nodes 1 to 3, with 1 as the leader. A node hears only whom the test names.
-class CallsBetweenNodes : public testing::Test {
+class PeerRpcTest : public testing::Test {
  protected:
   static constexpr auto kSilence = 2s;
   static constexpr auto kTimeout = 20s;
   using Outcome = std::optional<Result<std::string>>;
 
-  CallsBetweenNodes() {
+  PeerRpcTest() {
     for (const int node : {1, 2, 3}) {
       const auto send = [this, node](const NodeId& to, std::string bytes) {
         const std::lock_guard lock(mutex);
@@ -31,24 +31,24 @@ class CallsBetweenNodes : public testing::Test {
         arrived.notify_one();
       };
       nodes.try_emplace(node, node, kSilence, send, 1)
-          .first->second.answer_with([node](const NodeId&, std::string_view question) {
-            return Result<std::string>(std::to_string(node) + " answers " + std::string(question));
+          .first->second.set_handler([node](const NodeId&, std::string_view query) {
+            return Result<std::string>(std::to_string(node) + " answers " + std::string(query));
           });
     }
   }
 
   void connect(int a, int b) {
-    nodes.at(a).heard(b, now);
-    nodes.at(b).heard(a, now);
+    nodes.at(a).record_contact(b, now);
+    nodes.at(b).record_contact(a, now);
   }
   void run() {
     for (auto& [id, node] : nodes)
-      node.run(1, now);
+      node.process(1, now);
   }
-  const Outcome& ask(int from, int to, std::size_t max = 100) {
+  const Outcome& send_query(int from, int to, std::size_t max = 100) {
     Outcome& outcome = outcomes.emplace_back();
-    nodes.at(from).call({.to = to, .bytes = "x", .max_answer_bytes = max}, now + kTimeout,
-                        [&outcome](Result<std::string> answer) { outcome = std::move(answer); });
+    nodes.at(from).call({.to = to, .payload = "x", .max_response_bytes = max}, now + kTimeout,
+                        [&outcome](Result<std::string> response) { outcome = std::move(response); });
     run();
     return outcome;
   }
@@ -61,10 +61,10 @@ class CallsBetweenNodes : public testing::Test {
       wire.pop_front();
       lock.unlock();
       auto received = decode(std::move(packet.bytes));
-      if (auto* request = std::get_if<CallRequest>(&received->what)) {
+      if (auto* request = std::get_if<QueryRequest>(&received->content)) {
         nodes.at(packet.to).handle_request(packet.from, std::move(*request), now);
       } else {
-        nodes.at(packet.to).handle_response(packet.from, std::get<CallResponse>(received->what));
+        nodes.at(packet.to).handle_response(packet.from, std::get<QueryResponse>(received->content));
       }
       run();
     }
@@ -75,63 +75,63 @@ class CallsBetweenNodes : public testing::Test {
     NodeId from, to;
     std::string bytes;
   };
-  Mono now = std::chrono::steady_clock::now() + 1h;  // the answering threads never find a question expired
+  SteadyTime now = std::chrono::steady_clock::now() + 1h;  // the answering threads never find a question expired
   std::mutex mutex;
   std::condition_variable arrived;
   std::deque<Packet> wire;
   std::deque<Outcome> outcomes;
-  std::map<NodeId, PeerCalls> nodes;
+  std::map<NodeId, PeerRpc> nodes;
 };
 
-TEST_F(CallsBetweenNodes, GoDirectlyToANodeThatIsHeard) {
+TEST_F(PeerRpcTest, GoDirectlyToANodeThatIsHeard) {
   connect(2, 3);
-  EXPECT_EQ(wait_for(ask(2, 3)), "3 answers x");
+  EXPECT_EQ(wait_for(send_query(2, 3)), "3 answers x");
 }
 
-TEST_F(CallsBetweenNodes, GoThroughTheLeaderOtherwise) {
+TEST_F(PeerRpcTest, GoThroughTheLeaderOtherwise) {
   connect(1, 2);
   connect(1, 3);
-  EXPECT_EQ(wait_for(ask(2, 3)), "3 answers x");
+  EXPECT_EQ(wait_for(send_query(2, 3)), "3 answers x");
 }
 
-TEST_F(CallsBetweenNodes, DoNotWaitForASilentNode) {
+TEST_F(PeerRpcTest, DoNotWaitForASilentNode) {
   connect(1, 3);
   connect(2, 3);
   now += kSilence;
-  EXPECT_TRUE(ask(2, 3).has_value()) << "there is no route";
+  EXPECT_TRUE(send_query(2, 3).has_value()) << "there is no route";
   connect(1, 2);
-  EXPECT_EQ(wait_for(ask(2, 3)), "failed") << "the leader refuses, and no time passes";
+  EXPECT_EQ(wait_for(send_query(2, 3)), "failed") << "the leader refuses, and no time passes";
 }
 
-TEST_F(CallsBetweenNodes, FailWhenTheConnectionEndsOrTheTimeIsUp) {
+TEST_F(PeerRpcTest, FailWhenTheConnectionEndsOrTheTimeIsUp) {
   connect(2, 3);
-  const Outcome& interrupted = ask(2, 3);
+  const Outcome& interrupted = send_query(2, 3);
   EXPECT_FALSE(interrupted.has_value());
-  nodes.at(2).connection_lost(3);
+  nodes.at(2).on_disconnected(3);
   run();
   EXPECT_TRUE(interrupted.has_value());
 
   connect(2, 3);
-  const Outcome& late = ask(2, 3);
+  const Outcome& late = send_query(2, 3);
   now += kTimeout;
   connect(2, 3);
   run();
   EXPECT_TRUE(late.has_value());
 }
 
-TEST_F(CallsBetweenNodes, AcceptAnAnswerOnlyFromTheNodeThatGotTheQuestion) {
+TEST_F(PeerRpcTest, AcceptAnAnswerOnlyFromTheNodeThatGotTheQuestion) {
   connect(2, 3);
-  const Outcome& outcome = ask(2, 3);
-  nodes.at(2).handle_response(1, {.id = 1, .answer = "forged"});
+  const Outcome& outcome = send_query(2, 3);
+  nodes.at(2).handle_response(1, {.id = 1, .payload = "forged"});
   EXPECT_EQ(wait_for(outcome), "3 answers x");
 }
 
-TEST_F(CallsBetweenNodes, LimitTheBytesOnAConnection) {
+TEST_F(PeerRpcTest, LimitTheBytesOnAConnection) {
   connect(2, 3);
-  EXPECT_EQ(wait_for(ask(2, 3, 5)), "failed") << "the answer is longer";
+  EXPECT_EQ(wait_for(send_query(2, 3, 5)), "failed") << "the answer is longer";
   for (int i = 0; i < 20; ++i)
-    ask(2, 3, PeerQuestion::kMaxBytes - 1);
-  EXPECT_EQ(wire.size(), PeerCalls::kWindow / PeerQuestion::kMaxBytes);
+    send_query(2, 3, PeerQuery::kMaxBytes - 1);
+  EXPECT_EQ(wire.size(), PeerRpc::kWindowBytes / PeerQuery::kMaxBytes);
   for (std::size_t i = 1; i < outcomes.size(); ++i)
     EXPECT_EQ(wait_for(outcomes[i]), "3 answers x");
 }

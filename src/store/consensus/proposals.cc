@@ -11,65 +11,65 @@ namespace cc::consensus {
 namespace {
 
 // Large enough that one disk write serves many commands, small enough that the first command does not wait long.
-constexpr std::size_t kMaxInABatch = 2048;
-constexpr std::size_t kMaxBytesInABatch = 1u << 20;
+constexpr std::size_t kMaxBatchProposals = 2048;
+constexpr std::size_t kMaxBatchBytes = 1u << 20;
 
 }  // namespace
 
-bool nothing_was_done(const Error& error) {
-  return details_of(error)["changed"] == false;
+bool is_definitely_not_applied(const Error& error) {
+  return error_details(error)["changed"] == false;
 }
 
-Error unavailable_because(const Error& why) {
-  return restore_error(Code::unavailable, why.reason, why.values, why.message);
+Error to_unavailable_error(const Error& error) {
+  return restore_error(Code::unavailable, error.reason, error.values, error.message);
 }
 
-Error with_outcome(Error why, bool in_doubt) {
-  why.details = in_doubt ? "" : kNothingChanged;
-  return why;
+Error with_outcome_details(Error error, bool in_doubt) {
+  error.details = in_doubt ? "" : kNotAppliedDetails;
+  return error;
 }
 
-bool Proposals::add(std::string_view command, Mono now, Mono until, bool from_peer, Proposal::Answer answer) {
-  std::optional<Error> refusal;
-  if (command.size() > kLargestCommand) {
-    refusal =
-        Error(errors::CommandTooLarge{.size = format_size(command.size()), .limit = format_size(kLargestCommand)});
+bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime deadline, bool from_peer, Proposal::ResponseCallback on_response) {
+  std::optional<Error> rejection;
+  if (command.size() > kMaxCommandBytes) {
+    rejection =
+        Error(errors::CommandTooLarge{.size = format_size(command.size()), .limit = format_size(kMaxCommandBytes)});
   } else {
-    Entry entry = entry_of(command);  // not under the lock
-    const bool essential = takes_essential_ && is_essential_(command);
+    Entry entry = make_framed_entry(command);  // not under the lock
+    const bool essential = accepts_essential_ && is_essential_(command);
     const std::lock_guard lock(mutex_);
-    if (closed_ && !(takes_essential_ && essential)) {
-      refusal = *closed_;
+    if (close_error_ && !(accepts_essential_ && essential)) {
+      rejection = *close_error_;
     } else if (bytes_ + command.size() > max_bytes_) {
-      refusal = Error(errors::TooManyUncommittedChanges{
+      rejection = Error(errors::TooManyUncommittedChanges{
           .waiting = format_size(bytes_), .size = format_size(command.size()), .limit = format_size(max_bytes_)});
     } else {
       const bool first = waiting_.empty();
       bytes_ += command.size();
-      ++counts_.proposals;
-      ++counts_.pending;
+      ++stats_.proposals;
+      ++stats_.pending;
       waiting_.push_back({.bytes = command.size(),
                           .entry = std::move(entry),
-                          .answer = std::move(answer),
-                          .since = now,
-                          .until = until,
+                          .on_response = std::move(on_response),
+                          .proposed_at = now,
+                          .deadline = deadline,
                           .from_peer = from_peer,
                           .essential = essential});
       return first;
     }
   }
-  failed(1);
-  answer(std::unexpected(with_outcome(*std::move(refusal), false)), 0);
+  record_failures(1);
+  on_response(std::unexpected(with_outcome_details(*std::move(rejection), false)), 0);
   return false;
 }
 
-std::vector<Proposal> Proposals::take() {
+std::vector<Proposal> ProposalQueue::take_batch() {
   std::vector<Proposal> batch;
   std::size_t bytes = 0;
   const std::lock_guard lock(mutex_);
-  while (!waiting_.empty() && batch.size() < kMaxInABatch) {
+  while (!waiting_.empty() && batch.size() < kMaxBatchProposals) {
     Proposal& proposal = waiting_.front();
-    if (!batch.empty() && bytes + proposal.entry.bytes.size() > kMaxBytesInABatch) break;
+    if (!batch.empty() && bytes + proposal.entry.bytes.size() > kMaxBatchBytes) break;
     bytes += proposal.entry.bytes.size();
     batch.push_back(std::move(proposal));
     waiting_.pop_front();
@@ -77,73 +77,73 @@ std::vector<Proposal> Proposals::take() {
   return batch;
 }
 
-void Proposals::put_back(std::vector<Proposal> taken) {
+void ProposalQueue::requeue(std::vector<Proposal> batch) {
   const std::lock_guard lock(mutex_);
-  waiting_.insert(waiting_.begin(), std::move_iterator(taken.begin()), std::move_iterator(taken.end()));
+  waiting_.insert(waiting_.begin(), std::move_iterator(batch.begin()), std::move_iterator(batch.end()));
 }
 
-bool Proposals::empty() const {
+bool ProposalQueue::empty() const {
   const std::lock_guard lock(mutex_);
   return waiting_.empty();
 }
 
-void Proposals::close(const Error& why) {
+void ProposalQueue::close(const Error& error) {
   const std::lock_guard lock(mutex_);
-  closed_ = why;
-  takes_essential_ = false;
+  close_error_ = error;
+  accepts_essential_ = false;
 }
 
-void Proposals::close_except_essential(const Error& why) {
+void ProposalQueue::close_except_essential(const Error& error) {
   {
     const std::lock_guard lock(mutex_);
-    closed_ = why;
-    takes_essential_ = true;
+    close_error_ = error;
+    accepts_essential_ = true;
   }
-  reject_waiting(why, [](const Proposal& each) { return !each.essential; });
+  reject_waiting(error, [](const Proposal& proposal) { return !proposal.essential; });
 }
 
-void Proposals::open() {
+void ProposalQueue::open() {
   const std::lock_guard lock(mutex_);
-  closed_.reset();
-  takes_essential_ = false;
+  close_error_.reset();
+  accepts_essential_ = false;
 }
 
-void Proposals::done(std::size_t count, std::uint64_t bytes) {
+void ProposalQueue::release(std::size_t count, std::uint64_t bytes) {
   const std::lock_guard lock(mutex_);
-  CHECK(count <= counts_.pending && bytes <= bytes_, count, counts_.pending, bytes, bytes_);
-  counts_.pending -= count;
+  CHECK(count <= stats_.pending && bytes <= bytes_, count, stats_.pending, bytes, bytes_);
+  stats_.pending -= count;
   bytes_ -= bytes;
 }
 
-void Proposals::failed(std::uint64_t count) {
+void ProposalQueue::record_failures(std::uint64_t count) {
   const std::lock_guard lock(mutex_);
-  counts_.failed += count;
+  stats_.failed += count;
 }
 
-void Proposals::reject(std::vector<Proposal> taken, const Error& why) {
+void ProposalQueue::reject(std::vector<Proposal> batch, const Error& error) {
   std::uint64_t bytes = 0;
-  for (const Proposal& proposal : taken)
+  for (const Proposal& proposal : batch)
     bytes += proposal.bytes;
-  done(taken.size(), bytes);
-  failed(taken.size());
-  for (Proposal& proposal : taken)
-    proposal.answer(std::unexpected(with_outcome(why, proposal.in_doubt)), 0);
+  release(batch.size(), bytes);
+  record_failures(batch.size());
+  for (Proposal& proposal : batch)
+    proposal.on_response(std::unexpected(with_outcome_details(error, proposal.in_doubt)), 0);
 }
 
-std::size_t Proposals::reject_waiting(const Error& why, const std::function<bool(const Proposal&)>& which) {
-  std::vector<Proposal> taken;
+std::size_t ProposalQueue::reject_waiting(const Error& error, const std::function<bool(const Proposal&)>& predicate) {
+  std::vector<Proposal> batch;
   {
     const std::lock_guard lock(mutex_);
-    taken = extract_if(waiting_, which);
+    batch = extract_if(waiting_, predicate);
   }
-  const std::size_t count = taken.size();
-  reject(std::move(taken), why);
+  const std::size_t count = batch.size();
+  reject(std::move(batch), error);
   return count;
 }
 
-Proposals::Counts Proposals::counts() const {
+ProposalQueue::Stats ProposalQueue::stats() const {
   const std::lock_guard lock(mutex_);
-  return counts_;
+  return stats_;
 }
 
 }  // namespace cc::consensus

@@ -20,70 +20,70 @@ namespace cc::consensus {
 
 struct Proposal {
   // Receives the outcome and the index of the command in the log. For another node it is called on the log thread.
-  using Answer = std::move_only_function<void(Result<std::string>, Index)>;
+  using ResponseCallback = std::move_only_function<void(Result<std::string>, Index)>;
 
   std::size_t bytes = 0;  // of the command
   Entry entry;
-  Answer answer;
-  Mono since{};
-  Mono until{};
+  ResponseCallback on_response;
+  SteadyTime proposed_at{};
+  SteadyTime deadline{};
   bool from_peer = false;  // from another node, which proposes it again itself when this node stops leading
   bool essential = false;  // StateMachine::essential(), if it was called
   bool in_doubt = false;   // it was written to a log or sent to another node: it may be committed
 };
 
-// `why`, with details that say whether nothing was done: see nothing_was_done().
-Error with_outcome(Error why, bool in_doubt);
+// `error`, with details that say whether nothing was done: see is_definitely_not_applied().
+Error with_outcome_details(Error error, bool in_doubt);
 
 // The same sentence with the code `unavailable`, and without details.
-Error unavailable_because(const Error& why);
+Error to_unavailable_error(const Error& error);
 
-// Thread-safe. Bytes count from add() until done().
-class Proposals {
+// Thread-safe. Bytes count from enqueue() until release().
+class ProposalQueue {
  public:
-  using IsEssential = std::function<bool(std::string_view command)>;
-  explicit Proposals(
-      std::uint64_t max_bytes, IsEssential essential = [](auto) { return false; })
+  using EssentialPredicate = std::function<bool(std::string_view command)>;
+  explicit ProposalQueue(
+      std::uint64_t max_bytes, EssentialPredicate essential = [](auto) { return false; })
       : max_bytes_(max_bytes), is_essential_(std::move(essential)) {}
 
   // Queues the command, or answers it at once when it is too large, the queue is full, or closed. True: wake the log
   // thread.
-  bool add(std::string_view command, Mono now, Mono until, bool from_peer, Proposal::Answer answer);
+  bool enqueue(std::string_view command, SteadyTime now, SteadyTime deadline, bool from_peer, Proposal::ResponseCallback on_response);
 
   // The next batch, oldest first: at least one proposal, if there is any.
-  std::vector<Proposal> take();
+  std::vector<Proposal> take_batch();
   // Returns taken proposals to the front of the queue.
-  void put_back(std::vector<Proposal> taken);
+  void requeue(std::vector<Proposal> batch);
   bool empty() const;
 
-  // From now on all proposals are answered with `why` at once, until open().
-  void close(const Error& why);
+  // From now on all proposals are answered with `error` at once, until open().
+  void close(const Error& error);
   // The same, except for essential commands. Queued commands that are not essential are answered, too.
-  void close_except_essential(const Error& why);
+  void close_except_essential(const Error& error);
   void open();
 
-  void done(std::size_t count, std::uint64_t bytes);  // for taken proposals that were applied
-  void failed(std::uint64_t count);                   // counts failed proposals
-  // Answers taken proposals with `why` and drops them. Unless they are in doubt, the details say that nothing was done.
-  void reject(std::vector<Proposal> taken, const Error& why);
+  void release(std::size_t count, std::uint64_t bytes);  // for taken proposals that were applied
+  void record_failures(std::uint64_t count);                   // counts failed proposals
+  // Answers taken proposals with `error` and drops them. Unless they are in doubt, the details say that nothing was done.
+  void reject(std::vector<Proposal> batch, const Error& error);
   // The same for queued proposals that match. Returns their number.
   std::size_t reject_waiting(
-      const Error& why, const std::function<bool(const Proposal&)>& which = [](auto&) { return true; });
+      const Error& error, const std::function<bool(const Proposal&)>& predicate = [](auto&) { return true; });
 
-  struct Counts {
+  struct Stats {
     std::uint64_t proposals = 0, failed = 0, pending = 0;
   };
-  Counts counts() const;
+  Stats stats() const;
 
  private:
   const std::uint64_t max_bytes_;
-  const IsEssential is_essential_;
+  const EssentialPredicate is_essential_;
   mutable std::mutex mutex_;
   std::deque<Proposal> waiting_;
   std::uint64_t bytes_ = 0;
-  Counts counts_;
-  std::optional<Error> closed_;
-  std::atomic<bool> takes_essential_ = false;  // takes effect although closed_ is set; written under mutex_
+  Stats stats_;
+  std::optional<Error> close_error_;
+  std::atomic<bool> accepts_essential_ = false;  // takes effect although close_error_ is set; written under mutex_
 };
 
 }  // namespace cc::consensus

@@ -11,31 +11,31 @@ namespace {
 
 constexpr std::string_view kBarrier{"\0\0\0\0\0\0\0\0", 8};
 
-std::string take(cc_bytes bytes) {
-  std::string copy(view_of(bytes));
+std::string take_cc_bytes(cc_bytes bytes) {
+  std::string copy(to_string_view(bytes));
   cc_bytes_free(bytes);
   return copy;
 }
 
-// The reverse of to_disk(). The result refers to the bytes of `entry`.
-Result<cc_entry> from_disk(const Entry& entry, Index index) {
+// The reverse of to_disk_entry(). The result refers to the bytes of `entry`.
+Result<cc_entry> from_disk_entry(const Entry& entry, Index index) {
   cc_entry out{.index = index, .term = entry.term, .kind = CC_COMMAND, .data = {}, .members = {}};
   if (entry.kind == EntryKind::barrier) return out;
-  out.data = view_of(entry.bytes);
-  if (frame_of(entry.bytes) == Frame::change) {
-    TRY(const std::string_view change, unframe(entry.bytes));
+  out.data = to_cc_bytes(entry.bytes);
+  if (parse_frame_type(entry.bytes) == FrameType::conf_change) {
+    TRY(const std::string_view change, frame_payload(entry.bytes));
     out.kind = CC_MEMBERS;
-    out.data = view_of(change);
+    out.data = to_cc_bytes(change);
   }
   return out;
 }
 
 }  // namespace
 
-Entry to_disk(const cc_entry& entry) {
-  const std::string_view data = view_of(entry.data);
+Entry to_disk_entry(const cc_entry& entry) {
+  const std::string_view data = to_string_view(entry.data);
   if (entry.kind == CC_MEMBERS) {
-    Entry framed = entry_of(data, Frame::change);
+    Entry framed = make_framed_entry(data, FrameType::conf_change);
     framed.term = entry.term;
     return framed;
   }
@@ -43,67 +43,67 @@ Entry to_disk(const cc_entry& entry) {
   return {.term = entry.term, .kind = EntryKind::command, .bytes = data, .owner = nullptr};
 }
 
-Result<std::optional<Members>> members_after(const Entry& entry) {
+Result<std::optional<MemberList>> decode_membership_entry(const Entry& entry) {
   if (entry.kind == EntryKind::barrier) return std::nullopt;
   std::string list;
   if (entry.kind == EntryKind::members) {
     list = entry.bytes;
   } else {
-    TRY(const std::string_view content, unframe(entry.bytes));
-    const std::optional<Frame> frame = frame_of(entry.bytes);
-    if (frame == Frame::command) return std::nullopt;
-    list = frame == Frame::change ? take(cc_change_context(view_of(content))) : std::string(content);
+    TRY(const std::string_view content, frame_payload(entry.bytes));
+    const std::optional<FrameType> frame = parse_frame_type(entry.bytes);
+    if (frame == FrameType::command) return std::nullopt;
+    list = frame == FrameType::conf_change ? take_cc_bytes(cc_change_context(to_cc_bytes(content))) : std::string(content);
   }
-  TRY(Members members, Members::decode(list));
+  TRY(MemberList members, MemberList::decode(list));
   return members;
 }
 
-std::string encode_for_raft(const Members& members) {
+std::string encode_conf_state(const MemberList& members) {
   std::vector<MemberId> voters;
   std::vector<MemberId> learners;
-  for (const Member& member : members.all)
+  for (const Member& member : members.items)
     (member.membership == Membership::voter ? voters : learners).push_back(member.id);
-  return take(cc_members(voters.data(), voters.size(), learners.data(), learners.size()));
+  return take_cc_bytes(cc_members(voters.data(), voters.size(), learners.data(), learners.size()));
 }
 
-std::vector<cc_change> difference(const Members& from, const Members& to) {
+std::vector<cc_change> diff_members(const MemberList& from, const MemberList& to) {
   std::vector<cc_change> changes;
-  for (const Member& member : from.all) {
+  for (const Member& member : from.items) {
     if (to.find(member.id) == nullptr) changes.push_back({.kind = CC_REMOVE, .id = member.id});
   }
-  for (const Member& member : to.all) {
-    const bool votes = member.membership == Membership::voter;
+  for (const Member& member : to.items) {
+    const bool is_voter = member.membership == Membership::voter;
     const Member* const before = from.find(member.id);
-    if (before != nullptr && (before->membership == Membership::voter) == votes) continue;
-    changes.push_back({.kind = votes ? CC_ADD_VOTER : CC_ADD_LEARNER, .id = member.id});
+    if (before != nullptr && (before->membership == Membership::voter) == is_voter) continue;
+    changes.push_back({.kind = is_voter ? CC_ADD_VOTER : CC_ADD_LEARNER, .id = member.id});
   }
   return changes;
 }
 
-Result<RestartPoint> restart_point(const LogStorage::Stored& log, MemberId self, Index committed) {
-  RestartPoint out{
+Result<InitialState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self, Index commit_index) {
+  InitialState out{
       .term = log.snapshot.term, .members = log.snapshot.members, .members_index = log.snapshot.members_index};
-  const Index last = log.entries.empty() ? log.snapshot.index : log.first + log.entries.size() - 1;
-  std::vector<std::pair<Index, Members>> lists{{log.snapshot.members_index, log.snapshot.members}};
-  for (Index index = log.first; const Entry& entry : log.entries) {
+  const Index last = log.entries.empty() ? log.snapshot.index : log.first_index + log.entries.size() - 1;
+  std::vector<std::pair<Index, MemberList>> lists{{log.snapshot.members_index, log.snapshot.members}};
+  for (Index index = log.first_index; const Entry& entry : log.entries) {
     if (entry.kind == EntryKind::members) {
       // Committed, but not a change that raft-rs knows. Nodes that lack this entry get a snapshot.
       out.entries.clear();
-      committed = std::max(committed, index);
+      commit_index = std::max(commit_index, index);
     } else {
-      TRY(const cc_entry converted, from_disk(entry, index));
+      TRY(const cc_entry converted, from_disk_entry(entry, index));
       out.entries.push_back(converted);
     }
-    TRY(auto members, members_after(entry));
+    TRY(auto members, decode_membership_entry(entry));
     if (members && index > lists.back().first) lists.emplace_back(index, *std::move(members));
     ++index;
   }
-  const Members& newest = lists.back().second;
-  if (newest.voters() == 1 && newest.votes(self)) committed = last;
-  out.committed = std::clamp(committed, log.snapshot.index, std::max(last, log.snapshot.index));
-  if (out.committed > log.snapshot.index) out.term = log.entries[out.committed - log.first].term;
+  const MemberList& latest = lists.back().second;
+  if (latest.voter_count() == 1 && latest.is_voter(self)) commit_index = last;
+  out.commit_index = std::clamp(commit_index, log.snapshot.index, std::max(last, log.snapshot.index));
+  if (out.commit_index > log.snapshot.index) out.term = log.entries[out.commit_index - log.first_index].term;
   for (auto& [index, members] : lists) {
-    if (index > out.committed) break;
+    if (index > out.commit_index) break;
     out.members = std::move(members);
     out.members_index = index;
   }

@@ -14,11 +14,11 @@ using testing::SizeIs;
 
 constexpr Index kNothing = 0;
 
-Members group_of(std::initializer_list<MemberId> ids) {
-  Members members;
+MemberList make_voters(std::initializer_list<MemberId> ids) {
+  MemberList members;
   for (const MemberId id : ids)
-    members.all.push_back(
-        {.id = id, .address = fmt::format("10.0.0.{}:7848", id), .node = NodeId::of(std::to_string(id))});
+    members.items.push_back(
+        {.id = id, .address = fmt::format("10.0.0.{}:7848", id), .node = NodeId::from_unchecked(std::to_string(id))});
   return members;
 }
 
@@ -29,23 +29,23 @@ Entry owned(Entry entry, std::string bytes) {
   return entry;
 }
 // The initial members, or those after a recovery.
-Entry list(const Members& members, Term term = 1) {
+Entry list(const MemberList& members, Term term = 1) {
   return owned({.term = term, .kind = EntryKind::members}, members.encode());
 }
-Entry change_of(const Members& from, const Members& to) {
-  const std::vector<cc_change> changes = difference(from, to);
-  const cc_bytes data = cc_change_data(changes.data(), changes.size(), view_of(to.encode()));
-  Entry entry = to_disk({.index = 0, .term = 1, .kind = CC_MEMBERS, .data = data, .members = {}});
+Entry make_change_entry(const MemberList& from, const MemberList& to) {
+  const std::vector<cc_change> changes = diff_members(from, to);
+  const cc_bytes data = cc_change_data(changes.data(), changes.size(), to_cc_bytes(to.encode()));
+  Entry entry = to_disk_entry({.index = 0, .term = 1, .kind = CC_MEMBERS, .data = data, .members = {}});
   cc_bytes_free(data);
   return entry;
 }
 Entry command(std::string_view text, Term term = 1) {
-  Entry entry = entry_of(text);
+  Entry entry = make_framed_entry(text);
   entry.term = term;
   return entry;
 }
 
-std::vector<std::uint64_t> kinds_of(const RestartPoint& start) {
+std::vector<std::uint64_t> entry_kinds(const InitialState& start) {
   std::vector<std::uint64_t> kinds;
   for (const cc_entry& entry : start.entries)
     kinds.push_back(entry.kind);
@@ -53,79 +53,79 @@ std::vector<std::uint64_t> kinds_of(const RestartPoint& start) {
 }
 
 TEST(RestartPoint, InitialMembersKnowOnlyAppliedEntriesAsCommitted) {
-  LogStorage::Stored log{.term = 2,
-                         .entries = {list(group_of({1, 2, 3})), command("a"), command("b"), command("c", 2)}};
-  const auto start = restart_point(log, 1, 3);
+  LogStorage::PersistentState log{.term = 2,
+                         .entries = {list(make_voters({1, 2, 3})), command("a"), command("b"), command("c", 2)}};
+  const auto start = compute_initial_state(log, 1, 3);
   ASSERT_TRUE(start);
-  EXPECT_EQ(start->committed, 3u);
+  EXPECT_EQ(start->commit_index, 3u);
   EXPECT_EQ(start->term, 1u);
-  EXPECT_EQ(start->members, group_of({1, 2, 3}));
+  EXPECT_EQ(start->members, make_voters({1, 2, 3}));
   EXPECT_EQ(start->members_index, 1u);
-  EXPECT_THAT(kinds_of(*start), ElementsAre(CC_COMMAND, CC_COMMAND, CC_COMMAND)) << "not who founded it";
-  EXPECT_EQ(restart_point(log, 1, kNothing)->committed, 1u) << "that list is on all founders' disks";
+  EXPECT_THAT(entry_kinds(*start), ElementsAre(CC_COMMAND, CC_COMMAND, CC_COMMAND)) << "not who founded it";
+  EXPECT_EQ(compute_initial_state(log, 1, kNothing)->commit_index, 1u) << "that list is on all founders' disks";
 }
 
 TEST(RestartPoint, OnlyVoterKnowsAllEntriesAsCommitted) {
-  Members members = group_of({1, 2});
-  members.all[1].membership = Membership::observer;
-  const LogStorage::Stored log{
-      .entries = {list(group_of({1})), command("a"), change_of(group_of({1}), members), command("b")}};
-  const auto start = restart_point(log, 1, kNothing);
+  MemberList members = make_voters({1, 2});
+  members.items[1].membership = Membership::observer;
+  const LogStorage::PersistentState log{
+      .entries = {list(make_voters({1})), command("a"), make_change_entry(make_voters({1}), members), command("b")}};
+  const auto start = compute_initial_state(log, 1, kNothing);
   ASSERT_TRUE(start);
-  EXPECT_EQ(start->committed, 4u);
+  EXPECT_EQ(start->commit_index, 4u);
   EXPECT_EQ(start->members, members);
-  EXPECT_THAT(kinds_of(*start), ElementsAre(CC_COMMAND, CC_MEMBERS, CC_COMMAND));
-  EXPECT_EQ(restart_point(log, 2, kNothing)->committed, 1u) << "the observer knows nothing of the kind";
+  EXPECT_THAT(entry_kinds(*start), ElementsAre(CC_COMMAND, CC_MEMBERS, CC_COMMAND));
+  EXPECT_EQ(compute_initial_state(log, 2, kNothing)->commit_index, 1u) << "the observer knows nothing of the kind";
 }
 
 TEST(RestartPoint, BeginsAfterTheMemberListOfARecovery) {
-  const LogStorage::Stored log{.entries = {list(group_of({1, 2, 3})), command("a"), list(group_of({2})), command("b")}};
-  const auto start = restart_point(log, 2, kNothing);
+  const LogStorage::PersistentState log{.entries = {list(make_voters({1, 2, 3})), command("a"), list(make_voters({2})), command("b")}};
+  const auto start = compute_initial_state(log, 2, kNothing);
   ASSERT_TRUE(start);
-  EXPECT_EQ(start->committed, 4u);
-  EXPECT_EQ(start->members, group_of({2}));
+  EXPECT_EQ(start->commit_index, 4u);
+  EXPECT_EQ(start->members, make_voters({2}));
   EXPECT_THAT(start->entries, SizeIs(1));
 }
 
 TEST(RestartPoint, IgnoresACorrectedAddress) {
-  Members moved = group_of({1, 2, 3});
-  moved.all[2].address = "10.0.0.33:7848";
-  const LogStorage::Stored log{.entries = {list(group_of({1, 2, 3})), entry_of(moved.encode(), Frame::members)}};
-  const auto start = restart_point(log, 1, 2);
+  MemberList moved = make_voters({1, 2, 3});
+  moved.items[2].address = "10.0.0.33:7848";
+  const LogStorage::PersistentState log{.entries = {list(make_voters({1, 2, 3})), make_framed_entry(moved.encode(), FrameType::members)}};
+  const auto start = compute_initial_state(log, 1, 2);
   ASSERT_TRUE(start);
-  EXPECT_THAT(kinds_of(*start), ElementsAre(CC_COMMAND));
+  EXPECT_THAT(entry_kinds(*start), ElementsAre(CC_COMMAND));
   EXPECT_EQ(start->members, moved);
 }
 
 TEST(RestartPoint, RejectsACommandWithoutAFrame) {
-  const LogStorage::Stored log{.entries = {list(group_of({1})), owned({.term = 1}, std::string(16, '\0'))}};
-  const auto start = restart_point(log, 1, kNothing);
+  const LogStorage::PersistentState log{.entries = {list(make_voters({1})), owned({.term = 1}, std::string(16, '\0'))}};
+  const auto start = compute_initial_state(log, 1, kNothing);
   ASSERT_FALSE(start);
   EXPECT_EQ(start.error().code, Code::corruption);
 }
 
 TEST(RestartPoint, IsTheSnapshotWithoutALog) {
-  LogStorage::Stored log{.term = 5, .first = 10};
-  log.snapshot = {.index = 9, .term = 4, .members = group_of({1, 2, 3}), .members_index = 7};
-  const auto start = restart_point(log, 1, 8);
+  LogStorage::PersistentState log{.term = 5, .first_index = 10};
+  log.snapshot = {.index = 9, .term = 4, .members = make_voters({1, 2, 3}), .members_index = 7};
+  const auto start = compute_initial_state(log, 1, 8);
   ASSERT_TRUE(start);
-  EXPECT_EQ(start->committed, 9u);
+  EXPECT_EQ(start->commit_index, 9u);
   EXPECT_EQ(start->term, 4u);
   EXPECT_THAT(start->entries, IsEmpty());
 }
 
 TEST(RaftEntry, RoundTrips) {
-  const Members before = group_of({1, 2}), after = group_of({1, 2, 3});
-  const std::vector<cc_change> changes = difference(before, after);
+  const MemberList before = make_voters({1, 2}), after = make_voters({1, 2, 3});
+  const std::vector<cc_change> changes = diff_members(before, after);
   ASSERT_THAT(changes, SizeIs(1));
   EXPECT_EQ(changes[0].id, 3u);
   const std::string context = after.encode();
   const cc_bytes data = cc_change_data(changes.data(), 1, {context.data(), context.size()});
-  const Entry change = to_disk({.index = 2, .term = 7, .kind = CC_MEMBERS, .data = data, .members = {}});
+  const Entry change = to_disk_entry({.index = 2, .term = 7, .kind = CC_MEMBERS, .data = data, .members = {}});
   EXPECT_EQ(change.bytes.size() % 8, 0u);
-  EXPECT_EQ(members_after(change), after);
-  const LogStorage::Stored log{.entries = {list(before), change}};
-  const auto start = restart_point(log, 1, kNothing);
+  EXPECT_EQ(decode_membership_entry(change), after);
+  const LogStorage::PersistentState log{.entries = {list(before), change}};
+  const auto start = compute_initial_state(log, 1, kNothing);
   ASSERT_TRUE(start);
   ASSERT_THAT(start->entries, SizeIs(1));
   EXPECT_EQ(std::string_view(static_cast<const char*>(start->entries[0].data.data), start->entries[0].data.size),
@@ -134,10 +134,10 @@ TEST(RaftEntry, RoundTrips) {
 }
 
 TEST(RaftEntry, RemovesMembersBeforeItAddsOthers) {
-  Members next = group_of({1, 2, 3});
-  next.all[2].id = 30;
-  next.all[2].membership = Membership::joining;
-  const auto changes = difference(group_of({1, 2, 3}), next);
+  MemberList next = make_voters({1, 2, 3});
+  next.items[2].id = 30;
+  next.items[2].membership = Membership::joining;
+  const auto changes = diff_members(make_voters({1, 2, 3}), next);
   ASSERT_THAT(changes, SizeIs(2));
   EXPECT_EQ(changes[0].kind, CC_REMOVE);
   EXPECT_EQ(changes[0].id, 3u);

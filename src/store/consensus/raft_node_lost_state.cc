@@ -20,20 +20,20 @@
 namespace cc::consensus {
 
 bool RaftNode::has_state(MemberId member) const {
-  return member == self_ ? !lacks_state_ : !owner_.first_entry_without_state(member);
+  return member == self_ ? !missing_state_ : !delegate_.first_index_if_state_missing(member);
 }
 
 // What fails here is repeated at the next tick.
-void RaftNode::ask_for_state() {
-  if (!runs() || transferring()) return;
+void RaftNode::request_missing_state() {
+  if (!is_running() || is_transferring_leadership()) return;
   if (role() != Role::leader) {
     // After its request this node accepts no entries until it has the snapshot. A leader without a state would never
     // send one, and could not commit the promotion of a node that has a state.
     if (has_state(status_.leader)) static_cast<void>(cc_raft_request_snapshot(raft_.get()));
-  } else if (const MemberId next = successor(); next != 0) {
+  } else if (const MemberId next = choose_successor(); next != 0) {
     no_successor_ = {};
-    log.info("this node has no state; transferring leadership", {{"to", node_of(next).text()}});
-    require(cc_raft_transfer(raft_.get(), next));
+    log.info("this node has no state; transferring leadership", {{"to", find_node_id(next).text()}});
+    fail_on_error(cc_raft_transfer(raft_.get(), next));
   } else {
     report_no_successor();
   }
@@ -41,36 +41,36 @@ void RaftNode::ask_for_state() {
 }
 
 // 0: there is none now.
-MemberId RaftNode::successor() {
+MemberId RaftNode::choose_successor() {
   std::vector<MemberId> with_state;
   MemberId earliest = 0;
   Index first = status_.first;
-  for (const Member& member : members_.all) {
-    cc_member known{};
+  for (const Member& member : members_.items) {
+    cc_member progress{};
     const bool can_lead = member.membership == Membership::voter && member.id != self_ &&
-                          was_heard_recently(member.id) && cc_raft_member(raft_.get(), member.id, &known) &&
-                          known.match == status_.last;
+                          is_recently_active(member.id) && cc_raft_member(raft_.get(), member.id, &progress) &&
+                          progress.match == status_.last;
     if (!can_lead) continue;
-    const std::optional<Index> begins = owner_.first_entry_without_state(member.id);
-    if (!begins) {
+    const std::optional<Index> log_start = delegate_.first_index_if_state_missing(member.id);
+    if (!log_start) {
       with_state.push_back(member.id);
-    } else if (*begins < first) {
-      first = *begins;
+    } else if (*log_start < first) {
+      first = *log_start;
       earliest = member.id;
     }
   }
   // In turn, because one of them may not reach a majority.
-  if (!with_state.empty()) return with_state[asked_to_lead_++ % with_state.size()];
+  if (!with_state.empty()) return with_state[transfer_attempts_++ % with_state.size()];
   return status_.snapshot_wanted ? earliest : 0;
 }
 
 // Empty if a node with a state is catching up, and will take over.
-std::string RaftNode::why_no_successor() const {
+std::string RaftNode::no_successor_reason() const {
   NodeId observer, too_old;
-  for (const Member& member : members_.all) {
-    if (!was_heard_recently(member.id) || !has_state(member.id)) continue;
-    cc_member known{};
-    if (status_.snapshot_wanted && cc_raft_member(raft_.get(), member.id, &known) && known.match + 1 < status_.first) {
+  for (const Member& member : members_.items) {
+    if (!is_recently_active(member.id) || !has_state(member.id)) continue;
+    cc_member progress{};
+    if (status_.snapshot_wanted && cc_raft_member(raft_.get(), member.id, &progress) && progress.match + 1 < status_.first) {
       too_old = member.node;
     } else if (member.membership == Membership::observer) {
       observer = member.node;
@@ -97,14 +97,14 @@ std::string RaftNode::why_no_successor() const {
 void RaftNode::report_no_successor() {
   if (no_successor_.term != term()) no_successor_ = {.term = term(), .since = clock_.now()};
   if (clock_.now() - no_successor_.since < options_.election_timeout) return;
-  std::string why = why_no_successor();
-  if (!why.empty() && why != no_successor_.why) log.error("changes are not possible", {{"reason", why}});
-  no_successor_.why = std::move(why);
+  std::string reason = no_successor_reason();
+  if (!reason.empty() && reason != no_successor_.reason) log.error("changes are not possible", {{"reason", reason}});
+  no_successor_.reason = std::move(reason);
 }
 
 std::string_view RaftNode::error() const {
   if (role() != Role::leader || no_successor_.term != term()) return {};
-  return no_successor_.why;
+  return no_successor_.reason;
 }
 
 }  // namespace cc::consensus

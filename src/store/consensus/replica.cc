@@ -11,87 +11,87 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::chrono::milliseconds kLongTurn{10};  // far below half of the time between two progress reports
+constexpr std::chrono::milliseconds kLongPollThreshold{10};  // far below half of the time between two progress reports
 
-Error shut_down() {
+Error shutdown_error() {
   return errors::RaftLogShuttingDown{};
 }
 
 }  // namespace
 
 // Members send each other a running hash at least once in an election timeout, so twice that is silence for calls.
-Replica::Replica(Host host, Options options, StateMachine& machine, LogCallbacks callbacks)
-    : clock_(host.clock),
-      disk_(host.disk),
-      wake_(std::move(host.wake)),
-      engine_(host.engine),
+Replica::Replica(Dependencies dependencies, Options options, StateMachine& state_machine, LogCallbacks callbacks)
+    : clock_(dependencies.clock),
+      disk_(dependencies.disk),
+      wake_(std::move(dependencies.wake)),
+      engine_(dependencies.engine),
       options_(std::move(options)),
-      machine_(machine),
+      state_machine_(state_machine),
       callbacks_(std::move(callbacks)),
-      proposals_(options_.max_pending_bytes, [this](std::string_view command) { return machine_.essential(command); }),
-      leader_requests_(
+      proposals_(options_.max_pending_bytes, [this](std::string_view command) { return state_machine_.is_essential(command); }),
+      router_(
           proposals_, pipeline_, [this](const NodeId& to, std::string bytes) { send(to, std::move(bytes)); },
-          host.first_id),
-      peer_calls_(
+          dependencies.first_request_id),
+      peer_rpc_(
           options_.node_id, 2 * options_.election_timeout,
-          [this](const NodeId& to, std::string bytes) { send(to, std::move(bytes)); }, host.first_id) {
+          [this](const NodeId& to, std::string bytes) { send(to, std::move(bytes)); }, dependencies.first_request_id) {
   proposals_.close(errors::RaftLogOpening{});
 }
 
 // --- requests, from any thread ---
 
-void Replica::propose(std::string_view command, Log::Timeout timeout, Log::Answer answer) {
-  const Mono now = clock_.now();
-  if (auto why = refusal_by_hung_disk(now)) {
-    proposals_.failed(1);
-    return answer(std::unexpected(with_outcome(*std::move(why), false)));
+void Replica::propose(std::string_view command, Log::Timeout timeout, Log::ResponseCallback on_response) {
+  const SteadyTime now = clock_.now();
+  if (auto error = hung_disk_error(now)) {
+    proposals_.record_failures(1);
+    return on_response(std::unexpected(with_outcome_details(*std::move(error), false)));
   }
-  if (proposals_.add(command, now, now + timeout, false, once_settled(std::move(answer)))) wake_();
+  if (proposals_.enqueue(command, now, now + timeout, false, defer_until_propagated(std::move(on_response)))) wake_();
 }
 
-void Replica::forward(std::string request, Log::Timeout timeout, Log::Answer answer) {
-  const Mono now = clock_.now();
-  if (auto why = refusal_by_hung_disk(now)) return answer(std::unexpected(with_outcome(*std::move(why), false)));
-  leader_requests_.forwarded().add(std::move(request), now + timeout, once_settled(std::move(answer)));
+void Replica::forward(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response) {
+  const SteadyTime now = clock_.now();
+  if (auto error = hung_disk_error(now)) return on_response(std::unexpected(with_outcome_details(*std::move(error), false)));
+  router_.forwarder().enqueue(std::move(request), now + timeout, defer_until_propagated(std::move(on_response)));
   wake_();
 }
 
-ForwardedRequests::Answer Replica::once_settled(Log::Answer answer) const {
-  return [answer = std::move(answer), settled = settled_](Result<std::string> outcome, Index index) mutable {
-    if (!outcome || index <= settled->get()) return answer(std::move(outcome));
-    settled->when_reached(
-        index, [answer = std::move(answer), outcome = std::move(outcome)]() mutable { answer(std::move(outcome)); });
+RequestForwarder::ResponseCallback Replica::defer_until_propagated(Log::ResponseCallback on_response) const {
+  return [on_response = std::move(on_response), propagated = propagated_](Result<std::string> outcome, Index index) mutable {
+    if (!outcome || index <= propagated->get()) return on_response(std::move(outcome));
+    propagated->when_reached(
+        index, [on_response = std::move(on_response), outcome = std::move(outcome)]() mutable { on_response(std::move(outcome)); });
   };
 }
 
-void Replica::read_barrier(Log::Timeout timeout, Log::Then then) {
-  const Mono now = clock_.now();
-  if (auto why = refusal_by_hung_disk(now)) return then(std::unexpected(*std::move(why)));
-  leader_requests_.barrier(now + timeout, std::move(then));
+void Replica::read_barrier(Log::Timeout timeout, Log::DoneCallback callback) {
+  const SteadyTime now = clock_.now();
+  if (auto error = hung_disk_error(now)) return callback(std::unexpected(*std::move(error)));
+  router_.read_barrier(now + timeout, std::move(callback));
   wake_();
 }
 
-void Replica::change(Change change, Log::Timeout timeout, Log::Then then) {
-  const bool adds = change.kind == Change::Kind::add || change.kind == Change::Kind::add_observer;
-  if (adds && options_.secret.empty()) return then(fail(errors::RaftSecretNeededToAddNode{}));
-  const Mono now = clock_.now();
-  if (auto why = refusal_by_hung_disk(now)) return then(std::unexpected(*std::move(why)));
-  leader_requests_.change(std::move(change), now + timeout, std::move(then));
+void Replica::change_membership(MembershipChange change, Log::Timeout timeout, Log::DoneCallback callback) {
+  const bool adds = change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::add_observer;
+  if (adds && options_.secret.empty()) return callback(fail(errors::RaftSecretNeededToAddNode{}));
+  const SteadyTime now = clock_.now();
+  if (auto error = hung_disk_error(now)) return callback(std::unexpected(*std::move(error)));
+  router_.change_membership(std::move(change), now + timeout, std::move(callback));
   wake_();
 }
 
-void Replica::call(PeerQuestion question, Log::Timeout timeout, Log::Answer answer) {
-  peer_calls_.call(std::move(question), clock_.now() + timeout, std::move(answer));
+void Replica::query_peer(PeerQuery query, Log::Timeout timeout, Log::ResponseCallback on_response) {
+  peer_rpc_.call(std::move(query), clock_.now() + timeout, std::move(on_response));
   wake_();
 }
 
-void Replica::flush(Log::Then then) {
-  pipeline_.when_flushed(std::move(then));
+void Replica::flush(Log::DoneCallback callback) {
+  pipeline_.when_flushed(std::move(callback));
   wake_();
 }
 
-void Replica::snapshot_now() {
-  snapshot_wanted_ = true;
+void Replica::request_snapshot() {
+  snapshot_requested_ = true;
   wake_();
 }
 
@@ -102,157 +102,157 @@ void Replica::stop() {
 
 // --- each turn ---
 
-Mono Replica::turn() {
-  CHECK(!stopped());
-  pace_.turn_began();
+SteadyTime Replica::poll() {
+  CHECK(!is_stopped());
+  latency_monitor_.on_poll_started();
   // Before the tick: after a pause of this thread, the waiting messages show that the others are there.
-  take_events();
-  if (must_settle_) settle();
-  if (raft_) raft_->check();
-  const Mono now = clock_.now();
+  process_events();
+  if (lease_update_due_) update_read_lease();
+  if (raft_) raft_->poll();
+  const SteadyTime now = clock_.now();
   if (now >= reopen_at_ && !stopping_) reopen();
-  if (now >= next_measurement_) measure();
+  if (now >= next_periodic_check_) run_periodic_checks();
   if (now >= next_tick_) tick(now);
   if (phase_ == Phase::open) {
-    check_role();
-    if (runs()) handle_requests(now);
+    update_role();
+    if (is_running()) handle_requests(now);
     // After that: the disk writes the next batch while this one is applied, and the others have heard what is
     // committed.
-    if (!broken_) apply_committed();
-    if (broken_ || stopping_) {
+    if (!failure_) apply_committed();
+    if (failure_ || stopping_) {
       // Committed entries are applied in spite of other failures.
-      const Result<> done = pipeline_.commit();
-      begin_close(broken_ ? *broken_ : done ? shut_down() : done.error());
+      const Result<> result = pipeline_.commit();
+      start_close(failure_ ? *failure_ : result ? shutdown_error() : result.error());
     }
   }
-  note_long_apply();
-  publish();
-  peer_calls_.run(status_.leader_id, clock_.now());
+  record_long_apply();
+  publish_status();
+  peer_rpc_.process(status_.leader_id, clock_.now());
   // During a long turn, a node that was left out may have reported that it is back. That is read first.
-  must_settle_ = network_ != nullptr && clock_.now() - now >= kLongTurn;
-  if (network_ != nullptr && !must_settle_) settle();
-  if (pipeline_.flushed()) {
+  lease_update_due_ = network_ != nullptr && clock_.now() - now >= kLongPollThreshold;
+  if (network_ != nullptr && !lease_update_due_) update_read_lease();
+  if (pipeline_.is_flushed()) {
     pipeline_.notify_flushed({});
   } else if (phase_ != Phase::open) {
     pipeline_.notify_flushed(fail(error_));
   }
   finish_close();
-  return must_settle_ ? now : std::min({next_tick_, next_measurement_, reopen_at_, pipeline_.commit_due()});
+  return lease_update_due_ ? now : std::min({next_tick_, next_periodic_check_, reopen_at_, pipeline_.commit_deadline()});
 }
 
 // Ticks that were missed are not made up for: a thread that has not run has not listened either.
-void Replica::tick(Mono now) {
+void Replica::tick(SteadyTime now) {
   // A node that stays alone has no heartbeats: its ticks only check deadlines.
-  const Mono::duration interval =
+  const SteadyTime::duration interval =
       options_.secret.empty() ? options_.heartbeat_interval : RaftNode::tick_interval(options_);
   next_tick_ = (now - next_tick_ < interval ? next_tick_ : now) + interval;
-  leader_requests_.expire(now);
+  router_.expire(now);
   pipeline_.expire(now);
-  if (!runs()) return;
-  form_or_join();
-  if (!raft_->empty()) discovery_.clear_waits_for();
-  note_voters(now);
-  wait_for_long_apply(now);
-  compare_pace();
+  if (!is_running()) return;
+  bootstrap_or_join();
+  if (!raft_->empty()) discovery_.clear_wait_reason();
+  record_voters(now);
+  keep_applying_peers_alive(now);
+  compare_latencies();
   raft_->tick();
-  hand_over_if_slow(now);
-  discovery_.correct_members(*raft_);
+  transfer_leadership_if_slow(now);
+  discovery_.reconcile_members(*raft_);
   if (network_ == nullptr) return;
-  discovery_.refuse_replaced(*network_, *raft_);
-  discovery_.refuse_removed(*network_, *raft_);
-  discovery_.check_majority(*raft_);
-  discovery_.connect(*network_, *raft_);
-  find_site();
-  compare_states(now);
-  report_voters(now);
+  discovery_.reject_replaced_members(*network_, *raft_);
+  discovery_.reject_removed_members(*network_, *raft_);
+  discovery_.detect_quorum_loss(*raft_);
+  discovery_.update_connections(*network_, *raft_);
+  update_site_peers();
+  check_state_hashes(now);
+  broadcast_voters(now);
 }
 
-void Replica::handle_requests(Mono now) {
-  if (snapshot_wanted_ && raft_->take_snapshot()) snapshot_wanted_ = false;
-  if (refuses_ || (role_ == Role::leader && !proposals_.empty() && !raft_->is_writing())) check_disk();
-  catch_up_.check(*raft_,
-                  {.to_voter = discovery_.reaches_voter(raft_->members()),
-                   .to_majority = discovery_.reaches_majority(raft_->members()),
-                   .current = settling_.current(clock_)},
+void Replica::handle_requests(SteadyTime now) {
+  if (snapshot_requested_ && raft_->take_snapshot()) snapshot_requested_ = false;
+  if (rejecting_proposals_ || (role_ == Role::leader && !proposals_.empty() && !raft_->is_writing())) check_disk_space();
+  catch_up_.update(*raft_,
+                  {.reaches_voter = discovery_.can_reach_voter(raft_->members()),
+                   .reaches_quorum = discovery_.can_reach_quorum(raft_->members()),
+                   .has_lease = read_lease_.is_current(clock_)},
                   now);
-  // First: callers that leader_requests_ answers expect the current status.
-  if (raft_->leader() != status_.leader_id || raft_->members_index() != published_members_) publish();
-  refuse_hopeless_requests(now);
+  // First: callers that router_ answers expect the current status.
+  if (raft_->leader() != status_.leader_id || raft_->members_index() != published_members_index_) publish_status();
+  fail_fast_if_unavailable(now);
   // While changes are refused, only essential ones wait.
-  leader_requests_.run(*raft_, !disk_full_ || takes_essential_, now);
+  router_.process(*raft_, !disk_full_ || accepts_essential_, now);
   raft_->flush();
 }
 
 // A leader puts off applying until it has told the others what is committed. So all apply a long command at the same
 // time, and know why the others are silent. What waits on a leader is limited by Options::max_pending_bytes.
 Result<> Replica::apply(Index index, std::string_view command) {
-  TRYV(pipeline_.committed(index, command));
+  TRYV(pipeline_.enqueue_committed(index, command));
   return role_ != Role::leader && pipeline_.is_full() ? pipeline_.commit() : Result<>();
 }
 
 void Replica::apply_committed() {
-  pipeline_.reached(raft_->applied());
-  Result<> done = pipeline_.deliver();
-  if (done && (pipeline_.commit_due() <= clock_.now() || pipeline_.flush_is_requested())) done = pipeline_.commit();
-  if (!done) failed(std::move(done).error());
+  pipeline_.advance_to(raft_->applied_index());
+  Result<> result = pipeline_.deliver();
+  if (result && (pipeline_.commit_deadline() <= clock_.now() || pipeline_.is_flush_requested())) result = pipeline_.commit();
+  if (!result) on_failure(std::move(result).error());
 }
 
 Result<std::unique_ptr<StateMachine::Snapshot>> Replica::begin_snapshot() {
   auto snapshot = pipeline_.begin_snapshot();
-  if (!snapshot && pipeline_.failed()) failed(snapshot.error());
+  if (!snapshot && pipeline_.has_failed()) on_failure(snapshot.error());
   return snapshot;
 }
 
-void Replica::check_role() {
+void Replica::update_role() {
   const Role role = raft_->role();
   if (role == role_) return;
   const Role before = std::exchange(role_, role);
   log.info("role changed", {{"role", to_string(role)}, {"term", raft_->term()}, {"leader", raft_->leader().text()}});
   if (role == Role::leader) {
     ++elections_;
-    handovers_ = {};
-    callbacks_.leads(true, raft_->term());
+    transfer_attempts_ = {};
+    callbacks_.on_leadership_changed(true, raft_->term());
   } else if (before == Role::leader) {
-    leader_requests_.stopped_leading(errors::LeadershipLostBeforeCommit{}, raft_->commit());
-    callbacks_.leads(false, raft_->term());
+    router_.on_leadership_lost(errors::LeadershipLostBeforeCommit{}, raft_->commit_index());
+    callbacks_.on_leadership_changed(false, raft_->term());
   }
 }
 
-void Replica::settle() {
-  const Mono now = clock_.now();
-  Settling::Situation situation{
-      .slow = pace_.slow(), .stalled = pace_.is_stalled(pace_.oldest_work(now)), .times = pace_.longest()};
+void Replica::update_read_lease() {
+  const SteadyTime now = clock_.now();
+  ReadLease::ReplicaState state{
+      .slow = latency_monitor_.is_slow(), .stalled = latency_monitor_.is_stalled(latency_monitor_.oldest_pending_work(now)), .latencies = latency_monitor_.max_latencies()};
   if (phase_ == Phase::open) {
-    situation.delivered = pipeline_.applied();
-    situation.visible = reached_.visible = pipeline_.visible();
-    situation.leads = raft_->role() == Role::leader;
-    if (!situation.leads) situation.leader = raft_->leader();
-    situation.votes = raft_->members().votes(disk_.member());
-    situation.term = raft_->term();
-    if (raft_->knows_commit()) situation.committed = raft_->commit();
-  } else if (only_voter_) {  // nothing is committed while its log is closed
-    situation.delivered = pipeline_.delivered();
-    situation.visible = std::max(reached_.visible, pipeline_.delivered());
-    situation.committed = reached_.commit;
-    situation.leads = situation.votes = true;
+    state.delivered_index = pipeline_.applied_index();
+    state.visible_index = last_progress_.visible_index = pipeline_.visible_index();
+    state.is_leader = raft_->role() == Role::leader;
+    if (!state.is_leader) state.leader = raft_->leader();
+    state.is_voter = raft_->members().is_voter(disk_.member_id());
+    state.term = raft_->term();
+    if (raft_->has_committed_in_term()) state.commit_index = raft_->commit_index();
+  } else if (sole_voter_) {  // nothing is committed while its log is closed
+    state.delivered_index = pipeline_.delivered_index();
+    state.visible_index = std::max(last_progress_.visible_index, pipeline_.delivered_index());
+    state.commit_index = last_progress_.commit_index;
+    state.is_leader = state.is_voter = true;
   } else {
-    situation.closed = true;
+    state.closed = true;
   }
-  settling_.run(situation, now);
+  read_lease_.update(state, now);
 }
 
 // --- opening and closing ---
 
 Result<> Replica::open() {
-  measure();
+  run_periodic_checks();
   Result<> opened = open_raft();
   if (opened) opened = check_members();
   if (opened) {
-    catch_up_.check(*raft_, {.current = true}, clock_.now());  // only the only voter has caught up by now
-    publish();
+    catch_up_.update(*raft_, {.has_lease = true}, clock_.now());  // only the only voter has caught up by now
+    publish_status();
   } else {
     stopping_ = true;  // the caller reports the error
-    begin_close(opened.error());
+    start_close(opened.error());
   }
   return opened;
 }
@@ -260,87 +260,87 @@ Result<> Replica::open() {
 void Replica::connect(Network& network) {
   network_ = &network;
   tick(clock_.now());
-  publish();
+  publish_status();
 }
 
 Result<> Replica::open_raft() {
   CHECK(phase_ == Phase::closed && raft_ == nullptr);
-  broken_.reset();
-  pipeline_.begin();
+  failure_.reset();
+  pipeline_.reset();
   storage_ = disk_.open_log();
-  RaftNode::Owner& owner = *this;
-  raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshots(), options_, pace_, owner, engine_);
-  TRYV(raft_->open(pipeline_.applied()));
-  if (raft_->empty() && options_.secret.empty() && !options_.join && !options_.restore) {
-    TRYV(raft_->form(check_bootstrap(options_, disk_.member(), {}).members));
+  RaftNode::Delegate& owner = *this;
+  raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshots(), options_, latency_monitor_, owner, engine_);
+  TRYV(raft_->open(pipeline_.applied_index()));
+  if (raft_->empty() && options_.secret.empty() && !options_.join && !options_.restore_from_backup) {
+    TRYV(raft_->bootstrap(evaluate_bootstrap(options_, disk_.member_id(), {}).members));
   }
-  if (!raft_->empty()) TRYV(pipeline_.belongs_to_log(raft_->snapshot(), raft_->last(), raft_->only_voter()));
+  if (!raft_->empty()) TRYV(pipeline_.check_state_matches_log(raft_->snapshot_index(), raft_->last_index(), raft_->is_sole_voter()));
   TRYV(pipeline_.commit());
-  failures_ = 0;
+  failure_count_ = 0;
   phase_ = Phase::open;
   error_ = {};
   proposals_.open();
-  check_role();
-  check_disk();
+  update_role();
+  check_disk_space();
   return {};
 }
 
 // Checks the settings against the members in the log. The log takes precedence.
 Result<> Replica::check_members() const {
-  const Members& members = raft_->members();
-  if (members.all.size() > 1 && options_.secret.empty()) {
-    return fail(errors::RaftSecretNeededByMember{.members = names_of(members)});
+  const MemberList& members = raft_->members();
+  if (members.items.size() > 1 && options_.secret.empty()) {
+    return fail(errors::RaftSecretNeededByMember{.members = format_members(members)});
   }
   for (const Peer& peer : options_.peers) {
     if (members.empty() || members.find_node(peer.id) != nullptr) continue;
     log.warn(
         "raft.peers has a node that is not a member; the setting is only used to form a new cluster. To add the node: "
         "config-center cluster add",
-        {{"node", peer.id.text()}, {"address", peer.address}, {"group", names_of(members)}});
+        {{"node", peer.id.text()}, {"address", peer.address}, {"group", format_members(members)}});
   }
   return {};
 }
 
-void Replica::begin_close(Error why) {
+void Replica::start_close(Error error) {
   phase_ = Phase::closing;
-  ++failures_;
+  ++failure_count_;
   // Any other code would claim that nothing was done, but that is unknown.
-  error_ = unavailable_because(why);
+  error_ = to_unavailable_error(error);
   proposals_.close(error_);
-  if (role_ == Role::leader) callbacks_.leads(false, raft_->term());
+  if (role_ == Role::leader) callbacks_.on_leadership_changed(false, raft_->term());
   role_ = Role::unavailable;
-  reached_.commit = std::max(reached_.commit, raft_->commit());
-  disk_full_ = refuses_ = takes_essential_ = false;
-  leader_requests_.reject_all(error_);
+  last_progress_.commit_index = std::max(last_progress_.commit_index, raft_->commit_index());
+  disk_full_ = rejecting_proposals_ = accepts_essential_ = false;
+  router_.reject_all(error_);
   const std::size_t lost = pipeline_.roll_back(error_) + proposals_.reject_waiting(error_);
-  if (!stopping_) log.error("the log failed; it will be reopened", {{"error", why}, {"lost", lost}});
-  failed(std::move(why));
+  if (!stopping_) log.error("the log failed; it will be reopened", {{"error", error}, {"lost", lost}});
+  on_failure(std::move(error));
   raft_->close();
-  publish();
+  publish_status();
 }
 
 void Replica::finish_close() {
-  if (phase_ == Phase::closing) raft_->check();
+  if (phase_ == Phase::closing) raft_->poll();
   if (std::exchange(closed_, false)) {
     raft_.reset();
     storage_.reset();
     phase_ = Phase::closed;
     constexpr unsigned kMaxDoublings = 3;
-    reopen_at_ = clock_.now() + options_.reopen_delay * (1u << std::min(failures_ - 1, kMaxDoublings));
+    reopen_at_ = clock_.now() + options_.reopen_delay * (1u << std::min(failure_count_ - 1, kMaxDoublings));
   }
   if (!stopping_ || phase_ != Phase::closed) return;
-  phase_ = Phase::stopped;
-  leader_requests_.reject_all(shut_down());
-  peer_calls_.stop();
-  settled_->set(SettledIndex::kAll);
+  phase_ = Phase::is_stopped;
+  router_.reject_all(shutdown_error());
+  peer_rpc_.stop();
+  propagated_->set(PropagatedIndex::kUnbounded);
 }
 
 void Replica::reopen() {
-  reopen_at_ = Mono::max();
+  reopen_at_ = SteadyTime::max();
   if (auto opened = open_raft(); opened) {
-    log.info("reopened the log", {{"last", raft_->last()}});
+    log.info("reopened the log", {{"last", raft_->last_index()}});
   } else {
-    begin_close(opened.error());
+    start_close(opened.error());
   }
 }
 

@@ -33,231 +33,231 @@
 
 namespace cc::consensus {
 
-class Replica final : RaftNode::Owner, public Network::Receiver {
+class Replica final : RaftNode::Delegate, public Network::Receiver {
  public:
   // The folder of the log.
   class Disk {
    public:
     virtual ~Disk() = default;
-    virtual MemberId member() const = 0;
+    virtual MemberId member_id() const = 0;
     virtual std::unique_ptr<LogStorage> open_log() = 0;  // the one before has been destroyed
     virtual SnapshotStore& snapshots() = 0;
     virtual Result<std::uint64_t> free_bytes() const = 0;
     struct Usage {
-      std::uint64_t log = 0, snapshots = 0;  // bytes
+      std::uint64_t log_bytes = 0, snapshot_bytes = 0;  // bytes
     };
     virtual Usage usage() const = 0;
   };
 
   // What the replica runs on. The references must outlive it.
-  struct Host {
+  struct Dependencies {
     const Clock& clock;
     Disk& disk;
-    std::function<void()> wake;  // any thread: asks for turn() soon
-    std::uint64_t first_id = 0;  // of requests to other nodes. It must differ widely between all processes
+    std::function<void()> wake;  // any thread: asks for poll() soon
+    std::uint64_t first_request_id = 0;  // of requests to other nodes. It must differ widely between all processes
     EngineOptions engine{};
   };
-  Replica(Host host, Options options, StateMachine& machine, LogCallbacks callbacks);
+  Replica(Dependencies dependencies, Options options, StateMachine& state_machine, LogCallbacks callbacks);
 
   // --- the log thread ---
   // Reads the log. Fails as Log::open(), and then stops as after stop().
   Result<> open();
-  NodeInfo info() { return discovery_.info(raft_.get()); }
-  // `network` reports to this object, and must exist until stopped(). Without one the node stays alone.
+  NodeInfo node_info() { return discovery_.local_info(raft_.get()); }
+  // `network` reports to this object, and must exist until is_stopped(). Without one the node stays alone.
   void connect(Network& network);
-  // Does all that is due. Returns when to call it again, unless Host::wake or a write of the disk comes first.
-  Mono turn();
-  bool stopped() const { return phase_ == Phase::stopped; }  // all requests are answered; it may be destroyed
+  // Does all that is due. Returns when to call it again, unless Dependencies::wake or a write of the disk comes first.
+  SteadyTime poll();
+  bool is_stopped() const { return phase_ == Phase::is_stopped; }  // all requests are answered; it may be destroyed
   const RaftNode* raft() const { return is_open() ? raft_.get() : nullptr; }
-  const std::optional<Error>& failure() const { return broken_; }  // why the log is not open
+  const std::optional<Error>& failure() const { return failure_; }  // why the log is not open
 
   // --- any thread; log.h says what these promise ---
   void stop();
-  void propose(std::string_view command, Log::Timeout timeout, Log::Answer answer);
-  void read_barrier(Log::Timeout timeout, Log::Then then);
-  void change(Change change, Log::Timeout timeout, Log::Then then);
-  void call(PeerQuestion question, Log::Timeout timeout, Log::Answer answer);
-  void answer_calls(Log::Responder responder) { peer_calls_.answer_with(std::move(responder)); }
-  void forward(std::string request, Log::Timeout timeout, Log::Answer answer);
-  void handle_forwarded(Log::ForwardHandler handler) { leader_requests_.forwarded().handle_with(std::move(handler)); }
-  std::string stamp() const { return machine_.stamp(options_.node_id); }
-  bool observes() const noexcept { return options_.observer_only || observes_.load(std::memory_order_relaxed); }
-  void flush(Log::Then then);
-  bool flushed() const { return pipeline_.flushed(); }
-  void snapshot_now();
-  bool stale() const noexcept { return stale_.load(std::memory_order_relaxed) || !settling_.current(clock_); }
-  bool alone() const noexcept { return alone_.load(std::memory_order_relaxed); }
-  Index delivered() const noexcept { return pipeline_.delivered(); }
-  SettledIndex& settled() const noexcept { return *settled_; }
+  void propose(std::string_view command, Log::Timeout timeout, Log::ResponseCallback on_response);
+  void read_barrier(Log::Timeout timeout, Log::DoneCallback callback);
+  void change_membership(MembershipChange change, Log::Timeout timeout, Log::DoneCallback callback);
+  void query_peer(PeerQuery query, Log::Timeout timeout, Log::ResponseCallback on_response);
+  void set_query_handler(Log::QueryHandler handler) { peer_rpc_.set_handler(std::move(handler)); }
+  void forward(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response);
+  void set_forward_handler(Log::ForwardHandler handler) { router_.forwarder().set_handler(std::move(handler)); }
+  std::string origin_suffix() const { return state_machine_.origin_suffix(options_.node_id); }
+  bool is_observer() const noexcept { return options_.observer_only || is_observer_.load(std::memory_order_relaxed); }
+  void flush(Log::DoneCallback callback);
+  bool is_flushed() const { return pipeline_.is_flushed(); }
+  void request_snapshot();
+  bool is_stale() const noexcept { return stale_.load(std::memory_order_relaxed) || !read_lease_.is_current(clock_); }
+  bool is_single_node() const noexcept { return single_node_.load(std::memory_order_relaxed); }
+  Index delivered_index() const noexcept { return pipeline_.delivered_index(); }
+  PropagatedIndex& propagated_index() const noexcept { return *propagated_; }
   Status status() const;
   const Options& options() const { return options_; }
 
   // Network::Receiver
-  void received(NodeId from, std::string message) override;
-  void receiving(NodeId from) override;
-  void hello_received(const NodeInfo& info) override;
-  void connection_lost(NodeId node) override;
-  void process_ended(NodeId node) override;
-  void refused(const Peer& by, const Error& why) override;
+  void on_message(NodeId from, std::string message) override;
+  void on_partial_message(NodeId from) override;
+  void on_hello(const NodeInfo& info) override;
+  void on_disconnected(NodeId node) override;
+  void on_peer_exited(NodeId node) override;
+  void on_rejected(const Peer& peer, const Error& error) override;
 
  private:
-  enum class Phase { closed, open, closing, stopped };
+  enum class Phase { closed, open, closing, is_stopped };
 
-  // RaftNode::Owner
+  // RaftNode::Delegate
   Result<> apply(Index index, std::string_view command) override;
   Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot() override;
   Result<> restore(const SnapshotReference& reference, bool verified) override {
     return pipeline_.restore(reference, verified);
   }
-  void failed(Error why) override {
-    if (!broken_) broken_ = std::move(why);
+  void on_failure(Error error) override {
+    if (!failure_) failure_ = std::move(error);
   }
-  void closed() override { closed_ = true; }
-  void snapshot_taken() override {
+  void on_closed() override { closed_ = true; }
+  void on_snapshot_taken() override {
     ++snapshots_taken_;
-    measure();
+    run_periodic_checks();
   }
-  void written(std::chrono::nanoseconds took) override { callbacks_.written(took); }
+  void on_entries_written(std::chrono::nanoseconds elapsed) override { callbacks_.on_written(elapsed); }
   void send(MemberId to, const cc_message& message) override {
-    if (const NodeId node = node_of(to); !node.empty()) send(node, encode(message));
+    if (const NodeId node = find_node_id(to); !node.empty()) send(node, encode(message));
   }
-  MemberId member_of(const NodeId& node) const override;
-  NodeId node_of(MemberId member) const override;
-  bool may_vote(const NodeId& node) const override { return trust_.may_vote(node); }
+  MemberId find_member_id(const NodeId& node) const override;
+  NodeId find_node_id(MemberId member) const override;
+  bool can_vote(const NodeId& node) const override { return trust_.can_vote(node); }
   bool is_slow(const NodeId& node) const override;
-  std::optional<Index> first_entry_without_state(MemberId member) const override {
-    const NodeInfo* const info = discovery_.info_of(node_of(member));
-    return info != nullptr && info->lacks_state ? std::optional(info->first_entry) : std::nullopt;
+  std::optional<Index> first_index_if_state_missing(MemberId member) const override {
+    const NodeInfo* const info = discovery_.find_peer_info(find_node_id(member));
+    return info != nullptr && info->missing_state ? std::optional(info->first_index) : std::nullopt;
   }
-  void fetch(const Peer& from, const SnapshotReference& reference, const Path& into) override;
+  void fetch_snapshot(const Peer& from, const SnapshotReference& reference, const Path& destination) override;
 
-  bool is_open() const { return phase_ == Phase::open && !broken_; }
-  bool runs() const { return is_open() && !stopping_; }
-  ForwardedRequests::Answer once_settled(Log::Answer answer) const;
-  void tick(Mono now);
-  void handle_requests(Mono now);
+  bool is_open() const { return phase_ == Phase::open && !failure_; }
+  bool is_running() const { return is_open() && !stopping_; }
+  RequestForwarder::ResponseCallback defer_until_propagated(Log::ResponseCallback on_response) const;
+  void tick(SteadyTime now);
+  void handle_requests(SteadyTime now);
   void apply_committed();
-  void check_role();
-  void settle();
+  void update_role();
+  void update_read_lease();
   Result<> open_raft();
   Result<> check_members() const;
-  void begin_close(Error why);
+  void start_close(Error error);
   void finish_close();
   void reopen();
 
   // replica_peers.cc
   void send(const NodeId& to, std::string bytes);
   void post(std::move_only_function<void()> event);
-  void take_events();
-  void handle_message(const NodeId& from, Received received);
+  void process_events();
+  void handle_message(const NodeId& from, DecodedMessage decoded);
   void handle_hello(const NodeInfo& info);
-  void form_or_join();
-  void find_site();
-  void compare_clocks();
-  void compare_states(Mono now);
+  void bootstrap_or_join();
+  void update_site_peers();
+  void check_clock_skew();
+  void check_state_hashes(SteadyTime now);
 
   // replica_trust.cc
   bool has_certificates() const { return !options_.tls_certificate_file.empty(); }
-  bool claims_id_of_another(const NodeInfo& info) const;
+  bool has_conflicting_member_id(const NodeInfo& info) const;
   bool is_trusted(const NodeId& node) const;  // it may act as a voter. Without certificates all nodes may
   // Whether the message is to be handled. Removes from it what its sender may not say.
-  bool admit(const NodeId& from, Received& received);
+  bool admit_message(const NodeId& from, DecodedMessage& decoded);
   // `bytes` gets the command to which the request refers afterwards.
-  Result<> limit_request(const NodeId& from, Request& request, std::shared_ptr<const std::string>& bytes);
-  void warn_of_untrusted(const NodeId& from);
-  void note_voters(Mono now);
-  void report_voters(Mono now);
+  Result<> restrict_observer_request(const NodeId& from, LeaderRequest& request, std::shared_ptr<const std::string>& bytes);
+  void warn_about_untrusted(const NodeId& from);
+  void record_voters(SteadyTime now);
+  void broadcast_voters(SteadyTime now);
 
   // replica_health.cc
-  void compare_pace();
-  void hand_over_if_slow(Mono now);
-  void note_long_apply();
-  void wait_for_long_apply(Mono now);
-  std::optional<Error> refusal_by_hung_disk(Mono now) const;  // any thread
-  void refuse_hopeless_requests(Mono now);
-  void check_disk();
+  void compare_latencies();
+  void transfer_leadership_if_slow(SteadyTime now);
+  void record_long_apply();
+  void keep_applying_peers_alive(SteadyTime now);
+  std::optional<Error> hung_disk_error(SteadyTime now) const;  // any thread
+  void fail_fast_if_unavailable(SteadyTime now);
+  void check_disk_space();
   void transfer_for_disk_space();
-  void measure();
-  void publish();
+  void run_periodic_checks();
+  void publish_status();
 
   const Clock& clock_;
   Disk& disk_;
   const std::function<void()> wake_;
   const EngineOptions engine_;
   const Options options_;
-  StateMachine& machine_;
+  StateMachine& state_machine_;
   const LogCallbacks callbacks_;
   Network* network_ = nullptr;
 
   // Each of these says which of its members other threads may use.
-  Pace pace_{clock_, options_};
-  Proposals proposals_;
-  Pipeline pipeline_{clock_, pace_, options_.directory, disk_.snapshots(), machine_, proposals_, callbacks_};
-  LeaderRequests leader_requests_;
-  PeerCalls peer_calls_;
-  const std::shared_ptr<SettledIndex> settled_ = std::make_shared<SettledIndex>(wake_);
-  Settling settling_{settled_, [this](const NodeId& to, const ProgressReport& report) { send(to, encode(report)); }};
+  LatencyMonitor latency_monitor_{clock_, options_};
+  ProposalQueue proposals_;
+  CommitPipeline pipeline_{clock_, latency_monitor_, options_.directory, disk_.snapshots(), state_machine_, proposals_, callbacks_};
+  RequestRouter router_;
+  PeerRpc peer_rpc_;
+  const std::shared_ptr<PropagatedIndex> propagated_ = std::make_shared<PropagatedIndex>(wake_);
+  ReadLease read_lease_{propagated_, [this](const NodeId& to, const ProgressReport& report) { send(to, encode(report)); }};
 
-  std::atomic<bool> stopping_ = false, snapshot_wanted_ = false;
-  std::atomic<bool> stale_ = true, alone_ = false, observes_ = false;
+  std::atomic<bool> stopping_ = false, snapshot_requested_ = false;
+  std::atomic<bool> stale_ = true, single_node_ = false, is_observer_ = false;
   mutable std::mutex status_mutex_;
   Status status_;  // changed under status_mutex_; status() adds what must not wait for a turn
   std::mutex events_mutex_;
   std::vector<std::move_only_function<void()>> events_;  // guarded by events_mutex_
 
-  Mono warned_of_unknown_{};  // of the network's thread
+  SteadyTime unknown_message_warned_at_{};  // of the network's thread
 
   // Everything below belongs to the log thread.
-  PeerDiscovery discovery_{clock_, options_, machine_, disk_.member()};
-  PeerTrust trust_{options_, disk_.member()};
-  CatchUp catch_up_{leader_requests_, options_.election_timeout};
-  Leaderless leaderless_{options_.election_timeout};
+  PeerDiscovery discovery_{clock_, options_, state_machine_, disk_.member_id()};
+  PeerTrust trust_{options_, disk_.member_id()};
+  CatchUpTracker catch_up_{router_, options_.election_timeout};
+  LeaderlessTimer leaderless_timer_{options_.election_timeout};
   std::unique_ptr<LogStorage> storage_;  // of raft_
   std::unique_ptr<RaftNode> raft_;
 
   Phase phase_ = Phase::closed;
   bool closed_ = false;          // RaftNode::close() has finished
-  std::optional<Error> broken_;  // why the group must be closed
-  unsigned failures_ = 0;        // since the log was last open
-  Mono next_tick_{}, next_measurement_{}, reopen_at_ = Mono::max();
+  std::optional<Error> failure_;  // why the group must be closed
+  unsigned failure_count_ = 0;        // since the log was last open
+  SteadyTime next_tick_{}, next_periodic_check_{}, reopen_at_ = SteadyTime::max();
   Error error_;  // why changes are refused; its message is empty if they are not
   Role role_ = Role::unavailable;
-  bool must_settle_ = false;  // the last turn has left that to this one
-  struct Reached {
-    Index commit = 0, visible = 0;
-  } reached_;                    // while the log was last open
-  bool only_voter_ = false;      // this node was the only voter when the group was last open
-  Index published_members_ = 0;  // log index of the members in status_
+  bool lease_update_due_ = false;  // the last turn has left that to this one
+  struct Progress {
+    Index commit_index = 0, visible_index = 0;
+  } last_progress_;                    // while the log was last open
+  bool sole_voter_ = false;      // this node was the only voter when the group was last open
+  Index published_members_index_ = 0;  // log index of the members in status_
   bool restoring_ = false;       // LogCallbacks::may_restore was called
   std::uint64_t elections_ = 0, snapshots_taken_ = 0;
   Disk::Usage usage_;
 
-  struct Handovers {  // of a slow leader, in this term
-    std::size_t tried = 0;
-    Mono next{};
-  } handovers_;
+  struct TransferAttempts {  // of a slow leader, in this term
+    std::size_t count = 0;
+    SteadyTime next_at{};
+  } transfer_attempts_;
   struct LongApply {  // other nodes may still be busy with it
     Index index = 0;
-    Mono ended{};
-    Mono::duration patience{};
+    SteadyTime finished_at{};
+    SteadyTime::duration grace_period{};
   } long_apply_;
-  Mono::duration applying_before_{};  // Pace::time_applying() at the end of the last turn
+  SteadyTime::duration previous_apply_time_{};  // LatencyMonitor::time_applying() at the end of the last turn
 
   bool disk_full_ = false;
-  bool refuses_ = false;             // proposals are refused because the disk is full
-  bool takes_essential_ = false;     // except essential ones
-  Mono last_transfer_{};             // the last attempt to transfer leadership because of the full disk
+  bool rejecting_proposals_ = false;             // proposals are refused because the disk is full
+  bool accepts_essential_ = false;     // except essential ones
+  SteadyTime last_transfer_{};             // the last attempt to transfer leadership because of the full disk
   std::set<NodeId> transfer_tried_;  // nodes to which a transfer was tried in this minute
 
-  bool clock_differs_ = false;  // that of this node
-  HashReport reported_;         // to the other members
-  Mono reported_at_{};
+  bool clock_skewed_ = false;  // that of this node
+  HashReport last_hash_report_;         // to the other members
+  SteadyTime hash_reported_at_{};
   Index voters_reported_ = 0;  // the index of the last VoterList that was sent
-  Mono voters_reported_at_{};
+  SteadyTime voters_reported_at_{};
   unsigned dropped_ = 0;  // messages of untrusted nodes since dropping_since_
-  Mono dropping_since_{};
-  std::map<NodeId, Mono> voted_until_;     // of the nodes that vote, or did a moment ago
-  std::map<NodeId, Mono> budget_full_at_;  // of the observers that have proposed commands
+  SteadyTime dropping_since_{};
+  std::map<NodeId, SteadyTime> last_voter_at_;     // of the nodes that vote, or did a moment ago
+  std::map<NodeId, SteadyTime> budget_full_at_;  // of the observers that have proposed commands
 };
 
 }  // namespace cc::consensus

@@ -14,16 +14,16 @@ void Replica::send(const NodeId& to, std::string bytes) {
 
 // --- on the network's thread ---
 
-void Replica::received(NodeId from, std::string message) {
+void Replica::on_message(NodeId from, std::string message) {
   auto decoded = decode(std::move(message));
   if (!decoded) {  // a later release may send such messages all the time
-    if (warned_of_unknown_ != Mono{} && clock_.now() - warned_of_unknown_ < std::chrono::minutes(1)) return;
-    warned_of_unknown_ = clock_.now();
+    if (unknown_message_warned_at_ != SteadyTime{} && clock_.now() - unknown_message_warned_at_ < std::chrono::minutes(1)) return;
+    unknown_message_warned_at_ = clock_.now();
     log.warn("dropped an unknown message", {{"node", from.text()}, {"reason", decoded.error()}});
     return;
   }
   // Here, because a node whose log thread hangs must learn that its clients have a better one.
-  if (const auto* report = std::get_if<ProgressReport>(&decoded->what)) settling_.arrived(from, *report, clock_.now());
+  if (const auto* report = std::get_if<ProgressReport>(&decoded->content)) read_lease_.record_report_arrival(from, *report, clock_.now());
   {
     constexpr std::size_t kMaxEvents = 65536;  // the log thread hangs. Messages may be lost at any time
     const std::lock_guard lock(events_mutex_);
@@ -33,39 +33,39 @@ void Replica::received(NodeId from, std::string message) {
 }
 
 // Heartbeats and their responses wait behind a long message, so its bytes take their place.
-void Replica::receiving(NodeId from) {
+void Replica::on_partial_message(NodeId from) {
   post([this, from] {
-    if (runs()) raft_->alive(member_of(from));
+    if (is_running()) raft_->mark_alive(find_member_id(from));
   });
 }
 
-void Replica::hello_received(const NodeInfo& info) {
+void Replica::on_hello(const NodeInfo& info) {
   post([this, info] { handle_hello(info); });
 }
 
-void Replica::connection_lost(NodeId node) {
+void Replica::on_disconnected(NodeId node) {
   post([this, node] {
-    discovery_.connection_lost(node);
-    peer_calls_.connection_lost(node);
-    settling_.connection_lost(node);
-    leader_requests_.forwarded().doubt(node);
-    leader_requests_.ask_again(node);
+    discovery_.on_disconnected(node);
+    peer_rpc_.on_disconnected(node);
+    read_lease_.on_disconnected(node);
+    router_.forwarder().mark_suspect(node);
+    router_.resend_to(node);
   });
 }
 
-void Replica::process_ended(NodeId node) {
+void Replica::on_peer_exited(NodeId node) {
   post([this, node] {
-    if (runs()) raft_->process_ended(member_of(node));
+    if (is_running()) raft_->on_peer_exited(find_member_id(node));
   });
 }
 
-void Replica::refused(const Peer& by, const Error& why) {
-  post([this, by, why] {
-    if (!is_trusted(by.id)) {  // it must not make this node stop
+void Replica::on_rejected(const Peer& peer, const Error& error) {
+  post([this, peer, error] {
+    if (!is_trusted(peer.id)) {  // it must not make this node stop
       log.error("this node and another one refuse each other",
-                {{"node", by.id.text()}, {"address", by.address}, {"reason", why}});
-    } else if (discovery_.refused(by, why, raft())) {
-      callbacks_.refused(why);
+                {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
+    } else if (discovery_.on_rejected(peer, error, raft())) {
+      callbacks_.on_rejected(error);
     }
   });
 }
@@ -82,7 +82,7 @@ void Replica::post(std::move_only_function<void()> event) {
 
 // --- on the log thread ---
 
-void Replica::take_events() {
+void Replica::process_events() {
   std::vector<std::move_only_function<void()>> events;
   {
     const std::lock_guard lock(events_mutex_);
@@ -92,137 +92,137 @@ void Replica::take_events() {
     event();
 }
 
-void Replica::handle_message(const NodeId& from, Received received) {
-  if (!runs() || !admit(from, received)) return;
-  const Mono now = clock_.now();
-  peer_calls_.heard(from, now);
-  if (const auto* message = std::get_if<RaftMessage>(&received.what)) {
-    const MemberId member = member_of(from);
+void Replica::handle_message(const NodeId& from, DecodedMessage decoded) {
+  if (!is_running() || !admit_message(from, decoded)) return;
+  const SteadyTime now = clock_.now();
+  peer_rpc_.record_contact(from, now);
+  if (const auto* message = std::get_if<RaftMessage>(&decoded.content)) {
+    const MemberId member = find_member_id(from);
     if (member == 0) return;  // the node is being rejected
-    discovery_.heard(from);
-    if (message->snapshot) {
+    discovery_.record_contact(from);
+    if (message->is_snapshot) {
       raft_->receive_snapshot(member, std::string(message->bytes));
     } else {
-      raft_->receive(member, message->bytes);
+      raft_->step(member, message->bytes);
     }
-  } else if (auto* request = std::get_if<Request>(&received.what)) {
+  } else if (auto* request = std::get_if<LeaderRequest>(&decoded.content)) {
     std::optional<std::string> corrected;
-    if (request->kind == Request::Kind::propose && options_.clock != nullptr)
-      corrected = machine_.with_leader_time(request->command, options_.clock->wall());
+    if (request->kind == LeaderRequest::Kind::propose && options_.clock != nullptr)
+      corrected = state_machine_.with_leader_time(request->command, options_.clock->wall_time());
     if (corrected) request->command = *corrected;
-    leader_requests_.handle_request(*raft_, from, *request, now);
-  } else if (auto* call = std::get_if<CallRequest>(&received.what)) {
-    const Member* const sender = raft_->members().find(member_of(from));
+    router_.handle_request(*raft_, from, *request, now);
+  } else if (auto* call = std::get_if<QueryRequest>(&decoded.content)) {
+    const Member* const sender = raft_->members().find(find_member_id(from));
     if (sender == nullptr) return;
-    if (sender->membership != Membership::voter) call->question.asker = from;  // only a leader asks for others
-    peer_calls_.handle_request(from, std::move(*call), now);
-  } else if (auto* response = std::get_if<CallResponse>(&received.what)) {
-    peer_calls_.handle_response(from, std::move(*response));
-  } else if (auto* progress = std::get_if<ProgressReport>(&received.what)) {
+    if (sender->membership != Membership::voter) call->query.origin_node = from;  // only a leader asks for others
+    peer_rpc_.handle_request(from, std::move(*call), now);
+  } else if (auto* response = std::get_if<QueryResponse>(&decoded.content)) {
+    peer_rpc_.handle_response(from, std::move(*response));
+  } else if (auto* progress = std::get_if<ProgressReport>(&decoded.content)) {
     // No change waits for a node that was removed. A leader that has not applied the removal yet still offers it
     // leases.
-    if (raft_->members().find(disk_.member()) == nullptr) progress->committed = 0;
-    settling_.received(from, *progress, now);
+    if (raft_->members().find(disk_.member_id()) == nullptr) progress->commit_index = 0;
+    read_lease_.on_report(from, *progress, now);
     // The responses of a follower wait for its disk, and for entries that are on their way to it. One whose disk alone
     // hangs does not count: it would keep a leader in office that cannot commit.
-    constexpr int kTimeoutsOfAHang = 10;
-    const bool hangs = progress->slow && progress->times.write >= kTimeoutsOfAHang * options_.election_timeout;
-    if (role_ == Role::leader && progress->follows == raft_->term() && !hangs) raft_->alive(member_of(from));
-  } else if (const auto* report = std::get_if<HashReport>(&received.what)) {
-    if (const MemberId member = member_of(from); raft_->members().find(member) != nullptr)
-      pipeline_.comparison().received(member, *report);
+    constexpr int kHungDiskTimeouts = 10;
+    const bool is_hung = progress->slow && progress->latencies.write >= kHungDiskTimeouts * options_.election_timeout;
+    if (role_ == Role::leader && progress->follower_term == raft_->term() && !is_hung) raft_->mark_alive(find_member_id(from));
+  } else if (const auto* report = std::get_if<HashReport>(&decoded.content)) {
+    if (const MemberId member = find_member_id(from); raft_->members().find(member) != nullptr)
+      pipeline_.hash_checker().on_report(member, *report);
   } else {
-    leader_requests_.handle_reply(std::move(std::get<Reply>(received.what)), now);
+    router_.handle_reply(std::move(std::get<LeaderReply>(decoded.content)), now);
   }
 }
 
 void Replica::handle_hello(const NodeInfo& info) {
-  trust_.certificate_seen(info.node, info.observer_only);  // first: a node can provoke the refusal of its hello
-  if (claims_id_of_another(info)) {
-    network_->refuse(info.node, errors::MemberIdOfAnotherNode{.node = info.node.text()});
+  trust_.record_certificate(info.node, info.observer_only);  // first: a node can provoke the refusal of its hello
+  if (has_conflicting_member_id(info)) {
+    network_->reject(info.node, errors::MemberIdOfAnotherNode{.node = info.node.text()});
     return;
   }
-  if (auto fine = discovery_.hello_received(info); !fine) {
-    network_->refuse(info.node, std::move(fine).error());
+  if (auto accepted = discovery_.on_hello(info); !accepted) {
+    network_->reject(info.node, std::move(accepted).error());
     return;
   }
-  leader_requests_.ask_again(info.node);  // requests or replies may have been lost with the old connection
+  router_.resend_to(info.node);  // requests or replies may have been lost with the old connection
   if (!is_open()) return;
-  raft_->hello_received(info.member);
-  form_or_join();
+  raft_->on_hello(info.member_id);
+  bootstrap_or_join();
 }
 
-void Replica::form_or_join() {
+void Replica::bootstrap_or_join() {
   if (!raft_->empty()) return;
-  if (auto outcome = discovery_.form_or_join(*raft_); !outcome) failed(std::move(outcome).error());
-  if (discovery_.may_restore() && !std::exchange(restoring_, true)) callbacks_.may_restore();
+  if (auto outcome = discovery_.bootstrap_or_join(*raft_); !outcome) on_failure(std::move(outcome).error());
+  if (discovery_.can_restore() && !std::exchange(restoring_, true)) callbacks_.on_restore_allowed();
 }
 
-void Replica::fetch(const Peer& from, const SnapshotReference& reference, const Path& into) {
+void Replica::fetch_snapshot(const Peer& from, const SnapshotReference& reference, const Path& destination) {
   Peer leader = from;
   // The leader may have joined after the snapshot, whose members are all that a new node knows.
-  if (const NodeInfo* const info = discovery_.info_of(leader.id); info != nullptr && leader.address.empty())
+  if (const NodeInfo* const info = discovery_.find_peer_info(leader.id); info != nullptr && leader.address.empty())
     leader.address = info->address;
-  network_->fetch(leader, disk_.snapshots().file(reference).filename().string(), into, [this, into](Result<> how) {
-    post([this, into, how = std::move(how)]() mutable {
-      if (raft_) raft_->fetched(into, std::move(how));
+  network_->fetch_file(leader, disk_.snapshots().file_path(reference).filename().string(), destination, [this, destination](Result<> result) {
+    post([this, destination, result = std::move(result)]() mutable {
+      if (raft_) raft_->on_snapshot_fetched(destination, std::move(result));
     });
   });
 }
 
 // What a node says of itself is newer than the log. Observers that name no site may be far away, so they form a site of
 // their own. Thus no observer can make voters wait for it, unless these name a site.
-void Replica::find_site() {
-  const bool observes = raft_->observes();
-  std::vector<Settling::Other> others;
+void Replica::update_site_peers() {
+  const bool self_is_observer = raft_->is_observer();
+  std::vector<ReadLease::PeerInfo> peers;
   bool has_voters = false;
-  for (const Member& member : raft_->members().all) {
+  for (const Member& member : raft_->members().items) {
     const bool self = member.node == options_.node_id;
-    const NodeInfo* const info = discovery_.info_of(member.node);
+    const NodeInfo* const info = discovery_.find_peer_info(member.node);
     const bool same_name = (info != nullptr ? info->site : member.site) == options_.site;
-    const bool same_kind = (member.membership == Membership::observer) == observes;
+    const bool same_kind = (member.membership == Membership::observer) == self_is_observer;
     const bool same_site = self || (same_name && (same_kind || !options_.site.empty()));
-    const bool votes = member.membership == Membership::voter;
-    has_voters = has_voters || (same_site && votes);
-    if (!self) others.push_back({.node = member.node, .same_site = same_site, .votes = votes});
+    const bool is_voter = member.membership == Membership::voter;
+    has_voters = has_voters || (same_site && is_voter);
+    if (!self) peers.push_back({.node = member.node, .same_site = same_site, .is_voter = is_voter});
   }
-  settling_.set_members(others, Settling::lease_for(options_, has_voters));
+  read_lease_.set_peers(peers, ReadLease::lease_duration(options_, has_voters));
 }
 
-void Replica::compare_clocks() {
+void Replica::check_clock_skew() {
   if (options_.clock == nullptr) return;
-  std::vector<ClockDifference> clocks = options_.clock->differences();
-  const auto own = std::ranges::find(clocks, options_.node_id, &ClockDifference::node);
-  const bool differs = own != clocks.end();
-  if (differs && !clock_differs_) {
+  std::vector<ClockSkew> clocks = options_.clock->skews();
+  const auto local = std::ranges::find(clocks, options_.node_id, &ClockSkew::node);
+  const bool differs = local != clocks.end();
+  if (differs && !clock_skewed_) {
     log.warn("the clock of this node differs from those of the other nodes: synchronise it",
-             {{"ahead_ms", own->ahead.count()}});
-  } else if (!differs && clock_differs_) {
+             {{"ahead_ms", local->offset.count()}});
+  } else if (!differs && clock_skewed_) {
     log.info("the clock of this node agrees with those of the other nodes again");
   }
-  clock_differs_ = differs;
+  clock_skewed_ = differs;
   const std::lock_guard lock(status_mutex_);
-  status_.clocks = std::move(clocks);
+  status_.clock_skews = std::move(clocks);
 }
 
-void Replica::compare_states(Mono now) {
-  StateComparison::Verdict verdict = pipeline_.comparison().compare(raft_->members(), disk_.member());
-  if (verdict.outvoted_at != 0) callbacks_.outvoted(verdict.outvoted_at);
+void Replica::check_state_hashes(SteadyTime now) {
+  StateHashChecker::CheckResult result = pipeline_.hash_checker().compare(raft_->members(), disk_.member_id());
+  if (result.diverged_index != 0) callbacks_.on_state_diverged(result.diverged_index);
   // An unchanged report is repeated, because messages may be lost.
-  if (verdict.report != reported_ || now - reported_at_ >= options_.election_timeout) {
-    reported_ = verdict.report;
-    reported_at_ = now;
-    for (const Member& member : raft_->members().all) {
-      if (member.node != options_.node_id) send(member.node, encode(reported_));
+  if (result.report != last_hash_report_ || now - hash_reported_at_ >= options_.election_timeout) {
+    last_hash_report_ = result.report;
+    hash_reported_at_ = now;
+    for (const Member& member : raft_->members().items) {
+      if (member.node != options_.node_id) send(member.node, encode(last_hash_report_));
     }
   }
-  if (verdict.differing == status_.other_states) return;
-  for (const NodeId& node : verdict.differing) {
-    if (std::ranges::find(status_.other_states, node) == status_.other_states.end())
+  if (result.diverged_members == status_.diverged_members) return;
+  for (const NodeId& node : result.diverged_members) {
+    if (std::ranges::find(status_.diverged_members, node) == status_.diverged_members.end())
       log.error("another node has other results for the same log entries", {{"node", node.text()}});
   }
   const std::lock_guard lock(status_mutex_);
-  status_.other_states = std::move(verdict.differing);
+  status_.diverged_members = std::move(result.diverged_members);
 }
 
 }  // namespace cc::consensus

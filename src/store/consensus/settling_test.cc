@@ -22,41 +22,41 @@ class TwoSites : public testing::Test {
   static constexpr auto kTimeout = 700ms;  // of the voters' site
 
   struct Simulated {
-    std::shared_ptr<SettledIndex> settled = std::make_shared<SettledIndex>([] {});
-    std::optional<Settling> settling;
+    std::shared_ptr<PropagatedIndex> propagated = std::make_shared<PropagatedIndex>([] {});
+    std::optional<ReadLease> read_lease;
     Index delivered = 1;
     bool hangs = false, slow = false, closed = false;
     std::chrono::milliseconds link{1};  // what this node adds to the time of each message from or to it
     std::chrono::milliseconds disk{0};  // further delay of entries
-    std::deque<std::pair<Mono, Index>> entries;
-    std::array<std::deque<std::pair<Mono, std::string>>, kNodes> reports;  // by sender
+    std::deque<std::pair<SteadyTime, Index>> entries;
+    std::array<std::deque<std::pair<SteadyTime, std::string>>, kNodes> reports;  // by sender
     std::deque<std::pair<std::size_t, ProgressReport>> arrived;            // not seen by the log thread yet
     std::size_t sent = 0;
   };
 
   TwoSites() {
     for (std::size_t self = 0; self < kNodes; ++self) {
-      nodes[self].settling.emplace(nodes[self].settled, [this, self](const NodeId& to, const ProgressReport& report) {
+      nodes[self].read_lease.emplace(nodes[self].propagated, [this, self](const NodeId& to, const ProgressReport& report) {
         Simulated& other = nodes[to.number() - 1];
         other.reports[self].emplace_back(clock.now() + delay(self, to.number() - 1), encode(report));
         ++nodes[self].sent;
       });
-      std::vector<Settling::Other> others;
+      std::vector<ReadLease::PeerInfo> others;
       for (std::size_t other = 0; other < kNodes; ++other) {
         if (other != self)
-          others.push_back({.node = name(other), .same_site = votes(other) == votes(self), .votes = votes(other)});
+          others.push_back({.node = name(other), .same_site = is_voter(other) == is_voter(self), .is_voter = is_voter(other)});
       }
-      nodes[self].settling->set_members(others, Settling::lease_for(Options(), votes(self)));
+      nodes[self].read_lease->set_peers(others, ReadLease::lease_duration(Options(), is_voter(self)));
     }
     pass(1s);
   }
 
-  static bool votes(std::size_t node) { return node < 3; }
+  static bool is_voter(std::size_t node) { return node < 3; }
   static NodeId name(std::size_t node) { return static_cast<int>(node) + 1; }
   std::chrono::milliseconds delay(std::size_t from, std::size_t to) const {
-    return nodes[from].link + nodes[to].link + (votes(from) == votes(to) ? 0ms : 100ms);
+    return nodes[from].link + nodes[to].link + (is_voter(from) == is_voter(to) ? 0ms : 100ms);
   }
-  bool current(std::size_t node) const { return nodes[node].settling->current(clock); }
+  bool current(std::size_t node) const { return nodes[node].read_lease->is_current(clock); }
 
   Index commit() {
     ++committed;
@@ -65,7 +65,7 @@ class TwoSites : public testing::Test {
     if (nodes[0].disk == 0ms) nodes[0].delivered = committed;
     return committed;
   }
-  bool is_left_behind(std::size_t node) const { return nodes[node].settling->is_left_behind(clock.now()); }
+  bool is_left_behind(std::size_t node) const { return nodes[node].read_lease->is_left_behind(clock.now()); }
 
   void pass(std::chrono::milliseconds time) {
     for (; time > 0ms; --time) {
@@ -81,46 +81,46 @@ class TwoSites : public testing::Test {
     Simulated& node = nodes[self];
     for (std::size_t from = 0; from < kNodes; ++from) {
       for (auto& queue = node.reports[from]; !queue.empty() && queue.front().first <= clock.now(); queue.pop_front()) {
-        node.arrived.emplace_back(from, std::get<ProgressReport>(decode(queue.front().second).value().what));
-        node.settling->arrived(name(from), node.arrived.back().second, clock.now());
+        node.arrived.emplace_back(from, std::get<ProgressReport>(decode(queue.front().second).value().content));
+        node.read_lease->record_report_arrival(name(from), node.arrived.back().second, clock.now());
       }
     }
   }
 
   void run(std::size_t self) {
     Simulated& node = nodes[self];
-    const Mono now = clock.now();
+    const SteadyTime now = clock.now();
     if (node.closed) {  // as in Replica, messages are dropped
       node.arrived.clear();
-      return node.settling->run({.closed = true}, now);
+      return node.read_lease->update({.closed = true}, now);
     }
     for (; !node.entries.empty() && node.entries.front().first <= now; node.entries.pop_front())
       node.delivered = node.entries.front().second;
     for (const auto& [from, report] : std::exchange(node.arrived, {}))
-      node.settling->received(name(from), report, now);
-    node.settling->run({.delivered = node.delivered,
-                        .visible = node.delivered,
+      node.read_lease->on_report(name(from), report, now);
+    node.read_lease->update({.delivered_index = node.delivered,
+                        .visible_index = node.delivered,
                         .leader = self == 0 ? NodeId() : name(0),
-                        .leads = self == 0,
-                        .votes = votes(self),
+                        .is_leader = self == 0,
+                        .is_voter = is_voter(self),
                         .term = 1,
-                        .committed = self == 0 ? committed : 0,
+                        .commit_index = self == 0 ? committed : 0,
                         .slow = node.slow},
                        now);
   }
 
   // The time from a commit until a client of this node may be told of it.
-  std::chrono::milliseconds time_to_tell(std::size_t node) {
+  std::chrono::milliseconds propagation_time(std::size_t node) {
     const Index index = commit();
-    std::chrono::milliseconds took{};
-    for (; nodes[node].delivered < index; ++took)
+    std::chrono::milliseconds elapsed{};
+    for (; nodes[node].delivered < index; ++elapsed)
       pass(1ms);
     bool acknowledged = false;
-    nodes[node].settled->when_reached(index, [&] { acknowledged = true; });
-    const Mono began = clock.now();
+    nodes[node].propagated->when_reached(index, [&] { acknowledged = true; });
+    const SteadyTime started_at = clock.now();
     while (!acknowledged)
       pass(1ms);
-    return took + std::chrono::ceil<std::chrono::milliseconds>(clock.now() - began);
+    return elapsed + std::chrono::ceil<std::chrono::milliseconds>(clock.now() - started_at);
   }
 
   ManualClock clock;
@@ -130,52 +130,52 @@ class TwoSites : public testing::Test {
 
 TEST_F(TwoSites, WaitsForASlowNodeOfTheSite) {
   nodes[2].disk = 200ms;
-  EXPECT_GE(time_to_tell(0), 200ms);
+  EXPECT_GE(propagation_time(0), 200ms);
   EXPECT_EQ(nodes[2].delivered, committed);
   EXPECT_TRUE(current(2));
   nodes[4].disk = 200ms;
-  EXPECT_GE(time_to_tell(3), 300ms);
+  EXPECT_GE(propagation_time(3), 300ms);
   EXPECT_EQ(nodes[4].delivered, committed);
 }
 
 TEST_F(TwoSites, NeverWaitsForAnotherSite) {
   nodes[3].hangs = true;
   nodes[4].disk = 300ms;
-  EXPECT_LE(time_to_tell(0), 5ms);
+  EXPECT_LE(propagation_time(0), 5ms);
 }
 
 TEST_F(TwoSites, TellsASiteWithoutAskingTheLeader) {
   nodes[2].hangs = true;
-  EXPECT_LE(time_to_tell(3), 110ms);
+  EXPECT_LE(propagation_time(3), 110ms);
   EXPECT_TRUE(current(3) && current(4));
 }
 
 TEST_F(TwoSites, WaitsOnceForANodeThatHangs) {
   nodes[2].hangs = true;
-  EXPECT_LE(time_to_tell(0), kTimeout + 1ms);
+  EXPECT_LE(propagation_time(0), kTimeout + 1ms);
   EXPECT_FALSE(current(2));
   EXPECT_TRUE(current(0) && current(1));
-  EXPECT_LE(time_to_tell(0), 5ms);
+  EXPECT_LE(propagation_time(0), 5ms);
 
   nodes[2].hangs = false;
   pass(200ms);
   EXPECT_TRUE(current(2));
   nodes[2].disk = 100ms;
-  EXPECT_GE(time_to_tell(0), 100ms) << "it is waited for again";
+  EXPECT_GE(propagation_time(0), 100ms) << "it is waited for again";
 }
 
 TEST_F(TwoSites, DoesNotWaitForAClosedConnection) {
   nodes[2].hangs = true;
   pass(5ms);
-  nodes[0].settling->connection_lost(name(2));
-  EXPECT_LE(time_to_tell(0), 5ms);
+  nodes[0].read_lease->on_disconnected(name(2));
+  EXPECT_LE(propagation_time(0), 5ms);
 }
 
 TEST_F(TwoSites, NodeThatReopensItsLogIsNotCurrentWithoutWhatWasSettledMeanwhile) {
   nodes[2].disk = 300ms;
   nodes[2].closed = true;
   pass(110ms);
-  EXPECT_LE(time_to_tell(0), 5ms);
+  EXPECT_LE(propagation_time(0), 5ms);
   nodes[2].closed = false;
   for (; nodes[2].delivered < committed; pass(1ms))
     ASSERT_FALSE(current(2));
@@ -188,7 +188,7 @@ TEST_F(TwoSites, NodeThatReopensItsLogWaitsForThoseThatItCouldNotHear) {
   pass(2 * kTimeout + 20ms);  // between two reports
   nodes[2].closed = false;
   nodes[1].disk = 200ms;
-  time_to_tell(2);
+  propagation_time(2);
   EXPECT_EQ(nodes[1].delivered, committed);
 }
 
@@ -204,7 +204,7 @@ TEST_F(TwoSites, OnlyTheNodeWithTheSlowLinkIsNotCurrent) {
 
 TEST_F(TwoSites, LeaderThatLacksWhatItsFollowersHaveIsNotCurrent) {
   nodes[0].disk = 1min;
-  EXPECT_LE(time_to_tell(1), kTimeout + 5ms);
+  EXPECT_LE(propagation_time(1), kTimeout + 5ms);
   EXPECT_FALSE(current(0));
   pass(6s);
   EXPECT_TRUE(current(1) && current(2)) << "it still tells them what is committed";
@@ -222,7 +222,7 @@ TEST_F(TwoSites, SlowNodeIsNeitherCurrentNorWaitedFor) {
   nodes[2].slow = true;
   pass(5ms);
   EXPECT_FALSE(current(2));
-  EXPECT_LE(time_to_tell(0), 5ms);
+  EXPECT_LE(propagation_time(0), 5ms);
   nodes[2].slow = false;
   pass(500ms);
   EXPECT_TRUE(current(2));
@@ -257,12 +257,12 @@ TEST_F(TwoSites, ReportsEachDeliveryOnlyToNodesThatWait) {
 }
 
 TEST(Settling, CostsASingleNodeNothing) {
-  const auto settled = std::make_shared<SettledIndex>([] { FAIL(); });
-  Settling settling(settled, [](const NodeId&, const ProgressReport&) { FAIL(); });
+  const auto propagated = std::make_shared<PropagatedIndex>([] { FAIL(); });
+  ReadLease read_lease(propagated, [](const NodeId&, const ProgressReport&) { FAIL(); });
   const ManualClock clock;
-  settling.run({.delivered = 7, .visible = 7, .leads = true, .votes = true, .term = 1, .committed = 7}, clock.now());
-  EXPECT_EQ(settled->get(), SettledIndex::kAll);
-  EXPECT_TRUE(settling.current(clock));
+  read_lease.update({.delivered_index = 7, .visible_index = 7, .is_leader = true, .is_voter = true, .term = 1, .commit_index = 7}, clock.now());
+  EXPECT_EQ(propagated->get(), PropagatedIndex::kUnbounded);
+  EXPECT_TRUE(read_lease.is_current(clock));
 }
 
 TEST(Settling, LeaseSpansSeveralHeartbeatsAndIsShortDespiteALongElectionTimeout) {
@@ -270,7 +270,7 @@ TEST(Settling, LeaseSpansSeveralHeartbeatsAndIsShortDespiteALongElectionTimeout)
     Options options;
     options.election_timeout = election_timeout;
     options.heartbeat_interval = heartbeat_interval;
-    return Settling::lease_for(options, true);
+    return ReadLease::lease_duration(options, true);
   };
   EXPECT_EQ(lease(1s, 100ms), 500ms);
   EXPECT_EQ(lease(1s, 500ms), 1500ms);
@@ -278,22 +278,22 @@ TEST(Settling, LeaseSpansSeveralHeartbeatsAndIsShortDespiteALongElectionTimeout)
 }
 
 TEST(Leaderless, WaitsForAnElectionOnlyIfItCanSucceed) {
-  Leaderless leaderless(1s);
-  const Mono contact = Mono() + 1h;
-  Mono now = contact;
-  const auto is_hopeless_after = [&](std::chrono::milliseconds time, bool reaches_majority) {
-    for (const Mono end = now + time; now < end; now += 25ms)
-      leaderless.check(contact, reaches_majority, now);
-    return leaderless.is_hopeless();
+  LeaderlessTimer leaderless(1s);
+  const SteadyTime contact = SteadyTime() + 1h;
+  SteadyTime now = contact;
+  const auto is_hopeless_after = [&](std::chrono::milliseconds time, bool can_reach_quorum) {
+    for (const SteadyTime end = now + time; now < end; now += 25ms)
+      leaderless.update(contact, can_reach_quorum, now);
+    return leaderless.has_expired();
   };
   EXPECT_FALSE(is_hopeless_after(900ms, false));
   EXPECT_TRUE(is_hopeless_after(1min, false));
   EXPECT_FALSE(is_hopeless_after(3s, true)) << "the other nodes are back, and elect a leader";
   EXPECT_TRUE(is_hopeless_after(2s, true));
-  leaderless.check(now, false, now);
-  EXPECT_FALSE(leaderless.is_hopeless());
-  leaderless.check(now, false, now + 1min);
-  EXPECT_FALSE(leaderless.is_hopeless()) << "this process was stopped";
+  leaderless.update(now, false, now);
+  EXPECT_FALSE(leaderless.has_expired());
+  leaderless.update(now, false, now + 1min);
+  EXPECT_FALSE(leaderless.has_expired()) << "this process was stopped";
 }
 
 }  // namespace

@@ -28,160 +28,160 @@ class SnapshotTest : public LogFixture {
 };
 
 TEST_F(SnapshotTest, CompactsTheLogAfterANumberOfEntries) {
-  FakeStateMachine machine;
-  auto log = opened(often(), machine);
+  FakeStateMachine state_machine;
+  auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
   propose_many(*log, 0, 30);
   ASSERT_TRUE(snapshot_taken(*log));
   const Status status = log->status();
-  EXPECT_GT(status.snapshot, 0u);
-  EXPECT_GT(status.first, 1u);
+  EXPECT_GT(status.snapshot_index, 0u);
+  EXPECT_GT(status.first_index, 1u);
   EXPECT_GT(status.snapshot_bytes, 0u);
 }
 
 TEST_F(SnapshotTest, CompactsTheLogAfterANumberOfBytes) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   Options by_bytes = options();
   by_bytes.snapshot_after_bytes = 100'000;
-  auto log = opened(by_bytes, machine);
+  auto log = open_log(by_bytes, state_machine);
   ASSERT_TRUE(log);
-  EXPECT_TRUE(ask(*log, std::string(60'000, 'a')).get());
+  EXPECT_TRUE(propose_async(*log, std::string(60'000, 'a')).get());
   EXPECT_EQ(log->status().snapshots_taken, 0u);
-  EXPECT_TRUE(ask(*log, std::string(60'000, 'b')).get());
+  EXPECT_TRUE(propose_async(*log, std::string(60'000, 'b')).get());
   EXPECT_TRUE(snapshot_taken(*log));
 }
 
 TEST_F(SnapshotTest, IsTakenOnRequest) {
-  FakeStateMachine machine;
-  auto log = opened(options(), machine);
+  FakeStateMachine state_machine;
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
   propose_many(*log, 0, 3);
-  log->snapshot_now();
+  log->request_snapshot();
   ASSERT_TRUE(snapshot_taken(*log));
-  EXPECT_GE(log->status().snapshot, 4u);
+  EXPECT_GE(log->status().snapshot_index, 4u);
 }
 
 TEST_F(SnapshotTest, AllowsProposalsWhileItIsWritten) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   std::promise<void> go;
-  machine.on_write_snapshot = [wait = go.get_future().share()] {
+  state_machine.on_write_snapshot = [wait = go.get_future().share()] {
     wait.wait();
     return Result<>{};
   };
-  auto log = opened(options(), machine);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
   propose_many(*log, 0, 10);
-  log->snapshot_now();
+  log->request_snapshot();
   propose_many(*log, 10, 100);
   EXPECT_EQ(log->status().snapshots_taken, 0u);
   go.set_value();
   ASSERT_TRUE(snapshot_taken(*log));
-  EXPECT_LT(log->status().snapshot, 100u);
+  EXPECT_LT(log->status().snapshot_index, 100u);
 }
 
 TEST_F(SnapshotTest, RestoresAMissingStateWithTheFollowingLog) {
   {
-    FakeStateMachine machine;
-    auto log = opened(often(), machine);
+    FakeStateMachine state_machine;
+    auto log = open_log(often(), state_machine);
     ASSERT_TRUE(log);
     for (int i = 0; i < 110; ++i)
       propose_many(*log, i, 1);
     ASSERT_TRUE(snapshot_taken(*log, 3));
-    EXPECT_GT(log->status().first, 2u);
+    EXPECT_GT(log->status().first_index, 2u);
   }
-  FakeStateMachine machine;
-  auto log = opened(often(), machine);
+  FakeStateMachine state_machine;
+  auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_EQ(machine.restores, 1);
-  const auto all = texts(machine);
+  EXPECT_EQ(state_machine.restore_count, 1);
+  const auto all = applied_commands(state_machine);
   ASSERT_EQ(all.size(), 110u);
   for (int i = 0; i < 110; ++i)
     EXPECT_EQ(all[static_cast<std::size_t>(i)], "command " + std::to_string(i));
-  EXPECT_TRUE(ask(*log, "next").get());
+  EXPECT_TRUE(propose_async(*log, "next").get());
 }
 
 TEST_F(SnapshotTest, DoesNotReplaceANewerState) {
   {
-    FakeStateMachine machine(state());
-    auto log = opened(often(), machine);
+    FakeStateMachine state_machine(state_file());
+    auto log = open_log(often(), state_machine);
     ASSERT_TRUE(log);
     propose_many(*log, 0, 30);
     ASSERT_TRUE(snapshot_taken(*log));
     propose_many(*log, 30, 10);
   }
-  FakeStateMachine machine(state());
-  auto log = opened(often(), machine);
+  FakeStateMachine state_machine(state_file());
+  auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_EQ(machine.restores, 0);
-  EXPECT_EQ(machine.commands().size(), 40u);
+  EXPECT_EQ(state_machine.restore_count, 0);
+  EXPECT_EQ(state_machine.commands().size(), 40u);
 }
 
 TEST_F(SnapshotTest, ReplacesAStateThatIsFarBehind) {
   {
-    FakeStateMachine machine(state());
-    auto log = opened(often(), machine);
+    FakeStateMachine state_machine(state_file());
+    auto log = open_log(often(), state_machine);
     ASSERT_TRUE(log);
     propose_many(*log, 0, 5);
-    std::filesystem::copy(state(), folder.path() / "old");
+    std::filesystem::copy(state_file(), temp_dir.path() / "old");
     for (int i = 5; i < 100; ++i)
       propose_many(*log, i, 1);
     ASSERT_TRUE(snapshot_taken(*log, 3));
   }
-  FakeStateMachine machine(folder.path() / "old");
-  auto log = opened(often(), machine);
+  FakeStateMachine state_machine(temp_dir.path() / "old");
+  auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_EQ(machine.restores, 1);
-  EXPECT_EQ(machine.commands().size(), 100u);
+  EXPECT_EQ(state_machine.restore_count, 1);
+  EXPECT_EQ(state_machine.commands().size(), 100u);
 }
 
 TEST_F(SnapshotTest, RejectsTheStateOfAnotherLog) {
-  const auto grow = [&](Options where, int first, FakeStateMachine& machine) {
-    auto log = opened(std::move(where), machine);
+  const auto grow = [&](Options where, int first, FakeStateMachine& state_machine) {
+    auto log = open_log(std::move(where), state_machine);
     ASSERT_TRUE(log);
     propose_many(*log, first, 30);
-    log->snapshot_now();
+    log->request_snapshot();
     ASSERT_TRUE(snapshot_taken(*log));
   };
   Options elsewhere = options();
-  elsewhere.directory = folder.path() / "other";
-  FakeStateMachine machine;
+  elsewhere.directory = temp_dir.path() / "other";
+  FakeStateMachine state_machine;
   FakeStateMachine other;
-  grow(options(), 0, machine);
+  grow(options(), 0, state_machine);
   grow(elsewhere, 1000, other);
-  const Error error = refused(options(), other);
+  const Error error = expect_open_error(options(), other);
   EXPECT_EQ(error.code, Code::corruption);
   EXPECT_THAT(error, HasReason("state_of_another_log"));
 }
 
 TEST_F(SnapshotTest, RejectsADamagedFile) {
   {
-    FakeStateMachine machine;
-    auto log = opened(often(), machine);
+    FakeStateMachine state_machine;
+    auto log = open_log(often(), state_machine);
     ASSERT_TRUE(log);
     for (int i = 0; i < 100; ++i)
       propose_many(*log, i, 1);
     ASSERT_TRUE(snapshot_taken(*log, 3));
   }
-  for (const auto& entry : std::filesystem::directory_iterator(raft() / "snapshots")) {
+  for (const auto& entry : std::filesystem::directory_iterator(raft_dir() / "snapshots")) {
     std::fstream bytes(entry.path(), std::ios::binary | std::ios::in | std::ios::out);
     bytes.seekp(static_cast<std::streamoff>(entry.file_size() / 2));
     bytes.write("\x01\x02\x03\x04", 4);
   }
-  FakeStateMachine machine;
-  EXPECT_EQ(refused(often(), machine).code, Code::corruption);
-  EXPECT_EQ(machine.commands().size(), 0u);
+  FakeStateMachine state_machine;
+  EXPECT_EQ(expect_open_error(often(), state_machine).code, Code::corruption);
+  EXPECT_EQ(state_machine.commands().size(), 0u);
 }
 
 TEST_F(SnapshotTest, FailureDoesNotStopTheLog) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   std::atomic<bool> broken = true;
   std::atomic<int> tries = 0;
-  machine.on_write_snapshot = [&]() -> Result<> {
+  state_machine.on_write_snapshot = [&]() -> Result<> {
     ++tries;
     if (broken) return fail(Code::unavailable, "no");
     return {};
   };
-  auto log = opened(often(), machine);
+  auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
   for (int i = 0; i < 100; ++i)
     propose_many(*log, i, 1);
@@ -189,44 +189,44 @@ TEST_F(SnapshotTest, FailureDoesNotStopTheLog) {
   EXPECT_EQ(log->status().snapshots_taken, 0u);
   EXPECT_EQ(log->status().error, "");
   broken = false;
-  log->snapshot_now();
+  log->request_snapshot();
   EXPECT_TRUE(snapshot_taken(*log));
 }
 
 TEST_F(SnapshotTest, AllowsClosingTheLogWhileItIsWritten) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   std::promise<void> reading;
   std::promise<void> go;
-  machine.on_write_snapshot = [&, wait = go.get_future().share()] {
+  state_machine.on_write_snapshot = [&, wait = go.get_future().share()] {
     reading.set_value();
     wait.wait();
     return Result<>{};
   };
-  auto log = opened(options(), machine);
+  auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
   propose_many(*log, 0, 10);
-  log->snapshot_now();
+  log->request_snapshot();
   reading.get_future().wait();
   std::thread closing([&] { log.reset(); });
   go.set_value();
   closing.join();
   FakeStateMachine again;
-  auto reopened = opened(options(), again);
+  auto reopened = open_log(options(), again);
   ASSERT_TRUE(reopened);
   EXPECT_EQ(again.commands().size(), 10u);
 }
 
 TEST_F(SnapshotTest, FreesTheMemoryOfLargeEntries) {
-  FakeStateMachine machine;
+  FakeStateMachine state_machine;
   Options keeping = options();
   keeping.trailing_entries = 1000;
-  auto log = opened(keeping, machine);
+  auto log = open_log(keeping, state_machine);
   ASSERT_TRUE(log);
   for (int i = 0; i < 8; ++i)
-    EXPECT_TRUE(ask(*log, std::string(3u << 20, 'x')).get());
-  log->snapshot_now();
+    EXPECT_TRUE(propose_async(*log, std::string(3u << 20, 'x')).get());
+  log->request_snapshot();
   ASSERT_TRUE(snapshot_taken(*log));
-  EXPECT_TRUE(eventually([&] { return log->status().first > 5; }));
+  EXPECT_TRUE(eventually([&] { return log->status().first_index > 5; }));
 }
 
 // A state that is too large to be copied each time: the log relies on the machine's own file.
@@ -234,13 +234,13 @@ class LargeState : public SnapshotTest {
  protected:
   Options large() const {
     Options changed = often();
-    changed.copied_state = 0;
+    changed.max_snapshot_copy_bytes = 0;
     return changed;
   }
-  bool copies() const { return !std::filesystem::is_empty(raft() / "snapshots"); }
+  bool copies() const { return !std::filesystem::is_empty(raft_dir() / "snapshots"); }
   void grow(Options options, int first, int count, std::uint64_t snapshots) {
-    FakeStateMachine machine(state());
-    auto log = opened(std::move(options), machine);
+    FakeStateMachine state_machine(state_file());
+    auto log = open_log(std::move(options), state_machine);
     ASSERT_TRUE(log);
     for (int i = first; i < first + count; ++i)
       propose_many(*log, i, 1);
@@ -251,13 +251,13 @@ class LargeState : public SnapshotTest {
 TEST_F(LargeState, CompactsTheLogWithoutACopy) {
   grow(large(), 0, 110, 3);
   EXPECT_FALSE(copies());
-  FakeStateMachine machine(state());
-  auto log = opened(large(), machine);
+  FakeStateMachine state_machine(state_file());
+  auto log = open_log(large(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_GT(log->status().first, 20u);
-  EXPECT_EQ(machine.restores, 0);
-  EXPECT_EQ(machine.commands().size(), 110u);
-  EXPECT_TRUE(ask(*log, "next").get());
+  EXPECT_GT(log->status().first_index, 20u);
+  EXPECT_EQ(state_machine.restore_count, 0);
+  EXPECT_EQ(state_machine.commands().size(), 110u);
+  EXPECT_TRUE(propose_async(*log, "next").get());
 }
 
 TEST_F(LargeState, RemovesCopiesFromWhenItWasSmaller) {
@@ -267,73 +267,73 @@ TEST_F(LargeState, RemovesCopiesFromWhenItWasSmaller) {
   EXPECT_FALSE(copies());
   grow(often(), 100, 50, 1);
   EXPECT_TRUE(copies());
-  std::filesystem::remove(state());
-  FakeStateMachine machine(state());
-  auto log = opened(often(), machine);
+  std::filesystem::remove(state_file());
+  FakeStateMachine state_machine(state_file());
+  auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_EQ(machine.commands().size(), 150u);
+  EXPECT_EQ(state_machine.commands().size(), 150u);
 }
 
 TEST_F(LargeState, RejectsALostOrOldStateWithAnExplanation) {
   grow(large(), 0, 10, 0);
-  std::filesystem::copy(state(), folder.path() / "old");
+  std::filesystem::copy(state_file(), temp_dir.path() / "old");
   grow(large(), 10, 100, 3);
-  FakeStateMachine none(folder.path() / "none");
-  FakeStateMachine old(folder.path() / "old");
-  for (FakeStateMachine* machine : {&none, &old}) {
-    const Error error = refused(large(), *machine);
+  FakeStateMachine none(temp_dir.path() / "none");
+  FakeStateMachine old(temp_dir.path() / "old");
+  for (FakeStateMachine* state_machine : {&none, &old}) {
+    const Error error = expect_open_error(large(), *state_machine);
     EXPECT_EQ(error.code, Code::corruption);
     EXPECT_THAT(error, HasReason("state_behind_log_start"));
   }
-  FakeStateMachine machine(state());
-  EXPECT_TRUE(opened(large(), machine)) << "nothing was changed";
+  FakeStateMachine state_machine(state_file());
+  EXPECT_TRUE(open_log(large(), state_machine)) << "nothing was changed";
 }
 
 TEST_F(LargeState, KeepsTheLogIfTheStateCannotBeSynced) {
-  FakeStateMachine machine(state());
+  FakeStateMachine state_machine(state_file());
   std::atomic<int> tries = 0;
-  machine.on_write_snapshot = [&]() -> Result<> {
+  state_machine.on_write_snapshot = [&]() -> Result<> {
     ++tries;
     return fail(Code::unavailable, "no");
   };
-  auto log = opened(large(), machine);
+  auto log = open_log(large(), state_machine);
   ASSERT_TRUE(log);
   propose_many(*log, 0, 100);
   EXPECT_TRUE(eventually([&] { return tries == 1; }));
   propose_many(*log, 100, 100);
   EXPECT_EQ(log->status().snapshots_taken, 0u);
-  EXPECT_LE(log->status().first, 2u);
+  EXPECT_LE(log->status().first_index, 2u);
 }
 
 // --- in a group ---
 
-TEST_F(GroupTest, LaggingNodeInstallsASnapshot) {
-  found(3);
+TEST_F(ClusterTest, LaggingNodeInstallsASnapshot) {
+  prepare_cluster(3);
   for (auto& [id, node] : nodes) {
     node.options.snapshot_after_entries = 100;
     node.options.trailing_entries = 10;
   }
   start_all();
-  const Number away = a_follower();
+  const NodeNumber away = find_follower();
   propose_many(log(away), 0, 10);
   stop(away);
   for (int i = 0; i < 10; ++i)
     propose_many(log(wait_for_leader()), 10 + 100 * i, 100);
   start(away);
   expect_agreement();
-  EXPECT_GE(nodes[away].machine->restores, 1);
+  EXPECT_GE(nodes[away].state_machine->restore_count, 1);
   stop(away);
   start(away);
   expect_agreement();
 }
 
 // The state is too large to be copied each time the log is truncated.
-class LargeStateGroup : public GroupTest {
+class LargeStateCluster : public ClusterTest {
  protected:
-  void found_large(Number count) {
-    found(count);
+  void found_large(NodeNumber count) {
+    prepare_cluster(count);
     for (auto& [id, node] : nodes) {
-      node.options.copied_state = 0;
+      node.options.max_snapshot_copy_bytes = 0;
       node.options.snapshot_after_entries = 100;
       node.options.trailing_entries = 10;
     }
@@ -343,18 +343,18 @@ class LargeStateGroup : public GroupTest {
     for (int i = 0; i < count; i += 50)
       propose_many(log(wait_for_leader()), first + i, 50);
   }
-  void lose_state(Number id) { std::filesystem::remove(folder.path() / fmt::format("{}.state", id)); }
+  void lose_state(NodeNumber id) { std::filesystem::remove(temp_dir.path() / fmt::format("{}.state", id)); }
   // The leader last, so that no election adds an entry.
   void stop_all() {
-    const Number leads = leader();
+    const NodeNumber leader_id = leader();
     for (auto& [id, node] : nodes)
-      if (id != leads) stop(id);
-    if (leads != 0) stop(leads);
+      if (id != leader_id) stop(id);
+    if (leader_id != 0) stop(leader_id);
   }
-  void stop_all_and_lose_states_except(const std::set<Number>& kept) {
+  void stop_all_and_lose_states_except(const std::set<NodeNumber>& survivors) {
     stop_all();
     for (auto& [id, node] : nodes)
-      if (!kept.contains(id)) lose_state(id);
+      if (!survivors.contains(id)) lose_state(id);
   }
   // All running nodes apply the same entries, and truncate their logs there.
   void truncate_logs() {
@@ -363,9 +363,9 @@ class LargeStateGroup : public GroupTest {
       std::set<Index> indexes;
       for (auto& [id, node] : nodes) {
         if (!node.log) continue;
-        node.log->snapshot_now();
+        node.log->request_snapshot();
         const Status status = node.log->status();
-        indexes.insert({status.snapshot, status.last});
+        indexes.insert({status.snapshot_index, status.last_index});
       }
       return indexes.size() == 1;
     }));
@@ -373,14 +373,14 @@ class LargeStateGroup : public GroupTest {
   // Only a node that has led for an election timeout without interruption reports this trouble.
   bool leader_reports(std::string_view text) {
     return eventually([&] {
-      const Number leads = leader();
-      return leads != 0 && log(leads).status().error.contains(text);
+      const NodeNumber leader_id = leader();
+      return leader_id != 0 && log(leader_id).status().error.contains(text);
     });
   }
   // Waits until these nodes have fetched a state, and expects all commands on all nodes.
-  void expect_recovery(const std::set<Number>& lost, int count) {
-    for (const Number id : lost) {
-      ASSERT_TRUE(eventually([&] { return nodes[id].machine->restores >= 1; }))
+  void expect_recovery(const std::set<NodeNumber>& lost, int count) {
+    for (const NodeNumber id : lost) {
+      ASSERT_TRUE(eventually([&] { return nodes[id].state_machine->restore_count >= 1; }))
           << "node " << id << " has no state in term " << log(id).status().term;
     }
     expect_agreement();
@@ -389,18 +389,18 @@ class LargeStateGroup : public GroupTest {
       EXPECT_EQ(log(id).status().error, "");
     }
   }
-  void expect_all(Number id, int count) {
-    const auto all = commands(id);
+  void expect_all(NodeNumber id, int count) {
+    const auto all = command_counts(id);
     for (int i = 0; i < count; ++i)
       ASSERT_TRUE(all.contains("command " + std::to_string(i))) << i;
   }
-  bool has_copies(Number id) { return !std::filesystem::is_empty(nodes[id].options.directory / "snapshots"); }
+  bool has_copies(NodeNumber id) { return !std::filesystem::is_empty(nodes[id].options.directory / "snapshots"); }
 };
 
-TEST_F(LargeStateGroup, NodeCatchesUpFromTheLog) {
+TEST_F(LargeStateCluster, NodeCatchesUpFromTheLog) {
   found_large(3);
   start_all();
-  const Number away = a_follower();
+  const NodeNumber away = find_follower();
   const Term term = log(away).status().term;
   write(0, 200);
   stop(away);
@@ -409,46 +409,46 @@ TEST_F(LargeStateGroup, NodeCatchesUpFromTheLog) {
   expect_agreement();
   // After an election a snapshot is correct too: the new leader does not know which entries this node lacks.
   if (log(away).status().term != term) return;
-  EXPECT_EQ(nodes[away].machine->restores, 0);
-  for (Number id = 1; id <= 3; ++id)
+  EXPECT_EQ(nodes[away].state_machine->restore_count, 0);
+  for (NodeNumber id = 1; id <= 3; ++id)
     EXPECT_FALSE(has_copies(id)) << "node " << id;
 }
 
-TEST_F(LargeStateGroup, LaggingNodeInstallsACopyDuringWrites) {
+TEST_F(LargeStateCluster, LaggingNodeInstallsACopyDuringWrites) {
   found_large(3);
   for (auto& [id, node] : nodes)
     node.options.snapshot_after_bytes =
         2000;  // the limit for the entries that the leader keeps for a disconnected node
   start_all();
-  const Number away = a_follower();
+  const NodeNumber away = find_follower();
   write(0, 200);
   stop(away);
   write(200);
   start(away);
   write(1200);
   expect_agreement();
-  EXPECT_GE(nodes[away].machine->restores, 1);
+  EXPECT_GE(nodes[away].state_machine->restore_count, 1);
   expect_all(away, 2200);
   stop(away);
   start(away);
   expect_agreement();
 }
 
-TEST_F(LargeStateGroup, NodeThatLostItsStateFetchesItFromAnother) {
+TEST_F(LargeStateCluster, NodeThatLostItsStateFetchesItFromAnother) {
   found_large(3);
   start_all();
   write(0);
   int written = 1000;
-  for (const bool leads : {false, true}) {
+  for (const bool is_leader : {false, true}) {
     for (const bool idle : {false, true}) {
-      SCOPED_TRACE(fmt::format("leads {}, idle {}", leads, idle));
+      SCOPED_TRACE(fmt::format("leads {}, idle {}", is_leader, idle));
       expect_agreement();
-      const Number lost = leads ? wait_for_leader() : a_follower();
+      const NodeNumber lost = is_leader ? wait_for_leader() : find_follower();
       stop(lost);
       lose_state(lost);
       start(lost);
       if (!idle) write(std::exchange(written, written + 300), 300);
-      EXPECT_TRUE(eventually([&] { return nodes[lost].machine->restores >= 1; }));
+      EXPECT_TRUE(eventually([&] { return nodes[lost].state_machine->restore_count >= 1; }));
       expect_agreement();
       expect_all(lost, written);
       EXPECT_EQ(membership(lost, lost), Membership::voter);
@@ -457,7 +457,7 @@ TEST_F(LargeStateGroup, NodeThatLostItsStateFetchesItFromAnother) {
 }
 
 // The last acknowledged commands are only in the logs of these two nodes.
-TEST_F(LargeStateGroup, TwoOfThreeNodesThatLostTheirStateFetchItFromTheThird) {
+TEST_F(LargeStateCluster, TwoOfThreeNodesThatLostTheirStateFetchItFromTheThird) {
   found_large(3);
   start_all();
   write(0);
@@ -470,7 +470,7 @@ TEST_F(LargeStateGroup, TwoOfThreeNodesThatLostTheirStateFetchItFromTheThird) {
 }
 
 // The node with the state needs the very first entry that the others have kept, and they have restarted since.
-TEST_F(LargeStateGroup, NodeWithTheOnlyStateCatchesUpFromTheFirstEntryThatWasKept) {
+TEST_F(LargeStateCluster, NodeWithTheOnlyStateCatchesUpFromTheFirstEntryThatWasKept) {
   found_large(3);
   start_all();
   write(0, 50);
@@ -480,14 +480,14 @@ TEST_F(LargeStateGroup, NodeWithTheOnlyStateCatchesUpFromTheFirstEntryThatWasKep
   start(2);
   for (int i = 50; i < 160; i += 10)  // enough for one truncation, which keeps the entries after the last one
     propose_many(log(wait_for_leader()), i, 10);
-  for (const Number id : {1, 2})
+  for (const NodeNumber id : {1, 2})
     ASSERT_TRUE(eventually([&] { return log(id).status().snapshots_taken == 1; }));
   stop_all_and_lose_states_except({3});
   start_all();
   expect_recovery({1, 2}, 160);
 }
 
-TEST_F(LargeStateGroup, NodeWithTheOnlyStateCatchesUpFromTheLogThatBeginsEarliest) {
+TEST_F(LargeStateCluster, NodeWithTheOnlyStateCatchesUpFromTheLogThatBeginsEarliest) {
   found_large(3);
   nodes[2].options.snapshot_after_entries = 0;
   start_all();
@@ -505,7 +505,7 @@ TEST_F(LargeStateGroup, NodeWithTheOnlyStateCatchesUpFromTheLogThatBeginsEarlies
 }
 
 // The commands between that state and the logs are lost. Other leaders would not help.
-TEST_F(LargeStateGroup, LeaderStaysAndReportsThatTheOnlyStateIsTooOld) {
+TEST_F(LargeStateCluster, LeaderStaysAndReportsThatTheOnlyStateIsTooOld) {
   found_large(3);
   start_all();
   expect_agreement();
@@ -520,7 +520,7 @@ TEST_F(LargeStateGroup, LeaderStaysAndReportsThatTheOnlyStateIsTooOld) {
       << "in term " << log(1).status().term;
 }
 
-TEST_F(LargeStateGroup, LeaderStaysUntilTheNodeWithTheOnlyStateIsBack) {
+TEST_F(LargeStateCluster, LeaderStaysUntilTheNodeWithTheOnlyStateIsBack) {
   found_large(3);
   start_all();
   write(0, 50);
@@ -533,12 +533,12 @@ TEST_F(LargeStateGroup, LeaderStaysUntilTheNodeWithTheOnlyStateIsBack) {
   expect_recovery({1, 2}, 50);
 }
 
-TEST_F(LargeStateGroup, ObserverWithTheOnlyStateCanBePromoted) {
+TEST_F(LargeStateCluster, ObserverWithTheOnlyStateCanBePromoted) {
   found_large(3);
   start_all();
   ASSERT_TRUE(eventually([&] {
-    return change(3, {.kind = Change::Kind::demote, .node = 3}) ||
-           (!log(3).status().servers.empty() && membership(3, 3) == Membership::observer);
+    return change_membership(3, {.kind = MembershipChange::Kind::demote, .node = 3}) ||
+           (!log(3).status().members.empty() && membership(3, 3) == Membership::observer);
   }));
   write(0, 50);
   truncate_logs();
@@ -547,23 +547,23 @@ TEST_F(LargeStateGroup, ObserverWithTheOnlyStateCanBePromoted) {
   ASSERT_TRUE(leader_reports("cluster promote 3")) << "in term " << log(1).status().term;
   // After a change of the leader, the outcome of a request is unknown.
   ASSERT_TRUE(eventually([&] {
-    return change(3, {.kind = Change::Kind::promote, .node = 3}) || membership(3, 3) != Membership::observer;
+    return change_membership(3, {.kind = MembershipChange::Kind::promote, .node = 3}) || membership(3, 3) != Membership::observer;
   }));
   expect_recovery({1, 2}, 50);
 }
 
-TEST_F(LargeStateGroup, ThreeOrFourOfFiveNodesThatLostTheirStateFetchIt) {
+TEST_F(LargeStateCluster, ThreeOrFourOfFiveNodesThatLostTheirStateFetchIt) {
   found_large(5);
   start_all();
   int written = 0;
-  const auto lose = [&](const std::set<Number>& lost, const std::set<Number>& kept) {
+  const auto lose = [&](const std::set<NodeNumber>& lost, const std::set<NodeNumber>& survivors) {
     write(written, 50);
     truncate_logs();
-    for (const Number id : kept)
+    for (const NodeNumber id : survivors)
       stop(id);
     propose_many(log(wait_for_leader()), written + 50, 20);
     written += 70;
-    stop_all_and_lose_states_except(kept);
+    stop_all_and_lose_states_except(survivors);
     start_all();
     expect_recovery(lost, written);
   };
@@ -572,27 +572,27 @@ TEST_F(LargeStateGroup, ThreeOrFourOfFiveNodesThatLostTheirStateFetchIt) {
 }
 
 // Nodes 1 and 2 have no room for a snapshot, so they stay without a state.
-TEST_F(LargeStateGroup, NodeWithTheOnlyStateKeepsLeadershipAndVote) {
+TEST_F(LargeStateCluster, NodeWithTheOnlyStateKeepsLeadershipAndVote) {
   found_large(3);
   start_all();
   write(0, 50);
   truncate_logs();
   stop_all_and_lose_states_except({3});
-  for (const Number id : {1, 2})
-    nodes[id].options.min_free_disk = std::numeric_limits<std::uint64_t>::max() / 2;
+  for (const NodeNumber id : {1, 2})
+    nodes[id].options.min_free_bytes = std::numeric_limits<std::uint64_t>::max() / 2;
   start_all();
-  const auto is_refused = [&](const Change& what, const HasReason& why) {
+  const auto is_rejected = [&](const MembershipChange& request, const HasReason& reason) {
     return eventually([&] {
       if (leader() != 3) return false;
-      const auto done = change(3, what, milliseconds(100));
-      return !done && why.matches(done.error());
+      const auto done = change_membership(3, request, milliseconds(100));
+      return !done && reason.matches(done.error());
     });
   };
-  EXPECT_TRUE(is_refused({.kind = Change::Kind::transfer, .node = 1},
+  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::transfer_leadership, .node = 1},
                          HasReason("node_without_state_cannot_lead", {{"node", 1}})));
-  EXPECT_TRUE(is_refused({.kind = Change::Kind::step_down}, HasReason("no_other_voter_can_lead")));
-  EXPECT_TRUE(is_refused({.kind = Change::Kind::remove, .node = 3}, HasReason("only_voter_with_state")));
-  EXPECT_TRUE(is_refused({.kind = Change::Kind::demote, .node = 3}, HasReason("only_voter_with_state")));
+  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::step_down}, HasReason("no_other_voter_can_lead")));
+  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::remove, .node = 3}, HasReason("only_voter_with_state")));
+  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::demote, .node = 3}, HasReason("only_voter_with_state")));
 }
 
 }  // namespace

@@ -6,66 +6,66 @@
 
 namespace cc::consensus {
 
-void StateComparison::begin(HashAt state) {
-  own_.assign(1, state);
-  others_.clear();
-  outvoted_at_ = 0;
+void StateHashChecker::reset(IndexedHash state) {
+  local_hashes_.assign(1, state);
+  peers_.clear();
+  diverged_index_ = 0;
 }
 
-void StateComparison::applied(HashAt result) {
-  if (own_.size() == kKeptHashes) own_.pop_front();
-  own_.push_back(result);
+void StateHashChecker::record_applied(IndexedHash result) {
+  if (local_hashes_.size() == kMaxRetainedHashes) local_hashes_.pop_front();
+  local_hashes_.push_back(result);
 }
 
-void StateComparison::received(MemberId from, const HashReport& report) {
-  Other& other = others_[from];
-  if (report.applied.index == 0) other = {};  // it has no state
-  check(other);
+void StateHashChecker::on_report(MemberId from, const HashReport& report) {
+  PeerState& peer = peers_[from];
+  if (report.applied.index == 0) peer = {};  // it has no state
+  check_peer(peer);
   // The older hash is kept: a node that is always behind would never reach the newest one.
-  const auto keep = [](HashAt& waiting, HashAt reported) {
-    if (waiting.index == 0 || reported.index < waiting.index) waiting = reported;
+  const auto keep = [](IndexedHash& pending, IndexedHash reported) {
+    if (pending.index == 0 || reported.index < pending.index) pending = reported;
   };
-  keep(other.waiting.applied, report.applied);
-  keep(other.waiting.confirmed, report.confirmed);
-  check(other);
+  keep(peer.pending.applied, report.applied);
+  keep(peer.pending.confirmed, report.confirmed);
+  check_peer(peer);
 }
 
-std::optional<bool> StateComparison::take_and_compare(HashAt& theirs) const {
-  if (theirs.index == 0 || theirs.index > own_.back().index) return std::nullopt;
-  const HashAt taken = std::exchange(theirs, {});
-  const auto own = std::ranges::lower_bound(own_, taken.index, {}, &HashAt::index);
-  if (own->index != taken.index) return std::nullopt;
-  return own->hash == taken.hash;
+std::optional<bool> StateHashChecker::take_and_compare(IndexedHash& remote) const {
+  if (remote.index == 0 || remote.index > local_hashes_.back().index) return std::nullopt;
+  const IndexedHash taken = std::exchange(remote, {});
+  const auto local = std::ranges::lower_bound(local_hashes_, taken.index, {}, &IndexedHash::index);
+  if (local->index != taken.index) return std::nullopt;
+  return local->hash == taken.hash;
 }
 
-void StateComparison::check(Other& other) {
-  const HashReport waiting = other.waiting;
-  if (const std::optional<bool> equal = take_and_compare(other.waiting.applied)) {
-    other.differs = !*equal;
-    if (*equal) other.agreed = waiting.applied;
+void StateHashChecker::check_peer(PeerState& peer) {
+  const HashReport pending = peer.pending;
+  if (const std::optional<bool> equal = take_and_compare(peer.pending.applied)) {
+    peer.diverged = !*equal;
+    if (*equal) peer.last_match = pending.applied;
   }
-  if (take_and_compare(other.waiting.confirmed) == std::optional(false)) outvoted_at_ = waiting.confirmed.index;
+  if (take_and_compare(peer.pending.confirmed) == std::optional(false)) diverged_index_ = pending.confirmed.index;
 }
 
-StateComparison::Verdict StateComparison::compare(const Members& members, MemberId self) {
-  std::erase_if(others_, [&](const auto& other) { return members.find(other.first) == nullptr; });
-  Verdict verdict;
-  verdict.report.applied = own_.back();
-  std::vector<HashAt> of_voters;
-  for (const Member& member : members.all) {
-    HashAt agreed = own_.back();
+StateHashChecker::CheckResult StateHashChecker::compare(const MemberList& members, MemberId self) {
+  std::erase_if(peers_, [&](const auto& peer) { return members.find(peer.first) == nullptr; });
+  CheckResult result;
+  result.report.applied = local_hashes_.back();
+  std::vector<IndexedHash> voter_hashes;
+  for (const Member& member : members.items) {
+    IndexedHash last_match = local_hashes_.back();
     if (member.id != self) {
-      Other& other = others_[member.id];
-      check(other);
-      if (other.differs) verdict.differing.push_back(member.node);
-      agreed = other.agreed;
+      PeerState& peer = peers_[member.id];
+      check_peer(peer);
+      if (peer.diverged) result.diverged_members.push_back(member.node);
+      last_match = peer.last_match;
     }
-    if (member.membership == Membership::voter) of_voters.push_back(agreed);
+    if (member.membership == Membership::voter) voter_hashes.push_back(last_match);
   }
-  std::ranges::sort(of_voters, std::ranges::greater(), &HashAt::index);
-  if (!of_voters.empty()) verdict.report.confirmed = of_voters[of_voters.size() / 2];
-  verdict.outvoted_at = outvoted_at_;
-  return verdict;
+  std::ranges::sort(voter_hashes, std::ranges::greater(), &IndexedHash::index);
+  if (!voter_hashes.empty()) result.report.confirmed = voter_hashes[voter_hashes.size() / 2];
+  result.diverged_index = diverged_index_;
+  return result;
 }
 
 }  // namespace cc::consensus

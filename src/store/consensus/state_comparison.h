@@ -19,47 +19,47 @@
 
 namespace cc::consensus {
 
-struct HashAt {
+struct IndexedHash {
   Index index = 0;  // 0: none
   std::uint64_t hash = 0;
-  friend bool operator==(const HashAt&, const HashAt&) = default;
+  friend bool operator==(const IndexedHash&, const IndexedHash&) = default;
 };
 
 struct HashReport {
-  HashAt applied, confirmed;
+  IndexedHash applied, confirmed;
   friend bool operator==(const HashReport&, const HashReport&) = default;
 };
 
-class StateComparison {
+class StateHashChecker {
  public:
   // Number of own hashes that are kept. A member that is further behind compares the hashes itself.
-  static constexpr std::size_t kKeptHashes = 32'768;
+  static constexpr std::size_t kMaxRetainedHashes = 32'768;
 
-  void begin(HashAt state);  // after the machine was opened, rolled back or restored
-  void applied(HashAt result);
-  void received(MemberId from, const HashReport& report);
+  void reset(IndexedHash state);  // after the machine was opened, rolled back or restored
+  void record_applied(IndexedHash result);
+  void on_report(MemberId from, const HashReport& report);
 
-  struct Verdict {
+  struct CheckResult {
     HashReport report;              // for the other members
-    std::vector<NodeId> differing;  // members whose last compared hash was another one
-    Index outvoted_at = 0;          // the majority has another hash at this entry; 0: not known
+    std::vector<NodeId> diverged_members;  // members whose last compared hash was another one
+    Index diverged_index = 0;          // the majority has another hash at this entry; 0: not known
   };
-  Verdict compare(const Members& members, MemberId self);
+  CheckResult compare(const MemberList& members, MemberId self);
 
  private:
-  struct Other {
-    HashReport waiting;  // until this node has applied these entries
-    HashAt agreed;
-    bool differs = false;
+  struct PeerState {
+    HashReport pending;  // until this node has applied these entries
+    IndexedHash last_match;
+    bool diverged = false;
   };
 
-  void check(Other& other);
-  // Empties `theirs` unless it is ahead of this node. nullopt: it cannot be compared.
-  std::optional<bool> take_and_compare(HashAt& theirs) const;
+  void check_peer(PeerState& peer);
+  // Empties `remote` unless it is ahead of this node. nullopt: it cannot be compared.
+  std::optional<bool> take_and_compare(IndexedHash& remote) const;
 
-  std::deque<HashAt> own_{HashAt{}};  // oldest first; never empty
-  std::map<MemberId, Other> others_;
-  Index outvoted_at_ = 0;
+  std::deque<IndexedHash> local_hashes_{IndexedHash{}};  // oldest first; never empty
+  std::map<MemberId, PeerState> peers_;
+  Index diverged_index_ = 0;
 };
 
 }  // namespace cc::consensus

@@ -21,7 +21,7 @@ Error from_wire(const peer::Error& error) {
   boost::json::object object{{"code", error.code()}, {"message", error.message()}};
   if (!error.reason().empty()) {
     object["reason"] = error.reason();
-    object["values"] = object_in(error.values());
+    object["values"] = parse_object_or_empty(error.values());
   }
   return error_from_json(object).value();  // it limits what the values can make of a sentence
 }

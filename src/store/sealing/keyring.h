@@ -34,7 +34,7 @@
 
 namespace cc::sealing {
 
-struct Opened {
+struct DecryptedContent {
   std::string content;
   std::string md5, sha256;  // checksums of the content, lower-case hex
 };
@@ -42,11 +42,11 @@ struct Opened {
 // Among the environments of an observer: all, also future ones.
 inline constexpr std::string_view kAllEnvironments = "*";
 
-struct Observer {
+struct ObserverGrant {
   std::string node;
-  std::string public_key;                 // public_key_of() its own encryption key
+  std::string public_key;                 // derive_public_key() its own encryption key
   std::vector<std::string> environments;  // whose data keys it gets
-  bool operator==(const Observer&) const = default;
+  bool operator==(const ObserverGrant&) const = default;
 };
 
 // Immutable: shared between threads. That of an observer is not complete: it only decrypts what the observer serves.
@@ -58,87 +58,87 @@ class Keyring {
   static Keyring create();
   static constexpr std::size_t kMaxKeys = 100;
 
-  // These return changed copies. requires: is_complete()
+  // These return changed copies. requires: has_root_keys()
   Keyring with_new_key() const;                      // it encrypts from then on. requires: size() < kMaxKeys
-  Keyring with_keys_of(const Keyring& other) const;  // the same key encrypts
+  Keyring merged_with(const Keyring& other) const;  // the same key encrypts
   Keyring without_old_keys() const;
-  Keyring with_observers(std::vector<Observer> observers) const;
+  Keyring with_observers(std::vector<ObserverGrant> observers) const;
 
   std::size_t size() const { return keys_.size(); }
-  const std::string& id(std::size_t index) const { return keys_[index].id; }  // oldest first
-  std::string newest_id() const { return keys_.empty() ? "" : keys_.back().id; }
-  bool is_complete() const { return !keys_.empty() && !keys_.front().secret.empty(); }
-  bool has_retired() const { return has_retired_; }                      // without_old_keys() has ever removed one
-  const std::vector<Observer>& observers() const { return observers_; }  // empty unless it is complete
+  const std::string& key_id(std::size_t index) const { return keys_[index].id; }  // oldest first
+  std::string latest_key_id() const { return keys_.empty() ? "" : keys_.back().id; }
+  bool has_root_keys() const { return !keys_.empty() && !keys_.front().secret.empty(); }
+  bool has_retired_keys() const { return has_retired_keys_; }                      // without_old_keys() has ever removed one
+  const std::vector<ObserverGrant>& observers() const { return observers_; }  // empty unless it is complete
   // Whether it has the data key of this environment.
-  bool serves(std::string_view environment) const;
+  bool has_data_key(std::string_view environment) const;
   // Whether it decrypts all that `other` does.
-  bool includes(const Keyring& other) const;
+  bool contains_all_keys(const Keyring& other) const;
 
   // Each of `encryption_keys` can unwrap the result, and each observer its part. Without observers, the same arguments
-  // give the same bytes. requires: is_complete()
+  // give the same bytes. requires: has_root_keys()
   std::string wrap(std::span<const std::string> encryption_keys) const;
   // The complete keyring. invalid_argument, with the names of the settings, if none of the keys fits; corruption if the
   // bytes are damaged.
   static Result<Keyring> unwrap(std::string_view wrapped, std::span<const std::string> encryption_keys);
   // The part for the observer with this encryption key; a keyring without keys if there is none.
-  static Keyring unwrap_part(std::string_view wrapped, std::string_view encryption_key);
+  static Keyring unwrap_for_observer(std::string_view wrapped, std::string_view encryption_key);
 
-  // `place`: see model/sealed.h. Encrypted values in the content get the newest key, too. Without the data key, the
+  // `context`: see model/sealed.h. Encrypted values in the content get the newest key, too. Without the data key, the
   // result cannot be decrypted.
-  std::string seal(std::string_view place, std::string_view content) const;
+  std::string encrypt(std::string_view context, std::string_view content) const;
   // corruption if the bytes were changed, or were encrypted for another place or with an unknown key.
-  // not_served() at an observer that lacks the data key.
-  Result<Opened> open(std::string_view place, std::string_view sealed) const;
+  // secret_not_served_error() at an observer that lacks the data key.
+  Result<DecryptedContent> decrypt(std::string_view context, std::string_view ciphertext) const;
 
   // Encrypts a value for a document (src/store/sealing/sealed_values_in_text.h). `scope`: "environment/application".
   // The result is different each time.
-  std::string seal_value(std::string_view scope, std::string_view value) const;
-  std::optional<std::string> open_value(std::string_view scope, std::string_view sealed) const;
+  std::string encrypt_value(std::string_view scope, std::string_view value) const;
+  std::optional<std::string> decrypt_value(std::string_view scope, std::string_view ciphertext) const;
   // The same value under the newest key. Equal bytes give equal results, so equal documents stay equal. Nothing if it
   // has that key already, or cannot be decrypted.
-  std::optional<std::string> renew_value(std::string_view scope, std::string_view sealed) const;
+  std::optional<std::string> reencrypt_value(std::string_view scope, std::string_view ciphertext) const;
 
   // The stored bytes of an item with the newest key, in the same length. Nothing if they need no older key.
-  Result<std::optional<std::string>> renew(const EncryptedItem& item) const;
+  Result<std::optional<std::string>> reencrypt(const EncryptedItem& item) const;
   // The id of the key of an encrypted item, or one for each value of a document that it can decrypt.
-  std::vector<std::string> ids_needed_by(const EncryptedItem& item) const;
+  std::vector<std::string> required_key_ids(const EncryptedItem& item) const;
 
  private:
   struct Key {
     std::string id;
     std::string secret;                                         // empty in the keyring of an observer
-    std::string of_all_environments;                            // empty in that of an observer that serves only some
-    std::map<std::string, std::string, std::less<>> data_keys;  // the others, by environment or kVotersOnly
+    std::string environments_key;                            // empty in that of an observer that serves only some
+    std::map<std::string, std::string, std::less<>> data_keys;  // the others, by environment or kVotersOnlyKeyScope
     bool operator==(const Key&) const = default;
 
-    static Key from(std::string secret);
-    std::string data_key(std::string_view place) const;  // empty if it is missing
+    static Key from_secret(std::string secret);
+    std::string data_key(std::string_view context) const;  // empty if it is missing
   };
   const Key* find_key(std::string_view id) const;  // nullptr if it is missing
-  std::string seal_value(std::string_view scope, std::string_view value, const std::string& nonce) const;
-  std::string part_for(const Observer& observer) const;
+  std::string encrypt_value(std::string_view scope, std::string_view value, const std::string& nonce) const;
+  std::string encode_observer_keys(const ObserverGrant& observer) const;
 
   std::vector<Key> keys_;  // oldest first
-  std::vector<Observer> observers_;
-  bool has_retired_ = false;
+  std::vector<ObserverGrant> observers_;
+  bool has_retired_keys_ = false;
 };
 using KeyringPtr = std::shared_ptr<const Keyring>;
 
 // In hex. Nodes tell it to each other: to compare their encryption keys, and to encrypt the part of an observer.
-std::string public_key_of(std::string_view encryption_key);
+std::string derive_public_key(std::string_view encryption_key);
 // Whether no other encryption key than this one can unwrap the complete keyring.
 bool is_wrapped_only_by(std::string_view wrapped, std::string_view encryption_key);
 // Whether this encryption key can unwrap the complete keyring.
 bool can_unwrap(std::string_view wrapped, std::string_view encryption_key);
 
 // The error for a secret of an environment that this node does not serve.
-Error not_served(std::string_view place);
+Error secret_not_served_error(std::string_view context);
 
 // A release with decrypted content, and Release::with_values. A release that is not sealed is returned unchanged; a
 // sealed one without a keyring is an error. If the keyring does not serve its environment, a secret content stays
-// is_sealed(), and so is the content of Release::with_values: their readers get not_served().
-Result<ReleasePtr> open_release(const Keyring* keyring, ReleasePtr release);
-Result<Draft> open_draft(const Keyring* keyring, Draft draft);
+// is_encrypted(), and so is the content of Release::with_values: their readers get secret_not_served_error().
+Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release);
+Result<Draft> decrypt_draft(const Keyring* keyring, Draft draft);
 
-}  // namespace cc::sealing
+}  // namespace cc::get_keyring

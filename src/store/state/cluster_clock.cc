@@ -11,7 +11,7 @@ std::chrono::milliseconds ClusterClock::now() const {
   return samples_.empty() ? std::chrono::milliseconds(0) : samples_.back().elapsed;
 }
 
-std::chrono::milliseconds ClusterClock::age_of(Revision revision) const {
+std::chrono::milliseconds ClusterClock::revision_age(Revision revision) const {
   const auto newer = std::ranges::upper_bound(samples_, revision, {}, &ClockSample::revision);
   return newer == samples_.end() ? std::chrono::milliseconds(0) : now() - newer->elapsed;
 }
@@ -25,24 +25,24 @@ ClusterClock read_cluster_clock(Database& database) {
   std::vector<ClockSample> samples;
   for (Rows rows = database.query("SELECT ms, revision, audit FROM elapsed ORDER BY ms"); rows.next();) {
     samples.push_back(
-        {.elapsed = std::chrono::milliseconds(rows.number(0)), .revision = rows.number(1), .audit = rows.number(2)});
+        {.elapsed = std::chrono::milliseconds(rows.get_uint(0)), .revision = rows.get_uint(1), .audit_id = rows.get_uint(2)});
   }
   return ClusterClock(std::move(samples));
 }
 
 Result<ClusterClock> read_cluster_clock(const Path& file) {
-  return guarded(file, [&]() -> Result<ClusterClock> { return read_cluster_clock(*open_reader(file)); });
+  return catch_sqlite_errors(file, [&]() -> Result<ClusterClock> { return read_cluster_clock(*open_reader(file)); });
 }
 
-void advance_cluster_clock(Database& database, const ClockSample& moment) {
-  const auto newest = static_cast<std::int64_t>(database.number("SELECT max(ms) FROM elapsed"));
-  if (moment.elapsed.count() <= newest) return;
-  database.run("INSERT INTO elapsed VALUES (?, ?, ?)", moment.elapsed.count(), moment.revision, moment.audit);
+void advance_cluster_clock(Database& database, const ClockSample& sample) {
+  const auto latest = static_cast<std::int64_t>(database.query_uint("SELECT max(ms) FROM elapsed"));
+  if (sample.elapsed.count() <= latest) return;
+  database.execute("INSERT INTO elapsed VALUES (?, ?, ?)", sample.elapsed.count(), sample.revision, sample.audit_id);
   // The distance between two rows is about a fiftieth of their age, so some hundred rows cover a hundred years.
-  database.run(
+  database.execute(
       "DELETE FROM elapsed WHERE ms = (SELECT ms FROM (SELECT ms, lead(ms) OVER (ORDER BY ms) AS next, "
       "lag(ms) OVER (ORDER BY ms) AS before FROM elapsed) WHERE (next - before) * 50 < ?1 - ms ORDER BY ms LIMIT 1)",
-      moment.elapsed.count());
+      sample.elapsed.count());
 }
 
 }  // namespace cc::state

@@ -5,7 +5,7 @@
 namespace cc::state {
 
 std::uint32_t max_supported_version() {
-  static const std::uint32_t version = std::getenv("CC_TEST_NEXT_RELEASE") != nullptr ? kTestVersion : kNewestVersion;
+  static const std::uint32_t version = std::getenv("CC_TEST_NEXT_RELEASE") != nullptr ? kTestCommandVersion : kLatestCommandVersion;
   return version;
 }
 

@@ -6,12 +6,12 @@
 // know it are rejected.
 //
 // There is one version for each tagged release, and none for a commit. The first change of commands after a tag raises
-// kNewestVersion; all further changes until the next tag share that number. Builds between two tags need not work
+// kLatestCommandVersion; all further changes until the next tag share that number. Builds between two tags need not work
 // together.
 //
-// There are two gates. service::needs_version() refuses a new command before it is proposed. A rolling upgrade works
-// from the previous release, so the change that raises kNewestVersion deletes these gates of the version before.
-// ApplyContext::has_version() keeps the old behaviour where a command is applied. These gates stay until the next major
+// There are two gates. service::require_command_version() refuses a new command before it is proposed. A rolling upgrade works
+// from the previous release, so the change that raises kLatestCommandVersion deletes these gates of the version before.
+// ApplyContext::supports_command_version() keeps the old behaviour where a command is applied. These gates stay until the next major
 // version, because a log can have commands from any earlier release of the same major version.
 #pragma once
 
@@ -21,14 +21,14 @@
 namespace cc::state {
 
 // Release 2.0.0. A state restored from a 1.x backup has a lower version until the leader raises it.
-inline constexpr std::uint32_t kNewestVersion = 3;
+inline constexpr std::uint32_t kLatestCommandVersion = 3;
 
 // Stands for the next release in tests of upgrades. No release will have this number, so each of them refuses the data
 // of such a test. Its only new command is to put the environment kTestVersionEnvironment.
-inline constexpr std::uint32_t kTestVersion = 1'000'000;
+inline constexpr std::uint32_t kTestCommandVersion = 1'000'000;
 inline constexpr std::string_view kTestVersionEnvironment = "next-release";
 
-// Returns the newest version that this process can apply: kNewestVersion, or kTestVersion if the environment variable
+// Returns the newest version that this process can apply: kLatestCommandVersion, or kTestCommandVersion if the environment variable
 // CC_TEST_NEXT_RELEASE is set.
 std::uint32_t max_supported_version();
 

@@ -1,4 +1,4 @@
-// Tests of rolling upgrades. kTestVersion stands for the next release.
+// Tests of rolling upgrades. kTestCommandVersion stands for the next release.
 #include "store/state/command_version.h"
 
 #include "base/test_errors.h"
@@ -11,10 +11,10 @@ namespace {
 // `state` belongs to a node of the next release, in a cluster that this release has created.
 class RollingUpgrade : public StateTest {
  protected:
-  RollingUpgrade() : StateTest({.known_version = kTestVersion}) {}
+  RollingUpgrade() : StateTest({.supported_version = kTestCommandVersion}) {}
 
   std::unique_ptr<State> empty_state(std::uint32_t known_version) {
-    return State::open(directory.path() / "other.db", {.known_version = known_version}).value();
+    return State::open(directory.path() / "other.db", {.supported_version = known_version}).value();
   }
   Path snapshot() {
     Path copy = directory.path() / "snapshot.db";
@@ -24,33 +24,33 @@ class RollingUpgrade : public StateTest {
 };
 
 TEST_F(RollingUpgrade, RaisesTheVersionButNeverLowersIt) {
-  EXPECT_EQ(state->position().version, kNewestVersion);
-  for (const std::uint32_t version : {kTestVersion, kNewestVersion}) {
+  EXPECT_EQ(state->position().command_version, kLatestCommandVersion);
+  for (const std::uint32_t version : {kTestCommandVersion, kLatestCommandVersion}) {
     apply(commands.raise_version(version));
-    EXPECT_EQ(commit().version, kTestVersion);
+    EXPECT_EQ(commit().command_version, kTestCommandVersion);
   }
   reopen();
-  EXPECT_EQ(state->position().version, kTestVersion);
+  EXPECT_EQ(state->position().command_version, kTestCommandVersion);
 }
 
 TEST_F(RollingUpgrade, OpensGatesByTheVersionOfTheGroupNotOfTheNode) {
   const auto has_version = [&](std::uint32_t version) {
-    Database database(file, Database::Access::read);
-    ApplyCursor cursor = read_cursor_for_checks(database);
+    Database database(file, Database::OpenMode::read);
+    ApplyCursor cursor = read_dry_run_cursor(database);
     const log::Command command;
-    return ApplyContext(database, cursor, options_, command).has_version(version);
+    return ApplyContext(database, cursor, options_, command).supports_command_version(version);
   };
-  EXPECT_TRUE(has_version(kNewestVersion));
-  EXPECT_FALSE(has_version(kTestVersion));
-  done(commands.raise_version(kTestVersion));
-  EXPECT_TRUE(has_version(kTestVersion));
+  EXPECT_TRUE(has_version(kLatestCommandVersion));
+  EXPECT_FALSE(has_version(kTestCommandVersion));
+  run_ok(commands.raise_version(kTestCommandVersion));
+  EXPECT_TRUE(has_version(kTestCommandVersion));
 }
 
 TEST_F(RollingUpgrade, CanBeUndoneOnlyUntilTheVersionIsRaised) {
   state.reset();
   EXPECT_TRUE(State::open(file));
   reopen();
-  done(commands.raise_version(kTestVersion));
+  run_ok(commands.raise_version(kTestCommandVersion));
   state.reset();
   const auto opened = State::open(file);
   ASSERT_FALSE(opened);
@@ -59,28 +59,28 @@ TEST_F(RollingUpgrade, CanBeUndoneOnlyUntilTheVersionIsRaised) {
 }
 
 TEST_F(RollingUpgrade, SendsSnapshotsToOldNodesUntilTheVersionIsRaised) {
-  const auto old = empty_state(kNewestVersion);
+  const auto old = empty_state(kLatestCommandVersion);
   ASSERT_TRUE(old->restore(snapshot()));
   EXPECT_EQ(old->checksum().value(), checksum());
 }
 
 TEST_F(RollingUpgrade, SendsSnapshotsOnlyToNewNodesAfterwards) {
-  done(commands.raise_version(kTestVersion));
+  run_ok(commands.raise_version(kTestCommandVersion));
   const Path copy = snapshot();
-  const auto refused = empty_state(kNewestVersion)->restore(copy);
+  const auto refused = empty_state(kLatestCommandVersion)->restore(copy);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error(), HasReason("state_commands_too_new"));
-  const auto upgraded = empty_state(kTestVersion);
+  const auto upgraded = empty_state(kTestCommandVersion);
   ASSERT_TRUE(upgraded->restore(copy));
-  EXPECT_EQ(upgraded->position().version, kTestVersion);
+  EXPECT_EQ(upgraded->position().command_version, kTestCommandVersion);
 }
 
 // The old release can find such a command in its own log, if the next one had stored it but not yet applied it.
 TEST_F(RollingUpgrade, StopsAnOldNodeAtTheCommandThatSetsTheVersion) {
   log::Command first = commands.initialize();
-  first.mutable_initialize_cluster()->set_version(kTestVersion);
-  for (const log::Command& command : {first, commands.raise_version(kTestVersion)}) {
-    const auto applied = empty_state(kNewestVersion)->apply(1, command.SerializeAsString());
+  first.mutable_initialize_cluster()->set_version(kTestCommandVersion);
+  for (const log::Command& command : {first, commands.raise_version(kTestCommandVersion)}) {
+    const auto applied = empty_state(kLatestCommandVersion)->apply(1, command.SerializeAsString());
     ASSERT_FALSE(applied);
     EXPECT_THAT(applied.error(), HasReason("command_unknown"));
   }

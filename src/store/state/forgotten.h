@@ -13,26 +13,26 @@ namespace cc::state {
 class Database;
 
 // The newest forgotten deletion; zeros if there is none.
-struct Forgotten {
-  std::uint64_t release = 0;  // id of its tombstone
+struct PurgeWatermark {
+  std::uint64_t release_id = 0;  // id of its tombstone
   Revision revision = 0;
-  Wall time{};
+  Timestamp time{};
 };
-Forgotten read_forgotten(Database& database);
-void raise_forgotten(Database& database, const Forgotten& deletion);
+PurgeWatermark read_purge_watermark(Database& database);
+void advance_purge_watermark(Database& database, const PurgeWatermark& deletion);
 
 // A condition for the row `c` of config, and its latest release `r`. That a config was secret also hides its draft, and
 // its contents in change requests.
-#define CC_MAY_FORGET_CONFIG                                              \
+#define CC_CAN_PURGE_CONFIG                                              \
   "c.deleted AND NOT EXISTS (SELECT 1 FROM draft WHERE key = c.key) AND " \
   "NOT (r.secret AND EXISTS (SELECT 1 FROM change_content WHERE key = c.key))"
 
 // A condition for a row of change_request. The newest one stays, so that its number is not used again.
-#define CC_MAY_FORGET_REQUEST \
+#define CC_CAN_PURGE_REQUEST \
   "status IN ('published', 'withdrawn') AND number < (SELECT max(number) FROM change_request)"
 
-struct ForgottenConfig {
-  std::string key;
+struct PurgedConfig {
+  std::string address;
   Revision revision = 0;  // of its tombstone
 };
 

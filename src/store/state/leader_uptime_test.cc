@@ -13,28 +13,28 @@ TEST(RevisionAge, CountsFromTheNextRevision) {
   const ClusterClock ages(
       {{.elapsed = 1h, .revision = 5}, {.elapsed = 3h, .revision = 5}, {.elapsed = 4h, .revision = 9}});
   EXPECT_EQ(ages.now(), 4h);
-  EXPECT_EQ(ages.age_of(9), 0ms);
-  EXPECT_EQ(ages.age_of(5), 0ms) << "something newer was seen just now";
-  EXPECT_EQ(ages.age_of(3), 3h);
-  EXPECT_EQ(ClusterClock().age_of(1), 0ms);
+  EXPECT_EQ(ages.revision_age(9), 0ms);
+  EXPECT_EQ(ages.revision_age(5), 0ms) << "something newer was seen just now";
+  EXPECT_EQ(ages.revision_age(3), 3h);
+  EXPECT_EQ(ClusterClock().revision_age(1), 0ms);
 }
 
 class ClusterClockTest : public StateTest {};
 
 TEST_F(ClusterClockTest, NeverDecreasesAndFitsACentury) {
   {
-    Database database(file, Database::Access::write);
+    Database database(file, Database::OpenMode::write);
     for (std::uint64_t hour = 1; hour <= 24 * 365; ++hour)
-      advance_cluster_clock(database, {.elapsed = std::chrono::hours(100 * hour), .revision = hour, .audit = hour});
-    advance_cluster_clock(database, {.elapsed = 1h, .revision = 1, .audit = 1});
-    EXPECT_LT(database.number("SELECT count(*) FROM elapsed"), 1000u);
+      advance_cluster_clock(database, {.elapsed = std::chrono::hours(100 * hour), .revision = hour, .audit_id = hour});
+    advance_cluster_clock(database, {.elapsed = 1h, .revision = 1, .audit_id = 1});
+    EXPECT_LT(database.query_uint("SELECT count(*) FROM elapsed"), 1000u);
   }
   const ClusterClock ages = read_cluster_clock(file).value();
   EXPECT_EQ(ages.now(), std::chrono::hours(100 * 24 * 365));
   for (const std::uint64_t revision : {100u, 5000u, 8700u}) {
     const auto age = std::chrono::hours(100 * (24 * 365 - revision));
-    EXPECT_LE(ages.age_of(revision), age);
-    EXPECT_GE(ages.age_of(revision), age - age / 20 - 200h);
+    EXPECT_LE(ages.revision_age(revision), age);
+    EXPECT_GE(ages.revision_age(revision), age - age / 20 - 200h);
   }
 }
 

@@ -8,7 +8,7 @@
 
 namespace cc::state {
 
-log::Outcome refused_outcome(const Error& error) {
+log::Outcome error_to_outcome(const Error& error) {
   const Error named = error.reason.empty() ? errors::Other{.text = error.message} : error;
   log::Outcome outcome;
   outcome.set_code(1 + static_cast<int>(error.code));
@@ -18,20 +18,20 @@ log::Outcome refused_outcome(const Error& error) {
   return outcome;
 }
 
-Error refusal_of(const log::Outcome& outcome) {
-  Error error = restore_error(static_cast<Code>(outcome.code() - 1), outcome.reason(), object_in(outcome.values()));
+Error outcome_to_error(const log::Outcome& outcome) {
+  Error error = restore_error(static_cast<Code>(outcome.code() - 1), outcome.reason(), parse_object_or_empty(outcome.values()));
   error.details = outcome.details();
-  error.repeated = outcome.repeated_request();
+  error.replayed = outcome.is_duplicate();
   return error;
 }
 
-void keep_only_replicated(log::Outcome& outcome) {
+void strip_unreplicated_fields(log::Outcome& outcome) {
   outcome.clear_reason();
   outcome.clear_values();
 }
 
-bool lacks_approvals(const Error& refusal) {
-  return details_of(refusal)["rule"] == "approvals";
+bool is_missing_approvals_error(const Error& error) {
+  return error_details(error)["rule"] == "approvals";
 }
 
 }  // namespace cc::state

@@ -10,14 +10,14 @@ class Outcome;
 namespace cc::state {
 
 // Has code, details, reason and values, and no sentence.
-log::Outcome refused_outcome(const Error& error);
+log::Outcome error_to_outcome(const Error& error);
 // The reverse, in the words of this release. The outcome must have a code.
-Error refusal_of(const log::Outcome& outcome);
+Error outcome_to_error(const log::Outcome& outcome);
 
 // Leaves what is the same on all nodes.
-void keep_only_replicated(log::Outcome& outcome);
+void strip_unreplicated_fields(log::Outcome& outcome);
 
 // Whether a change was refused because its environment needs approvals.
-bool lacks_approvals(const Error& refusal);
+bool is_missing_approvals_error(const Error& error);
 
 }  // namespace cc::state

@@ -36,19 +36,19 @@ struct State::Impl {
   std::stop_token stop;  // for restore()
   // The writing connection. Null after an unrecoverable error; the next transaction opens it again.
   std::unique_ptr<Database> database;
-  std::unique_ptr<Checkpoints> checkpoints;  // of `database`
+  std::unique_ptr<Checkpointer> checkpointer;  // of `database`
   std::optional<ApplyCursor> cursor;         // absent after a rollback
   std::string last_command;                  // of the open transaction; only its checksum is stored
   bool opened_before = false;        // from then on, closing another descriptor of the files would release their locks
   bool failed = false;               // only roll_back() is allowed
-  std::atomic<bool> in_use = false;  // see OneAtATime
+  std::atomic<bool> in_use = false;  // see ExclusiveUseGuard
 
   mutable std::mutex mutex;
   Position committed;  // guarded by mutex
 
   Result<> open();
   void close() {
-    checkpoints.reset();
+    checkpointer.reset();
     database.reset();
   }
   Result<> begin();
@@ -61,50 +61,50 @@ struct State::Impl {
 namespace {
 
 // Held by each call that uses the transaction: there is only one, and it has no lock.
-class OneAtATime {
+class ExclusiveUseGuard {
  public:
-  explicit OneAtATime(std::atomic<bool>& in_use) : in_use_(in_use) {
+  explicit ExclusiveUseGuard(std::atomic<bool>& in_use) : in_use_(in_use) {
     const bool used_by_another_call = in_use_.exchange(true, std::memory_order_relaxed);
     CHECK(!used_by_another_call);
   }
-  ~OneAtATime() { in_use_.store(false, std::memory_order_relaxed); }
-  OneAtATime(const OneAtATime&) = delete;
-  OneAtATime& operator=(const OneAtATime&) = delete;
+  ~ExclusiveUseGuard() { in_use_.store(false, std::memory_order_relaxed); }
+  ExclusiveUseGuard(const ExclusiveUseGuard&) = delete;
+  ExclusiveUseGuard& operator=(const ExclusiveUseGuard&) = delete;
 
  private:
   std::atomic<bool>& in_use_;
 };
 
 // The check takes a quarter of a second for 200 MB. In larger files, damage is found when it is read.
-constexpr std::uint64_t kCheckedUpTo = 256u << 20;
+constexpr std::uint64_t kMaxQuickCheckBytes = 256u << 20;
 
 void check_structure(Database& database, const Path& file) {
   std::error_code error;
-  if (std::filesystem::file_size(file, error) > kCheckedUpTo || error) return;
+  if (std::filesystem::file_size(file, error) > kMaxQuickCheckBytes || error) return;
   Rows rows = database.query("PRAGMA quick_check(1)");
-  if (!rows.next() || rows.view(0) != "ok")
-    throw SQLite::Exception(fmt::format("database disk image is malformed ({})", rows.text(0)), SQLITE_CORRUPT);
+  if (!rows.next() || rows.get_view(0) != "ok")
+    throw SQLite::Exception(fmt::format("database disk image is malformed ({})", rows.get_string(0)), SQLITE_CORRUPT);
 }
 
 // Reason and values of a refusal are not replicated (README.md).
-std::uint32_t crc_of_replicated(const std::string& encoded) {
+std::uint32_t compute_replicated_crc(const std::string& encoded) {
   // Fields are encoded in order, each behind its number: only refusals need to be parsed.
   if (encoded.empty() || static_cast<unsigned char>(encoded[0]) >> 3 > log::Outcome::kReasonFieldNumber)
     return crc32(encoded);
   log::Outcome outcome;
   outcome.ParseFromString(encoded);
-  keep_only_replicated(outcome);
+  strip_unreplicated_fields(outcome);
   return crc32(outcome.SerializeAsString());
 }
 
 // The outcome has the revision, and the versions and hashes of published contents.
 void extend_running_hash(ApplyCursor& cursor, const std::string& outcome) {
   for (const std::uint64_t word :
-       {cursor.position.applied, std::uint64_t{crc_of_replicated(outcome)}, cursor.last_release, cursor.last_audit})
-    cursor.position.running_hash = mix(cursor.position.running_hash, word);
+       {cursor.position.applied_index, std::uint64_t{compute_replicated_crc(outcome)}, cursor.last_release_id, cursor.last_audit_id})
+    cursor.position.running_hash = hash_mix(cursor.position.running_hash, word);
 }
 
-std::unexpected<Error> must_be_rolled_back() {
+std::unexpected<Error> rollback_required_error() {
   return fail(Code::internal, "the open transaction has failed and was not rolled back");
 }
 
@@ -112,25 +112,25 @@ std::unexpected<Error> must_be_rolled_back() {
 
 Result<> State::Impl::open() {
   // Also after a failed restore: the old file must not be opened without its -wal.
-  TRYV(finish_replacement(file));
-  return guarded(file, [&]() -> Result<> {
+  TRYV(recover_replacement(file));
+  return catch_sqlite_errors(file, [&]() -> Result<> {
     std::unique_ptr<Database> opened;
     try {
-      if (!std::exchange(opened_before, true) && has_damaged_checkpointed_frames(file))
+      if (!std::exchange(opened_before, true) && has_corrupt_checkpointed_frames(file))
         throw SQLite::Exception("the write-ahead log has a wrong checksum", SQLITE_CORRUPT);
-      opened = std::make_unique<Database>(file, Database::Access::write);
-      TRYV(migrate(*opened, file, options.known_version));
+      opened = std::make_unique<Database>(file, Database::OpenMode::write);
+      TRYV(migrate(*opened, file, options.supported_version));
       check_structure(*opened, file);
       track_identity_changes(*opened);
     } catch (const SQLite::Exception& failure) {
-      if (error_of(failure, file).code == Code::corruption)
-        DamageWatch::report(file, fmt::format("{}: {}", file.string(), failure.what()));
+      if (sqlite_to_error(failure, file).code == Code::corruption)
+        CorruptionListener::report(file, fmt::format("{}: {}", file.string(), failure.what()));
       throw;
     }
     cursor = read_cursor(*opened);
     set_committed(cursor->position);
     database = std::move(opened);
-    checkpoints = std::make_unique<Checkpoints>(file, *database);
+    checkpointer = std::make_unique<Checkpointer>(file, *database);
     return {};
   });
 }
@@ -141,7 +141,7 @@ Result<> State::Impl::begin() {
     CHECK(cursor.has_value());
     return {};
   }
-  database->execute("BEGIN IMMEDIATE");
+  database->execute_script("BEGIN IMMEDIATE");
   if (!cursor) cursor = read_cursor(*database);
   return {};
 }
@@ -163,26 +163,26 @@ Position State::position() const {
   return impl_->committed;
 }
 
-std::uint32_t State::known_version() const {
-  return impl_->options.known_version;
+std::uint32_t State::supported_version() const {
+  return impl_->options.supported_version;
 }
 
 Result<std::string> State::apply(Index index, std::string_view command) {
-  const OneAtATime only_call(impl_->in_use);
-  auto outcome = guarded(impl_->file, [&]() -> Result<std::string> {
-    if (impl_->failed) return must_be_rolled_back();
+  const ExclusiveUseGuard guard(impl_->in_use);
+  auto outcome = catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
+    if (impl_->failed) return rollback_required_error();
     TRYV(impl_->begin());
     ApplyCursor& cursor = *impl_->cursor;
     // An error, because the disk can cause it: a commit that has failed may be in the file.
-    if (index <= cursor.position.applied) {
+    if (index <= cursor.position.applied_index) {
       return fail(Code::internal, fmt::format("entry {} of the log was to be applied again; the state is at {}", index,
-                                              cursor.position.applied));
+                                              cursor.position.applied_index));
     }
-    TRY(std::string answer, apply_command(*impl_->database, cursor, impl_->options, command));
-    cursor.position.applied = index;
-    extend_running_hash(cursor, answer);
+    TRY(std::string encoded, apply_command(*impl_->database, cursor, impl_->options, command));
+    cursor.position.applied_index = index;
+    extend_running_hash(cursor, encoded);
     impl_->last_command = command;
-    return answer;
+    return encoded;
   });
   if (!outcome) impl_->failed = true;
   return outcome;
@@ -197,32 +197,32 @@ std::optional<std::string> State::timeline() const {
   return impl_->cursor->timeline;
 }
 
-Changes State::take_changes() {
-  const OneAtATime only_call(impl_->in_use);
+ChangeSet State::take_changes() {
+  const ExclusiveUseGuard guard(impl_->in_use);
   if (!impl_->cursor) {
-    const Position at = position();
-    return {.revision = at.revision, .version = at.version};
+    const Position current = position();
+    return {.revision = current.revision, .command_version = current.command_version};
   }
-  Changes changes = std::exchange(impl_->cursor->changes, {});
+  ChangeSet changes = std::exchange(impl_->cursor->changes, {});
   changes.revision = impl_->cursor->position.revision;
-  changes.version = impl_->cursor->position.version;
+  changes.command_version = impl_->cursor->position.command_version;
   return changes;
 }
 
 Result<> State::commit() {
-  const OneAtATime only_call(impl_->in_use);
-  auto committed = guarded(impl_->file, [&]() -> Result<> {
-    if (impl_->failed) return must_be_rolled_back();
+  const ExclusiveUseGuard guard(impl_->in_use);
+  auto committed = catch_sqlite_errors(impl_->file, [&]() -> Result<> {
+    if (impl_->failed) return rollback_required_error();
     if (!impl_->database || !impl_->database->in_transaction()) return {};
     // Only a restore goes back. Clients and projections continue from these numbers.
     const Position before = position();
     const Position& after = impl_->cursor->position;
-    CHECK(after.applied > before.applied, after.applied, before.applied);
+    CHECK(after.applied_index > before.applied_index, after.applied_index, before.applied_index);
     CHECK(after.revision >= before.revision, after.revision, before.revision);
     impl_->cursor->position.applied_crc = crc32(std::exchange(impl_->last_command, {}));
     write_position(*impl_->database, impl_->cursor->position);
-    impl_->database->execute("COMMIT");
-    impl_->checkpoints->committed();
+    impl_->database->execute_script("COMMIT");
+    impl_->checkpointer->on_commit();
     impl_->set_committed(impl_->cursor->position);
     return {};
   });
@@ -231,7 +231,7 @@ Result<> State::commit() {
 }
 
 void State::roll_back() {
-  const OneAtATime only_call(impl_->in_use);
+  const ExclusiveUseGuard guard(impl_->in_use);
   impl_->cursor.reset();
   impl_->failed = false;
   if (!impl_->database) return;
@@ -244,70 +244,70 @@ void State::roll_back() {
 }
 
 Result<std::unique_ptr<State::Snapshot>> State::begin_snapshot() {
-  return hold_snapshot(impl_->file);
+  return open_snapshot(impl_->file);
 }
 
 Result<> State::restore(const Path& snapshot) {
-  const OneAtATime only_call(impl_->in_use);
+  const ExclusiveUseGuard guard(impl_->in_use);
   CHECK(!impl_->database || !impl_->database->in_transaction() || impl_->failed);  // its changes would be lost
-  TRYV(prepare_replacement(impl_->file, snapshot, impl_->options.known_version, impl_->stop));
+  TRYV(prepare_replacement(impl_->file, snapshot, impl_->options.supported_version, impl_->stop));
   impl_->close();
-  TRYV(put_replacement_in_place(impl_->file));
+  TRYV(commit_replacement(impl_->file));
   return impl_->open();
 }
 
-Result<std::unique_ptr<ReleaseReader>> State::read_releases(std::size_t connections) const {
+Result<std::unique_ptr<ReleaseReader>> State::open_release_reader(std::size_t connections) const {
   return ReleaseReader::open(impl_->file, connections);
 }
 
-Result<Identity> State::identity() {
-  return guarded(impl_->file, [&]() -> Result<Identity> {
+Result<IdentityData> State::read_identity() {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityData> {
     if (!impl_->database) TRYV(impl_->open());
-    return load_all_identity(*impl_->database);
+    return load_identity_data(*impl_->database);
   });
 }
 
-Result<IdentityUpdate> State::take_identity_update(bool everything) {
-  return guarded(impl_->file, [&]() -> Result<IdentityUpdate> {
+Result<IdentityUpdate> State::take_identity_update(bool full) {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityUpdate> {
     if (!impl_->database) TRYV(impl_->open());
-    return take_identity_changes(*impl_->database, everything);
+    return take_identity_changes(*impl_->database, full);
   });
 }
 
-Result<std::string> State::keyring() {
-  return guarded(impl_->file, [&]() -> Result<std::string> {
+Result<std::string> State::read_keyring() {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
     if (!impl_->database) TRYV(impl_->open());
     Rows rows = impl_->database->query("SELECT wrapped FROM keyring");
-    return rows.next() ? rows.text(0) : std::string();
+    return rows.next() ? rows.get_string(0) : std::string();
   });
 }
 
-Result<Schemas> State::schemas(const Schemas& before) {
-  return guarded(impl_->file, [&]() -> Result<Schemas> {
+Result<SchemaSet> State::read_schemas(const SchemaSet& previous) {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<SchemaSet> {
     if (!impl_->database) TRYV(impl_->open());
-    return load_schemas(*impl_->database, before);
+    return load_schemas(*impl_->database, previous);
   });
 }
 
-Result<NameMappings> State::mappings() {
-  return guarded(impl_->file, [&]() -> Result<NameMappings> {
+Result<NameMappings> State::read_mappings() {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<NameMappings> {
     if (!impl_->database) TRYV(impl_->open());
     return load_mappings(*impl_->database);
   });
 }
 
-Result<Forgotten> State::forgotten() {
-  return guarded(impl_->file, [&]() -> Result<Forgotten> {
+Result<PurgeWatermark> State::purge_watermark() {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<PurgeWatermark> {
     if (!impl_->database) TRYV(impl_->open());
-    return read_forgotten(*impl_->database);
+    return read_purge_watermark(*impl_->database);
   });
 }
 
 Result<std::string> State::checksum() const {
-  return guarded(impl_->file, [&]() -> Result<std::string> {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
     const auto database = open_reader(impl_->file);
-    database->execute("BEGIN");  // ended by closing the connection
-    return checksum_of(*database);
+    database->execute_script("BEGIN");  // ended by closing the connection
+    return compute_state_checksum(*database);
   });
 }
 

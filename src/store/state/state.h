@@ -45,41 +45,41 @@ using Index = std::uint64_t;
 
 struct RevokedToken {
   std::string id;
-  Wall expires;
+  Timestamp expires_at;
 };
 
 // The changes of a batch of commands.
-struct Changes {
-  std::vector<Event> events;  // in order of revision
-  std::vector<ForgottenConfig> forgotten;
-  TouchedSet touched;
-  bool keyring = false;                      // the keyring has changed: State::keyring()
-  bool schemas = false;                      // schemas have changed: State::schemas()
-  bool mappings = false;                     // mappings of names have changed: State::mappings()
-  bool identity = false;                     // something in Identity has changed: State::take_identity_update()
+struct ChangeSet {
+  std::vector<ConfigEvent> events;  // in order of revision
+  std::vector<PurgedConfig> purged_configs;
+  ChangedResourceSet touched;
+  bool keyring_changed = false;                      // the keyring has changed: State::keyring()
+  bool schemas_changed = false;                      // schemas have changed: State::schemas()
+  bool mappings_changed = false;                     // mappings of names have changed: State::mappings()
+  bool identity_changed = false;                     // something in Identity has changed: State::take_identity_update()
   std::vector<RevokedToken> revoked_tokens;  // new revoked tokens, which are also in Identity
-  std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
+  std::vector<LoginRecord> logins;          // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
   std::vector<std::string> unlocked_users;
   std::vector<std::string> deleted_environments;
-  std::vector<std::string> probes;  // ids of log::WriteProbe
+  std::vector<std::string> probe_ids;  // ids of log::WriteProbe
   Revision revision = 0;            // newest revision after the batch
-  std::uint32_t version = 0;        // command version that the group may use from now on
+  std::uint32_t command_version = 0;        // command version that the group may use from now on
 };
 
 struct Position {
-  Index applied = 0;              // Raft index of the newest command in the file
+  Index applied_index = 0;              // Raft index of the newest command in the file
   std::uint32_t applied_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
   Revision revision = 0;
   std::string cluster_id;          // empty before InitializeCluster
-  std::uint32_t version = 0;       // command version that the group may use
+  std::uint32_t command_version = 0;       // command version that the group may use
   std::uint64_t running_hash = 0;  // State::running_hash()
 };
 
 // Everything that is needed to check permissions.
-struct Identity {
+struct IdentityData {
   std::vector<User> users;
-  std::vector<AccessKey> keys;
+  std::vector<AccessKey> access_keys;
   std::vector<RevokedToken> revoked_tokens;
   std::vector<Application> applications;  // needed for grants by team; include their parsers
   std::vector<Environment> environments;  // needed for the warnings that they refuse
@@ -89,9 +89,9 @@ struct Identity {
 
 // The difference between two Identities.
 struct IdentityUpdate {
-  bool is_complete = false;  // `rows` has everything; the other members do not count
+  bool is_full = false;  // `rows` has everything; the other members do not count
   // The users and keys with these names and ids, unless they were deleted; all revoked tokens, or none.
-  Identity rows{};
+  IdentityData rows{};
   std::vector<std::string> user_names{}, key_ids{};
   bool has_revoked_tokens = false;
   std::vector<std::string> new_applications{};  // without a team or any other property that permissions depend on
@@ -99,32 +99,32 @@ struct IdentityUpdate {
 
 struct Options {
   // The newest version of the commands that this node knows. States, snapshots and commands of a newer one are refused.
-  std::uint32_t known_version = max_supported_version();
+  std::uint32_t supported_version = max_supported_version();
 
   // The limits below affect the state, so they must be equal on all nodes.
 
   // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_keys.h) …
-  std::chrono::milliseconds remember_requests = std::chrono::hours(24);
+  std::chrono::milliseconds idempotency_ttl = std::chrono::hours(24);
   // … and up to this number, but each at least for this time.
-  std::size_t max_remembered_requests = 100'000;
-  std::chrono::milliseconds remember_requests_at_least{60'000};
-  std::uint64_t keep_versions = 100'000;  // for each config; older releases are deleted
+  std::size_t max_idempotency_keys = 100'000;
+  std::chrono::milliseconds min_idempotency_ttl{60'000};
+  std::uint64_t max_releases_per_config = 100'000;  // for each config; older releases are deleted
   // Audit records of ordinary changes, and of requests that changed nothing: apply/audit_shares.h.
-  std::uint64_t keep_audited_changes = 1'000'000;
-  std::uint64_t keep_audited_attempts = 100'000;
-  std::uint64_t revoked_tokens_per_user = 1000;  // not expired; above this, all tokens of the user are revoked
+  std::uint64_t max_audit_changes = 1'000'000;
+  std::uint64_t max_audit_attempts = 100'000;
+  std::uint64_t max_revoked_tokens_per_user = 1000;  // not expired; above this, all tokens of the user are revoked
 };
 
 class State {
  public:
   // Opens or creates `file` (SQLite, WAL), and migrates its schema. corruption when it is damaged or of a newer product
-  // version; the message says what to do. Damage is also reported to DamageWatch, now and later. Once `stop` is
+  // version; the message says what to do. Damage is also reported to CorruptionListener, now and later. Once `stop` is
   // requested, restore() ends early, with `unavailable`.
   static Result<std::unique_ptr<State>> open(const Path& file, Options options = {}, const std::stop_token& stop = {});
   ~State();
 
   Position position() const;
-  std::uint32_t known_version() const;  // Options::known_version
+  std::uint32_t supported_version() const;  // Options::supported_version
 
   // --- apply: log thread only ---
 
@@ -140,17 +140,17 @@ class State {
   std::optional<std::string> timeline() const;
 
   // The changes since the last call. After a crash the log is applied again, with the same changes.
-  Changes take_changes();
+  ChangeSet take_changes();
 
   // The current data, including uncommitted changes.
-  Result<Identity> identity();
-  // What has changed in identity() since the last call. Complete if `everything` is set, and after the file was opened.
-  Result<IdentityUpdate> take_identity_update(bool everything);
+  Result<IdentityData> read_identity();
+  // What has changed in identity() since the last call. Complete if `full` is set, and after the file was opened.
+  Result<IdentityUpdate> take_identity_update(bool full);
   // See PutKeyring; empty if there is none.
-  Result<std::string> keyring();
-  Result<Schemas> schemas(const Schemas& before = {});  // shares the unchanged ones with `before`, of the same history
-  Result<NameMappings> mappings();
-  Result<Forgotten> forgotten();
+  Result<std::string> read_keyring();
+  Result<SchemaSet> read_schemas(const SchemaSet& previous = {});  // shares the unchanged ones with `previous`, of the same history
+  Result<NameMappings> read_mappings();
+  Result<PurgeWatermark> purge_watermark();
 
   // Ends the open transaction, if any.
   Result<> commit();
@@ -162,10 +162,10 @@ class State {
    public:
     virtual ~Snapshot() = default;
     virtual const Position& position() const = 0;
-    virtual std::uint64_t bytes() const = 0;       // of the file
+    virtual std::uint64_t size_bytes() const = 0;       // of the file
     virtual Result<> write(const Path& file) = 0;  // may be called once; creates a SQLite database
     // Alternative to write(): ensures that after a power failure the state's own file has this position or a later one.
-    virtual Result<> secure() = 0;
+    virtual Result<> make_durable() = 0;
   };
   Result<std::unique_ptr<Snapshot>> begin_snapshot();
 
@@ -176,7 +176,7 @@ class State {
   // --- reading committed data; any thread ---
 
   // See ReleaseReader::open().
-  Result<std::unique_ptr<ReleaseReader>> read_releases(std::size_t connections = 1) const;
+  Result<std::unique_ptr<ReleaseReader>> open_release_reader(std::size_t connections = 1) const;
 
   // SHA-256 over the replicated content of all tables (README.md): equal on all nodes at the same applied index.
   Result<std::string> checksum() const;

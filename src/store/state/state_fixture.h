@@ -18,42 +18,42 @@
 namespace cc::state {
 
 // Empty if the command was accepted.
-inline std::string message_of(const log::Outcome& outcome) {
-  return outcome.code() == 0 ? std::string() : refusal_of(outcome).message;
+inline std::string error_message(const log::Outcome& outcome) {
+  return outcome.code() == 0 ? std::string() : outcome_to_error(outcome).message;
 }
 
-constexpr auto kKey = "prod/shop/default/application.yaml";
-constexpr auto kOther = "prod/shop/default/other.yaml";
-constexpr std::int64_t kStart = 1'767'225'600'000;  // 2026-01-01T00:00:00Z
+constexpr auto kAddress = "prod/shop/default/application.yaml";
+constexpr auto kOtherAddress = "prod/shop/default/other.yaml";
+constexpr std::int64_t kStartTimeMs = 1'767'225'600'000;  // 2026-01-01T00:00:00Z
 
-inline void set_key(log::Key& to, const std::string& text) {
-  const ConfigKey key = ConfigKey::parse(text).value();
-  to.set_environment(key.environment);
-  to.set_application(key.application);
-  to.set_cluster(key.cluster);
-  to.set_name(key.name);
+inline void set_address(log::ConfigAddress& out, const std::string& text) {
+  const ConfigAddress address = ConfigAddress::parse(text).value();
+  out.set_environment(address.environment);
+  out.set_application(address.application);
+  out.set_cluster(address.cluster);
+  out.set_name(address.name);
 }
 
 // Creates commands, each a second after the previous one, with a new request id.
-class Commands {
+class CommandFactory {
  public:
   log::Command make() {
     log::Command command;
-    command.set_request_id("request-" + std::to_string(++made_));
-    command.set_time_ms(kStart + 1000 * made_);
+    command.set_request_id("request-" + std::to_string(++count_));
+    command.set_time_ms(kStartTimeMs + 1000 * count_);
     command.set_actor("wang");
-    command.set_address("10.0.0.7");
+    command.set_client_ip("10.0.0.7");
     return command;
   }
   log::Command initialize() {
     log::Command command = make();
-    auto& what = *command.mutable_initialize_cluster();
-    what.set_cluster_id("01J0000000000000000000CLUS");
-    what.set_version(kNewestVersion);
+    auto& op = *command.mutable_initialize_cluster();
+    op.set_cluster_id("01J0000000000000000000CLUS");
+    op.set_version(kLatestCommandVersion);
     for (const char* name : {"dev", "staging", "prod"})
-      what.add_environments(name);
-    what.set_admin_name("admin");
-    what.set_admin_password_hash("$argon2id$of-admin");
+      op.add_environments(name);
+    op.set_admin_name("admin");
+    op.set_admin_password_hash("$argon2id$of-admin");
     return command;
   }
   log::Command raise_version(std::uint32_t version) {
@@ -61,66 +61,66 @@ class Commands {
     command.mutable_raise_version()->set_version(version);
     return command;
   }
-  log::Command publish(const std::string& key, const std::string& content, const std::string& format = "yaml") {
+  log::Command publish(const std::string& address, const std::string& content, const std::string& format = "yaml") {
     log::Command command = make();
-    add(*command.mutable_publish_configs(), key, content, format);
+    add(*command.mutable_publish_configs(), address, content, format);
     return command;
   }
   // Takes as much space in the file as it has bytes: a secret is never compressed.
-  log::Command publish_uncompressed(const std::string& key, const std::string& content) {
-    log::Command command = publish(key, content, "text");
+  log::Command publish_uncompressed(const std::string& address, const std::string& content) {
+    log::Command command = publish(address, content, "text");
     command.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
     return command;
   }
   // `content` and `format` are the checked ones.
-  log::Command publish_draft(const std::string& key, const std::string& content, const std::string& format = "yaml") {
+  log::Command publish_draft(const std::string& address, const std::string& content, const std::string& format = "yaml") {
     log::Command command = make();
-    auto& one = *command.mutable_publish_configs()->add_configs();
-    set_key(*one.mutable_key(), key);
-    one.set_from_draft(true);
-    one.set_md5(md5_hex(content));
-    one.set_format(format);
+    auto& item = *command.mutable_publish_configs()->add_configs();
+    set_address(*item.mutable_address(), address);
+    item.set_from_draft(true);
+    item.set_md5(md5_hex(content));
+    item.set_format(format);
     return command;
   }
-  static log::PublishConfigs::One& add(log::PublishConfigs& to, const std::string& key, const std::string& content,
+  static log::PublishConfigs::Item& add(log::PublishConfigs& out, const std::string& address, const std::string& content,
                                        const std::string& format = "yaml") {
-    auto& one = *to.add_configs();
-    set_key(*one.mutable_key(), key);
-    one.set_format(format);
-    one.set_content(content);
-    one.set_md5(md5_hex(content));
-    one.set_sha256(sha256_hex(content));
-    return one;
+    auto& item = *out.add_configs();
+    set_address(*item.mutable_address(), address);
+    item.set_format(format);
+    item.set_content(content);
+    item.set_md5(md5_hex(content));
+    item.set_sha256(sha256_hex(content));
+    return item;
   }
-  log::Command save_draft(const std::string& key, const std::string& content, const std::string& format = "yaml") {
+  log::Command save_draft(const std::string& address, const std::string& content, const std::string& format = "yaml") {
     log::Command command = make();
-    auto& what = *command.mutable_save_draft();
-    set_key(*what.mutable_key(), key);
-    what.set_format(format);
-    what.set_content(content);
-    what.set_md5(md5_hex(content));
+    auto& op = *command.mutable_save_draft();
+    set_address(*op.mutable_address(), address);
+    op.set_format(format);
+    op.set_content(content);
+    op.set_md5(md5_hex(content));
     return command;
   }
   // `base`: the version of the release on which the content is based.
-  log::Command save_draft(const std::string& key, const std::string& content, Version base) {
-    log::Command command = save_draft(key, content);
-    command.mutable_save_draft()->set_base_version(base);
+  log::Command save_draft(const std::string& address, const std::string& content, ReleaseNumber base) {
+    log::Command command = save_draft(address, content);
+    command.mutable_save_draft()->set_base_release(base);
     return command;
   }
-  log::Command discard_draft(const std::string& key) {
+  log::Command discard_draft(const std::string& address) {
     log::Command command = make();
-    set_key(*command.mutable_discard_draft()->mutable_key(), key);
+    set_address(*command.mutable_discard_draft()->mutable_address(), address);
     return command;
   }
-  log::Command remove(const std::string& key) {
+  log::Command remove(const std::string& address) {
     log::Command command = make();
-    set_key(*command.mutable_delete_config()->mutable_key(), key);
+    set_address(*command.mutable_delete_config()->mutable_address(), address);
     return command;
   }
-  log::Command roll_back(const std::string& key, Version to) {
+  log::Command roll_back(const std::string& address, ReleaseNumber target_release) {
     log::Command command = make();
-    set_key(*command.mutable_roll_back_config()->mutable_key(), key);
-    command.mutable_roll_back_config()->set_to_version(to);
+    set_address(*command.mutable_roll_back_config()->mutable_address(), address);
+    command.mutable_roll_back_config()->set_target_release(target_release);
     return command;
   }
   log::Command put_user(const std::string& name, const std::string& hash = "$argon2id$x") {
@@ -137,16 +137,16 @@ class Commands {
   log::Command grant(const std::string& user, const std::string& role, const std::string& environment = "",
                      bool revoke = false) {
     log::Command command = make();
-    auto& what = *command.mutable_change_grant();
-    what.set_user(user);
-    what.set_role(role);
-    what.mutable_scope()->set_environment(environment);
-    what.set_revoke(revoke);
+    auto& op = *command.mutable_change_grant();
+    op.set_user(user);
+    op.set_role(role);
+    op.mutable_scope()->set_environment(environment);
+    op.set_revoke(revoke);
     return command;
   }
 
  private:
-  std::int64_t made_ = 0;
+  std::int64_t count_ = 0;
 };
 
 // A state after the first command.
@@ -162,17 +162,17 @@ class StateTest : public testing::Test {
     auto opened = State::open(file, options_);
     ASSERT_TRUE(opened) << opened.error().message;
     state = *std::move(opened);
-    index_ = state->position().applied;
+    index_ = state->position().applied_index;
   }
   log::Outcome apply(const log::Command& command) {
-    auto answer = state->apply(++index_, command.SerializeAsString());
-    EXPECT_TRUE(answer) << answer.error().message;
+    auto encoded = state->apply(++index_, command.SerializeAsString());
+    EXPECT_TRUE(encoded) << encoded.error().message;
     log::Outcome outcome;
-    EXPECT_TRUE(answer && outcome.ParseFromString(*answer));
+    EXPECT_TRUE(encoded && outcome.ParseFromString(*encoded));
     return outcome;
   }
-  Changes commit() {
-    Changes changes = state->take_changes();
+  ChangeSet commit() {
+    ChangeSet changes = state->take_changes();
     const auto committed = state->commit();
     EXPECT_TRUE(committed) << committed.error().message;
     return changes;
@@ -184,29 +184,29 @@ class StateTest : public testing::Test {
     return outcome;
   }
   // Applies and commits, and expects success.
-  log::Outcome done(const log::Command& command) {
+  log::Outcome run_ok(const log::Command& command) {
     log::Outcome outcome = run(command);
-    EXPECT_EQ(outcome.code(), 0) << message_of(outcome);
+    EXPECT_EQ(outcome.code(), 0) << error_message(outcome);
     return outcome;
   }
   std::vector<ReleasePtr> releases() const {
     std::vector<ReleasePtr> all;
-    const auto loaded = state->read_releases().value()->read_all([&](Release& release, std::string_view) {
+    const auto loaded = state->open_release_reader().value()->read_all([&](Release& release, std::string_view) {
       all.push_back(std::make_shared<const Release>(std::move(release)));
       return Result<>();
     });
     EXPECT_TRUE(loaded) << loaded.error().message;
     return all;
   }
-  ReleasePtr release(const std::string& key) const {
-    for (const ReleasePtr& each : releases()) {
-      if (each->key_text == key) return each;
+  ReleasePtr release(const std::string& address) const {
+    for (const ReleasePtr& entry : releases()) {
+      if (entry->address_text == address) return entry;
     }
     return nullptr;
   }
   // Newest first.
   std::vector<AuditRecord> audit(const AuditFilter& filter = {}) const {
-    return queries.audit(filter, {.limit = 1000}).value().items;
+    return queries.list_audit_records(filter, {.limit = 1000}).value().items;
   }
   Revision revision() const { return state->position().revision; }
   std::string checksum() const { return state->checksum().value(); }
@@ -215,19 +215,19 @@ class StateTest : public testing::Test {
   Path file = directory.path() / "state.db";
   std::unique_ptr<State> state;
   Queries queries{file};
-  Commands commands;
+  CommandFactory commands;
 
   Options options_;
   Index index_ = 0;
 };
 
-MATCHER_P(IsRefused, code, "is refused with " + std::string(to_string(code))) {
-  *result_listener << "code " << arg.code() << ": " << message_of(arg);
+MATCHER_P(IsRejected, code, "is refused with " + std::string(to_string(code))) {
+  *result_listener << "code " << arg.code() << ": " << error_message(arg);
   return arg.code() == 1 + static_cast<int>(code);
 }
 
-inline ConfigKey key(const std::string& text) {
-  return ConfigKey::parse(text).value();
+inline ConfigAddress make_address(const std::string& text) {
+  return ConfigAddress::parse(text).value();
 }
 
 }  // namespace cc::state

@@ -15,29 +15,29 @@ TEST_F(StateApplyTest, StartsAtTheBeginning) {
   const TempDirectory other;
   const auto fresh = State::open(other.path() / "state.db").value();
   const Position position = fresh->position();
-  EXPECT_EQ(position.applied, 0);
+  EXPECT_EQ(position.applied_index, 0);
   EXPECT_EQ(position.revision, 0);
   EXPECT_EQ(position.cluster_id, "");
 }
 
 TEST_F(StateApplyTest, HasThePositionOfTheLastCommit) {
-  const auto command = commands.publish(kKey, "a: 1\n");
+  const auto command = commands.publish(kAddress, "a: 1\n");
   apply(command);
-  EXPECT_EQ(state->position().applied, 1);
+  EXPECT_EQ(state->position().applied_index, 1);
   commit();
   const Position position = state->position();
-  EXPECT_EQ(position.applied, 2);
+  EXPECT_EQ(position.applied_index, 2);
   EXPECT_EQ(position.applied_crc, crc32(command.SerializeAsString()));
   EXPECT_EQ(position.revision, 2);
   EXPECT_EQ(position.cluster_id, "01J0000000000000000000CLUS");
 }
 
 TEST_F(StateApplyTest, KeepsCommittedChangesAfterReopening) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const Position was = state->position();
   const std::string sum = checksum();
   reopen();
-  EXPECT_EQ(state->position().applied, was.applied);
+  EXPECT_EQ(state->position().applied_index, was.applied_index);
   EXPECT_EQ(state->position().applied_crc, was.applied_crc);
   EXPECT_EQ(state->position().revision, was.revision);
   EXPECT_EQ(checksum(), sum);
@@ -45,78 +45,78 @@ TEST_F(StateApplyTest, KeepsCommittedChangesAfterReopening) {
 
 TEST_F(StateApplyTest, LosesUncommittedChangesAfterReopening) {
   const std::string sum = checksum();
-  apply(commands.publish(kKey, "a: 1\n"));
+  apply(commands.publish(kAddress, "a: 1\n"));
   reopen();
   EXPECT_EQ(checksum(), sum);
-  EXPECT_EQ(state->position().applied, 1);
+  EXPECT_EQ(state->position().applied_index, 1);
 }
 
 TEST_F(StateApplyTest, HidesUncommittedChanges) {
-  apply(commands.publish(kKey, "a: 1\n"));
+  apply(commands.publish(kAddress, "a: 1\n"));
   EXPECT_THAT(releases(), IsEmpty());
-  EXPECT_EQ(queries.configs({}, {}, {}).value().items.size(), 0u);
+  EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 0u);
   commit();
   EXPECT_THAT(releases(), SizeIs(1));
-  EXPECT_EQ(queries.configs({}, {}, {}).value().items.size(), 1u);
+  EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 1u);
 }
 
 TEST_F(StateApplyTest, RevertsTheOpenTransactionInARollback) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::string sum = checksum();
-  apply(commands.publish(kKey, "a: 2\n"));
+  apply(commands.publish(kAddress, "a: 2\n"));
   apply(commands.put_user("li"));
   state->roll_back();
   EXPECT_THAT(commit().events, IsEmpty());
   EXPECT_EQ(checksum(), sum);
 
-  index_ = state->position().applied;  // the log applies the same entries again
-  const auto outcome = apply(commands.publish(kKey, "a: 2\n"));
-  EXPECT_EQ(outcome.published(0).version(), 2);
+  index_ = state->position().applied_index;  // the log applies the same entries again
+  const auto outcome = apply(commands.publish(kAddress, "a: 2\n"));
+  EXPECT_EQ(outcome.published(0).release_number(), 2);
   EXPECT_EQ(outcome.revision(), 3);
-  const Changes changes = commit();
+  const ChangeSet changes = commit();
   EXPECT_THAT(changes.events, SizeIs(1));
-  EXPECT_FALSE(changes.identity);
+  EXPECT_FALSE(changes.identity_changed);
 }
 
 TEST_F(StateApplyTest, RollsBackAllBatchesOfATransaction) {
-  const auto first = commands.publish(kKey, "a: 1\n");
-  const auto second = commands.publish(kKey, "a: 2\n");
+  const auto first = commands.publish(kAddress, "a: 1\n");
+  const auto second = commands.publish(kAddress, "a: 2\n");
   apply(first);
   EXPECT_THAT(state->take_changes().events, SizeIs(1));
   apply(second);
   EXPECT_THAT(state->take_changes().events, SizeIs(1));
-  EXPECT_EQ(state->position().applied, 1) << "what is not committed does not count";
+  EXPECT_EQ(state->position().applied_index, 1) << "what is not committed does not count";
   state->roll_back();
 
-  index_ = state->position().applied;  // the log applies the same commands again: they are not repeated requests
-  EXPECT_FALSE(apply(first).repeated_request());
-  EXPECT_FALSE(apply(second).repeated_request());
+  index_ = state->position().applied_index;  // the log applies the same commands again: they are not repeated requests
+  EXPECT_FALSE(apply(first).is_duplicate());
+  EXPECT_FALSE(apply(second).is_duplicate());
   EXPECT_THAT(commit().events, SizeIs(2));
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(StateApplyTest, ReportsPermissionsBeforeTheCommit) {
   apply(commands.put_user("li"));
-  EXPECT_TRUE(state->take_changes().identity);
-  EXPECT_THAT(state->identity().value().users, SizeIs(2));
+  EXPECT_TRUE(state->take_changes().identity_changed);
+  EXPECT_THAT(state->read_identity().value().users, SizeIs(2));
   state->roll_back();
-  EXPECT_THAT(state->identity().value().users, SizeIs(1));
+  EXPECT_THAT(state->read_identity().value().users, SizeIs(1));
 }
 
 TEST_F(StateApplyTest, AllowsOnlyARollbackAfterAFailure) {
   const std::string sum = checksum();
-  apply(commands.publish(kKey, "a: 1\n"));
+  apply(commands.publish(kAddress, "a: 1\n"));
   ASSERT_FALSE(state->apply(3, "\xff\xff"));
-  EXPECT_FALSE(state->apply(3, commands.publish(kKey, "a: 2\n").SerializeAsString()));
+  EXPECT_FALSE(state->apply(3, commands.publish(kAddress, "a: 2\n").SerializeAsString()));
   EXPECT_FALSE(state->commit());
   state->roll_back();
   EXPECT_EQ(checksum(), sum);
   index_ = 1;
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
 }
 
 TEST_F(StateApplyTest, AppliesAnIndexOnce) {
-  const auto command = commands.publish(kKey, "a: 1\n").SerializeAsString();
+  const auto command = commands.publish(kAddress, "a: 1\n").SerializeAsString();
   EXPECT_EQ(state->apply(1, command).error().code, Code::internal);
   state->roll_back();
   ASSERT_TRUE(state->apply(5, command));  // entries that are not commands also use indexes
@@ -131,23 +131,23 @@ TEST_F(StateApplyTest, StopsAtACommandOfANewerVersion) {
   state->roll_back();
   EXPECT_EQ(state->apply(2, "\xff\xff").error().code, Code::corruption);
   state->roll_back();
-  EXPECT_EQ(state->position().applied, 1);
+  EXPECT_EQ(state->position().applied_index, 1);
 }
 
 TEST_F(StateApplyTest, ChangesNothingInAnEmptyCommit) {
-  const Changes changes = commit();
+  const ChangeSet changes = commit();
   EXPECT_THAT(changes.events, IsEmpty());
   EXPECT_EQ(changes.revision, revision());
 }
 
 TEST_F(StateApplyTest, LoadsReleasesInOrderOfTheirKeys) {
-  for (const char* each :
+  for (const char* entry :
        {"prod/b/default/x.txt", "dev/z/default/x.txt", "prod/a/default/y.txt", "prod/a-b/default/x.txt"}) {
-    done(commands.publish(each, "x", "text"));
+    run_ok(commands.publish(entry, "x", "text"));
   }
   std::vector<std::string> keys;
-  for (const ReleasePtr& each : releases())
-    keys.push_back(each->key_text);
+  for (const ReleasePtr& entry : releases())
+    keys.push_back(entry->address_text);
   EXPECT_TRUE(std::ranges::is_sorted(keys));
   EXPECT_THAT(keys, SizeIs(4));
 }
@@ -162,11 +162,11 @@ std::vector<std::string> random_log(unsigned seed) {
            std::to_string(pick(4)) + ".txt";
   };
   const auto any_user = [&] { return "user" + std::to_string(pick(3)); };
-  Commands commands;
+  CommandFactory commands;
   std::vector<std::string> log{commands.initialize().SerializeAsString()};
   for (const char* team : {"0", "1"})
     log.push_back(commands.put_team(team).SerializeAsString());
-  std::vector<log::Command> made;
+  std::vector<log::Command> created;
   for (int i = 0; i < 400; ++i) {
     log::Command command;
     switch (pick(16)) {
@@ -179,7 +179,7 @@ std::vector<std::string> random_log(unsigned seed) {
         command = commands.remove(any_key());
         break;
       case 4:
-        command = commands.roll_back(any_key(), static_cast<Version>(pick(5)));
+        command = commands.roll_back(any_key(), static_cast<ReleaseNumber>(pick(5)));
         break;
       case 5:
         command = commands.save_draft(any_key(), std::to_string(pick(2)), "text");
@@ -225,8 +225,8 @@ std::vector<std::string> random_log(unsigned seed) {
         }
         break;
       default:
-        command = made.empty() ? commands.remove(any_key())
-                               : made[static_cast<std::size_t>(pick(static_cast<int>(made.size())))];
+        command = created.empty() ? commands.remove(any_key())
+                               : created[static_cast<std::size_t>(pick(static_cast<int>(created.size())))];
         break;
     }
     command.set_time_ms(command.time_ms() + pick(3'600'000));
@@ -234,7 +234,7 @@ std::vector<std::string> random_log(unsigned seed) {
       command.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(
           static_cast<Revision>(pick(40)));
     }
-    made.push_back(command);
+    created.push_back(command);
     log.push_back(command.SerializeAsString());
   }
   return log;
@@ -245,12 +245,12 @@ class Deterministic : public testing::TestWithParam<unsigned> {};
 TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
   const auto log = random_log(GetParam());
   const TempDirectory directory;
-  const Options options{.remember_requests = std::chrono::hours(1),
-                        .max_remembered_requests = 50,
-                        .keep_versions = 5,
-                        .keep_audited_changes = 100,
-                        .keep_audited_attempts = 30,
-                        .revoked_tokens_per_user = 2};
+  const Options options{.idempotency_ttl = std::chrono::hours(1),
+                        .max_idempotency_keys = 50,
+                        .max_releases_per_config = 5,
+                        .max_audit_changes = 100,
+                        .max_audit_attempts = 30,
+                        .max_revoked_tokens_per_user = 2};
   const Path one_file = directory.path() / "one.db";
   const Path other_file = directory.path() / "other.db";
   auto one = State::open(one_file, options).value();
@@ -264,8 +264,8 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
     ASSERT_TRUE(first && second);
     ASSERT_EQ(*first, *second) << "at " << index;
     ASSERT_TRUE(one->commit());
-    const Changes changes = one->take_changes();
-    for (const Event& event : changes.events) {
+    const ChangeSet changes = one->take_changes();
+    for (const ConfigEvent& event : changes.events) {
       EXPECT_GT(event.revision, last);
       last = event.revision;
     }
@@ -273,7 +273,7 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
     if (dice() % 60 == 0) {  // simulates a restart, or a failure after which the log applies uncommitted commands again
       dice() % 2 == 0 ? other->roll_back() : other.reset();
       if (!other) other = State::open(other_file, options).value();
-      for (Index again = other->position().applied + 1; again <= index; ++again)
+      for (Index again = other->position().applied_index + 1; again <= index; ++again)
         ASSERT_TRUE(other->apply(again, log[again - 1]));
     }
   }

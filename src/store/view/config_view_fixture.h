@@ -13,66 +13,66 @@
 
 namespace cc::view {
 
-inline ReleasePtr release(std::string key, Revision revision, std::string content = "x", bool deleted = false) {
-  auto made = std::make_shared<Release>();
-  made->key_text = std::move(key);
-  made->revision = revision;
-  made->deleted = deleted;
-  if (!deleted) made->content = std::move(content);
-  return made;
+inline ReleasePtr make_release(std::string address, Revision revision, std::string content = "x", bool deleted = false) {
+  auto created = std::make_shared<Release>();
+  created->address_text = std::move(address);
+  created->revision = revision;
+  created->deleted = deleted;
+  if (!deleted) created->content = std::move(content);
+  return created;
 }
 
-inline Event event(std::string key, Revision revision, std::string content = "x") {
-  return {.revision = revision, .release = release(std::move(key), revision, std::move(content))};
+inline ConfigEvent make_event(std::string address, Revision revision, std::string content = "x") {
+  return {.revision = revision, .release = make_release(std::move(address), revision, std::move(content))};
 }
 
-inline Event deletion(std::string key, Revision revision) {
-  return {.revision = revision, .release = release(std::move(key), revision, "", true)};
+inline ConfigEvent make_deletion(std::string address, Revision revision) {
+  return {.revision = revision, .release = make_release(std::move(address), revision, "", true)};
 }
 
 inline void load(View& view, const std::vector<ReleasePtr>& releases, Revision revision) {
-  std::vector<PackedPtr> packed;
-  for (const ReleasePtr& each : releases)
-    packed.push_back(PackedRelease::pack(each));
+  std::vector<PackedReleasePtr> packed;
+  for (const ReleasePtr& entry : releases)
+    packed.push_back(PackedRelease::pack(entry));
   view.load(packed, revision);
 }
 
-inline void update(View& view, std::initializer_list<Event> events) {
-  const std::vector<Event> all(events);
+inline void update(View& view, std::initializer_list<ConfigEvent> events) {
+  const std::vector<ConfigEvent> all(events);
   view.update(pack(all), all.back().revision);
 }
 
-inline Interest key(std::string text, Revision after = 0) {
-  return {.text = std::move(text), .prefix = false, .after = after};
+inline WatchKey watch_address(std::string text, Revision after = 0) {
+  return {.address = std::move(text), .is_prefix = false, .after_revision = after};
 }
-inline Interest prefix(std::string text, Revision after = 0) {
-  return {.text = std::move(text), .prefix = true, .after = after};
+inline WatchKey watch_prefix(std::string text, Revision after = 0) {
+  return {.address = std::move(text), .is_prefix = true, .after_revision = after};
 }
 
-inline std::vector<std::string> keys_of(const std::vector<ReleasePtr>& releases) {
+inline std::vector<std::string> format_releases(const std::vector<ReleasePtr>& releases) {
   std::vector<std::string> out;
-  for (const auto& one : releases)
-    out.push_back(one->key_text + "@" + std::to_string(one->revision));
+  for (const auto& entry : releases)
+    out.push_back(entry->address_text + "@" + std::to_string(entry->revision));
   return out;
 }
 
-inline std::vector<std::string> keys_of(const std::vector<PackedPtr>& releases) {
+inline std::vector<std::string> format_releases(const std::vector<PackedReleasePtr>& releases) {
   std::vector<std::string> out;
-  for (const auto& one : releases)
-    out.push_back(fmt::format("{}@{}", one->key(), one->revision()));
+  for (const auto& entry : releases)
+    out.push_back(fmt::format("{}@{}", entry->address(), entry->revision()));
   return out;
 }
 
-inline std::vector<std::string> changes(const View& view, std::vector<Interest> interests, std::size_t limit = 0) {
-  return keys_of(view.changes(interests, limit).releases);
+inline std::vector<std::string> changes(const View& view, std::vector<WatchKey> watch_keys, std::size_t limit = 0) {
+  return format_releases(view.find_changes(watch_keys, limit).releases);
 }
 
 // A waiter that counts how often it was woken.
-struct Counting {
+struct CountingWaiter {
   Waiter waiter;
-  int woken = 0;
-  void wait(View& view, std::vector<Interest> interests) {
-    view.wait(waiter, interests, [this] { ++woken; });
+  int wake_count = 0;
+  void wait(View& view, std::vector<WatchKey> watch_keys) {
+    view.wait_for_change(waiter, watch_keys, [this] { ++wake_count; });
   }
 };
 

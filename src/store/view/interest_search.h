@@ -18,58 +18,58 @@
 
 namespace cc::view {
 
-struct KeyOrder {
+struct AddressLess {
   using is_transparent = void;
-  static std::string_view key(std::string_view text) { return text; }
-  static std::string_view key(const PackedPtr& release) { return release->key(); }
+  static std::string_view address(std::string_view text) { return text; }
+  static std::string_view address(const PackedReleasePtr& release) { return release->address(); }
   template <class A, class B>
   bool operator()(const A& a, const B& b) const {
-    return key(a) < key(b);
+    return address(a) < address(b);
   }
 };
-using ByKey = absl::btree_set<PackedPtr, KeyOrder>;
-using ByRevision = absl::btree_set<std::pair<Revision, const PackedRelease*>>;
+using AddressIndex = absl::btree_set<PackedReleasePtr, AddressLess>;
+using RevisionIndex = absl::btree_set<std::pair<Revision, const PackedRelease*>>;
 
-struct FoundRelease {
+struct ReleaseMatch {
   Revision revision;  // the revision with which the watcher gets it
   const PackedRelease* release;
-  bool operator==(const FoundRelease&) const = default;
+  bool operator==(const ReleaseMatch&) const = default;
 };
-using Found = std::vector<FoundRelease>;
+using ReleaseMatches = std::vector<ReleaseMatch>;
 
 // Checks whether a release matches any interest, at the cost of a lookup.
-class InterestMatcher {
+class WatchKeyMatcher {
  public:
-  explicit InterestMatcher(std::span<const Interest> interests) {
+  explicit WatchKeyMatcher(std::span<const WatchKey> watch_keys) {
     // Ordered maps: clients cannot choose names that make them slow.
     std::map<std::string_view, Revision> prefixes;
-    for (const Interest& one : interests) {
-      const auto at = (one.prefix ? prefixes : keys_).try_emplace(one.text, one.after).first;
-      at->second = std::min(at->second, one.after);
-      oldest_ = std::min(oldest_, one.after);
+    for (const WatchKey& entry : watch_keys) {
+      const auto pos = (entry.is_prefix ? prefixes : addresses_).try_emplace(entry.address, entry.after_revision).first;
+      pos->second = std::min(pos->second, entry.after_revision);
+      min_revision_ = std::min(min_revision_, entry.after_revision);
     }
     prefixes_.reserve(prefixes.size());
-    std::size_t around = kNone;
+    std::size_t parent = kNone;
     for (const auto& [text, after] : prefixes) {
-      while (around != kNone && !text.starts_with(prefixes_[around].text))
-        around = prefixes_[around].around;
+      while (parent != kNone && !text.starts_with(prefixes_[parent].text))
+        parent = prefixes_[parent].parent;
       // The shorter prefix includes everything that is newer than its own revision.
-      const Revision least = around == kNone ? after : std::min(after, prefixes_[around].after);
-      prefixes_.push_back({.text = text, .after = least, .around = around});
-      around = prefixes_.size() - 1;
+      const Revision min_after = parent == kNone ? after : std::min(after, prefixes_[parent].after);
+      prefixes_.push_back({.text = text, .after = min_after, .parent = parent});
+      parent = prefixes_.size() - 1;
     }
   }
 
-  Revision oldest() const { return oldest_; }
+  Revision min_revision() const { return min_revision_; }
 
   // `revision`: with which the watcher gets it.
-  bool has(const PackedRelease& release, Revision revision) const {
-    const std::string_view key = release.key();
-    if (const auto at = keys_.find(key); at != keys_.end() && revision > at->second) return true;
+  bool matches(const PackedRelease& release, Revision revision) const {
+    const std::string_view address = release.address();
+    if (const auto pos = addresses_.find(address); pos != addresses_.end() && revision > pos->second) return true;
     // In order of text, the last prefix before the key is the longest prefix of the key, or is inside of it.
-    auto at = static_cast<std::size_t>(std::ranges::upper_bound(prefixes_, key, {}, &Prefix::text) - prefixes_.begin());
-    for (at = at == 0 ? kNone : at - 1; at != kNone; at = prefixes_[at].around) {
-      if (key.starts_with(prefixes_[at].text)) return revision > prefixes_[at].after;
+    auto pos = static_cast<std::size_t>(std::ranges::upper_bound(prefixes_, address, {}, &Prefix::text) - prefixes_.begin());
+    for (pos = pos == 0 ? kNone : pos - 1; pos != kNone; pos = prefixes_[pos].parent) {
+      if (address.starts_with(prefixes_[pos].text)) return revision > prefixes_[pos].after;
     }
     return false;
   }
@@ -79,51 +79,51 @@ class InterestMatcher {
   struct Prefix {
     std::string_view text;
     Revision after;
-    std::size_t around;  // the longest prefix of this one, or kNone
+    std::size_t parent;  // the longest prefix of this one, or kNone
   };
-  std::map<std::string_view, Revision> keys_;
+  std::map<std::string_view, Revision> addresses_;
   std::vector<Prefix> prefixes_;  // in order of text
-  Revision oldest_ = std::numeric_limits<Revision>::max();
+  Revision min_revision_ = std::numeric_limits<Revision>::max();
 };
 
 // Iterates over the releases that match the interests, one interest after the other.
-class InterestScan {
+class WatchKeyScanner {
  public:
-  InterestScan(const ByKey& releases, std::span<const Interest> interests, const InstanceIdentity& who)
-      : releases_(releases), interests_(interests), who_(who), below_(releases.end()) {}
+  WatchKeyScanner(const AddressIndex& releases, std::span<const WatchKey> watch_keys, const InstanceIdentity& instance)
+      : releases_(releases), watch_keys_(watch_keys), instance_(instance), cursor_(releases.end()) {}
 
   // Checks the next release, and adds it if it matches; false at the end.
-  bool step(const View::Filter& filter, Found& found) {
-    if (at_ == interests_.size()) return false;
-    const Interest& interest = interests_[at_];
-    const PackedRelease* there = interest.prefix ? next_below(interest.text) : find(interest.text);
-    if (there == nullptr || !interest.prefix) {
-      ++at_;
-      inside_ = false;
+  bool step(const View::Filter& filter, ReleaseMatches& found) {
+    if (index_ == watch_keys_.size()) return false;
+    const WatchKey& watch_key = watch_keys_[index_];
+    const PackedRelease* release = watch_key.is_prefix ? next_with_prefix(watch_key.address) : find(watch_key.address);
+    if (release == nullptr || !watch_key.is_prefix) {
+      ++index_;
+      in_prefix_ = false;
     }
-    if (there == nullptr) return true;
-    const Revision revision = revision_for(*there, who_);
-    if (revision > interest.after && (!filter || filter(*there)))
-      found.push_back({.revision = revision, .release = there});
+    if (release == nullptr) return true;
+    const Revision revision = effective_revision(*release, instance_);
+    if (revision > watch_key.after_revision && (!filter || filter(*release)))
+      found.push_back({.revision = revision, .release = release});
     return true;
   }
 
  private:
-  const PackedRelease* find(std::string_view key) const {
-    const auto at = releases_.find(key);
-    return at == releases_.end() ? nullptr : at->get();
+  const PackedRelease* find(std::string_view address) const {
+    const auto pos = releases_.find(address);
+    return pos == releases_.end() ? nullptr : pos->get();
   }
-  const PackedRelease* next_below(std::string_view prefix) {
-    below_ = std::exchange(inside_, true) ? std::next(below_) : releases_.lower_bound(prefix);
-    return below_ == releases_.end() || !(*below_)->key().starts_with(prefix) ? nullptr : below_->get();
+  const PackedRelease* next_with_prefix(std::string_view prefix) {
+    cursor_ = std::exchange(in_prefix_, true) ? std::next(cursor_) : releases_.lower_bound(prefix);
+    return cursor_ == releases_.end() || !(*cursor_)->address().starts_with(prefix) ? nullptr : cursor_->get();
   }
 
-  const ByKey& releases_;
-  std::span<const Interest> interests_;
-  const InstanceIdentity& who_;
-  std::size_t at_ = 0;
-  ByKey::const_iterator below_;
-  bool inside_ = false;
+  const AddressIndex& releases_;
+  std::span<const WatchKey> watch_keys_;
+  const InstanceIdentity& instance_;
+  std::size_t index_ = 0;
+  AddressIndex::const_iterator cursor_;
+  bool in_prefix_ = false;
 };
 
 }  // namespace cc::view

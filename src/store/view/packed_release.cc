@@ -19,9 +19,9 @@ namespace cc::view {
 namespace {
 
 // For larger secrets the saved memory is irrelevant, and each I/O thread that reads one would make its own copy.
-constexpr std::size_t kLargestPackedSecret = 4096;
+constexpr std::size_t kMaxPackedSecretBytes = 4096;
 // The SHA-256 of smaller contents is computed again when unpacking, which takes half a microsecond.
-constexpr std::size_t kMaxHashedAgain = 512;
+constexpr std::size_t kMaxRehashedBytes = 512;
 constexpr std::size_t kMd5Size = 16, kSha256Size = 32;
 
 static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 20,
@@ -43,7 +43,7 @@ struct PackedDetails {
 };
 
 bool has_details(const ReleaseInfo& info) {
-  return info.change_request != 0 || !info.draft_author.empty() || !info.warnings.empty() || !info.emergency.empty() ||
+  return info.change_request != 0 || !info.draft_author.empty() || !info.warnings.empty() || !info.emergency_reason.empty() ||
          !info.source.empty() || !info.declared_type.empty() || !info.encrypted_data_key.empty();
 }
 
@@ -52,206 +52,206 @@ std::string pack_details(const ReleaseInfo& info) {
   const PackedDetails head{info.change_request,
                            info.draft_author.size(),
                            info.warnings.size(),
-                           info.emergency.size(),
+                           info.emergency_reason.size(),
                            info.source.size(),
                            static_cast<std::uint32_t>(info.declared_type.size()),
                            static_cast<std::uint32_t>(info.encrypted_data_key.size())};
   return std::string(reinterpret_cast<const char*>(&head), sizeof head) + info.draft_author + info.warnings +
-         info.emergency + info.source + info.declared_type + info.encrypted_data_key;
+         info.emergency_reason + info.source + info.declared_type + info.encrypted_data_key;
 }
 
 // A release that is not shown as it was published, such as a masked one, has no checksums or its own entity tag.
 bool can_be_packed(const Release& release) {
   const bool has_checksums = release.md5.size() == 2 * kMd5Size && release.sha256.size() == 2 * kSha256Size;
-  return (has_checksums || release.deleted) && !release.with_values && !release.shows_values && !release.gray &&
+  return (has_checksums || release.deleted) && !release.revealed_copy && !release.is_revealed && !release.gray_releases &&
          release.gray_name.empty() &&
          std::max(release.author.size(), release.comment.size()) <= std::numeric_limits<std::uint16_t>::max();
 }
 
 // Whether the content is stored in the block. A secret is neither compressed nor compared with other contents.
 bool is_small(const Release& release) {
-  return release.secret ? release.content.size() <= kLargestPackedSecret
-                        : release.content.size() < SharedContent::kSmallest;
+  return release.secret ? release.content.size() <= kMaxPackedSecretBytes
+                        : release.content.size() < SharedContent::kMinBytes;
 }
 
 }  // namespace
 
-PackedRelease::PackedRelease(const Release& release, Rest rest)
-    : key_size_(static_cast<std::uint16_t>(release.key_text.size())),
+PackedRelease::PackedRelease(const Release& release, Storage storage)
+    : address_size_(static_cast<std::uint16_t>(release.address_text.size())),
       deleted_(release.deleted),
       secret_(release.secret),
-      is_from_apollo_(release.declared_type == kApolloNamespace),
-      is_gray_(release.gray != nullptr),
+      is_from_apollo_(release.declared_type == kApolloDeclaredType),
+      is_gray_(release.gray_releases != nullptr),
       has_details_(has_details(release)),
       revision_(release.revision),
-      rest_(std::move(rest)) {}
+      storage_(std::move(storage)) {}
 
 void intrusive_ptr_release(const PackedRelease* packed) noexcept {
-  if (packed->references_.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
+  if (packed->ref_count_.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
   packed->~PackedRelease();
   ::operator delete(const_cast<PackedRelease*>(packed));
 }
 
-PackedPtr PackedRelease::make(const Release& release, Rest rest, std::span<const std::string_view> texts) {
+PackedReleasePtr PackedRelease::make(const Release& release, Storage storage, std::span<const std::string_view> texts) {
   std::size_t size = 0;
   for (const std::string_view text : texts)
     size += text.size();
-  auto* const packed = new (::operator new(sizeof(PackedRelease) + size)) PackedRelease(release, std::move(rest));
-  char* at = reinterpret_cast<char*>(packed + 1);
+  auto* const packed = new (::operator new(sizeof(PackedRelease) + size)) PackedRelease(release, std::move(storage));
+  char* pos = reinterpret_cast<char*>(packed + 1);
   for (const std::string_view text : texts)
-    at = std::ranges::copy(text, at).out;
-  return PackedPtr(packed);
+    pos = std::ranges::copy(text, pos).out;
+  return PackedReleasePtr(packed);
 }
 
-PackedPtr PackedRelease::pack_whole(const ReleasePtr& release) {
-  return make(*release, release, std::array{std::string_view(release->key_text)});
+PackedReleasePtr PackedRelease::wrap_unpacked(const ReleasePtr& release) {
+  return make(*release, release, std::array{std::string_view(release->address_text)});
 }
 
-PackedPtr PackedRelease::pack_texts(const Release& release, std::optional<SharedContent> shared) {
-  const std::string_view content = shared ? std::string_view() : release.content.unguarded();
+PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optional<SharedContent> shared) {
+  const std::string_view content = shared ? std::string_view() : release.content.unchecked_bytes();
   const std::string md5 = from_hex(release.md5);
-  const std::string sha256 = release.content.size() > kMaxHashedAgain ? from_hex(release.sha256) : "";
+  const std::string sha256 = release.content.size() > kMaxRehashedBytes ? from_hex(release.sha256) : "";
   const std::string from = release.rolled_back_from ? std::to_string(*release.rolled_back_from) : "";
   const std::string details = pack_details(release);
-  const std::array<std::string_view, 8> texts{release.key_text, content, release.author, release.comment, from, md5,
+  const std::array<std::string_view, 8> texts{release.address_text, content, release.author, release.comment, from, md5,
                                               sha256,           details};
-  const Small small{.version = release.version,
+  const InlineHeader header{.number = release.number,
                     .time = release.time,
-                    .created = release.created,
+                    .created_revision = release.create_revision,
                     .flags = release.flags,
                     .content_size = static_cast<std::uint16_t>(content.size()),
                     .author_size = static_cast<std::uint16_t>(release.author.size()),
                     .comment_size = static_cast<std::uint16_t>(release.comment.size()),
                     .rolled_back_from_size = static_cast<std::uint8_t>(from.size()),
                     .format = static_cast<std::uint8_t>(release.format)};
-  return shared ? make(release, std::make_unique<Larger>(small, *std::move(shared)), texts)
-                : make(release, small, texts);
+  return shared ? make(release, std::make_unique<ExternalContent>(header, *std::move(shared)), texts)
+                : make(release, header, texts);
 }
 
-PackedPtr PackedRelease::pack(const ReleasePtr& release, std::string_view frame) {
-  if (!can_be_packed(*release)) return pack_whole(release);
-  if (is_small(*release)) return pack_texts(*release);
-  if (release->secret) return pack_whole(release);
-  SharedContent content = SharedContent::of(release, frame);
-  return content.refers_to(*release) ? pack_whole(release) : pack_texts(*release, std::move(content));
+PackedReleasePtr PackedRelease::pack(const ReleasePtr& release, std::string_view zstd_frame) {
+  if (!can_be_packed(*release)) return wrap_unpacked(release);
+  if (is_small(*release)) return pack_inline(*release);
+  if (release->secret) return wrap_unpacked(release);
+  SharedContent content = SharedContent::intern(release, zstd_frame);
+  return content.refers_to(*release) ? wrap_unpacked(release) : pack_inline(*release, std::move(content));
 }
 
-PackedPtr PackedRelease::pack(Release&& release, std::string_view frame) {
-  if (can_be_packed(release) && is_small(release)) return pack_texts(release);
-  return pack(std::make_shared<const Release>(std::move(release)), frame);
+PackedReleasePtr PackedRelease::pack(Release&& release, std::string_view zstd_frame) {
+  if (can_be_packed(release) && is_small(release)) return pack_inline(release);
+  return pack(std::make_shared<const Release>(std::move(release)), zstd_frame);
 }
 
-PackedRelease::Larger* PackedRelease::larger() const {
-  const auto* const found = std::get_if<std::unique_ptr<Larger>>(&rest_);
+PackedRelease::ExternalContent* PackedRelease::external_content() const {
+  const auto* const found = std::get_if<std::unique_ptr<ExternalContent>>(&storage_);
   return found != nullptr ? found->get() : nullptr;
 }
 
-const PackedRelease::Small* PackedRelease::small() const {
-  return larger() != nullptr ? &larger()->small : std::get_if<Small>(&rest_);
+const PackedRelease::InlineHeader* PackedRelease::inline_header() const {
+  return external_content() != nullptr ? &external_content()->header : std::get_if<InlineHeader>(&storage_);
 }
 
-Version PackedRelease::version() const {
-  return small() != nullptr ? small()->version : std::get<ReleasePtr>(rest_)->version;
+ReleaseNumber PackedRelease::number() const {
+  return inline_header() != nullptr ? inline_header()->number : std::get<ReleasePtr>(storage_)->number;
 }
 
 Format PackedRelease::format() const {
-  return small() != nullptr ? static_cast<Format>(small()->format) : std::get<ReleasePtr>(rest_)->format;
+  return inline_header() != nullptr ? static_cast<Format>(inline_header()->format) : std::get<ReleasePtr>(storage_)->format;
 }
 
-Revision PackedRelease::created() const {
-  return small() != nullptr ? small()->created : std::get<ReleasePtr>(rest_)->created;
+Revision PackedRelease::created_revision() const {
+  return inline_header() != nullptr ? inline_header()->created_revision : std::get<ReleasePtr>(storage_)->create_revision;
 }
 
 std::uint64_t PackedRelease::content_size() const {
-  if (larger() != nullptr) return larger()->content.size();
-  return small() != nullptr ? small()->content_size : std::get<ReleasePtr>(rest_)->content.size();
+  if (external_content() != nullptr) return external_content()->content.size();
+  return inline_header() != nullptr ? inline_header()->content_size : std::get<ReleasePtr>(storage_)->content.size();
 }
 
-bool PackedRelease::has_values() const {
-  const ReleasePtr* const whole = std::get_if<ReleasePtr>(&rest_);
-  return whole != nullptr && (*whole)->with_values != nullptr;
+bool PackedRelease::has_encrypted_values() const {
+  const ReleasePtr* const wrapped = std::get_if<ReleasePtr>(&storage_);
+  return wrapped != nullptr && (*wrapped)->revealed_copy != nullptr;
 }
 
-bool PackedRelease::shows_values() const {
-  const ReleasePtr* const whole = std::get_if<ReleasePtr>(&rest_);
-  return whole != nullptr && (*whole)->shows_values;
+bool PackedRelease::is_revealed() const {
+  const ReleasePtr* const wrapped = std::get_if<ReleasePtr>(&storage_);
+  return wrapped != nullptr && (*wrapped)->is_revealed;
 }
 
 const GrayReleases* PackedRelease::gray() const {
-  return is_gray_ ? std::get<ReleasePtr>(rest_)->gray.get() : nullptr;
+  return is_gray_ ? std::get<ReleasePtr>(storage_)->gray_releases.get() : nullptr;
 }
 
 ReleasePtr PackedRelease::unpack() const {
-  if (const ReleasePtr* const whole = std::get_if<ReleasePtr>(&rest_)) return *whole;
-  Larger* const larger = this->larger();
-  if (larger == nullptr) {
+  if (const ReleasePtr* const wrapped = std::get_if<ReleasePtr>(&storage_)) return *wrapped;
+  ExternalContent* const external = this->external_content();
+  if (external == nullptr) {
     auto release = std::make_shared<Release>();
-    unpack_texts(*release);
+    unpack_into(*release);
     return release;
   }
   {
-    const std::lock_guard lock(larger->mutex);
-    if (ReleasePtr in_use = larger->unpacked.lock()) return in_use;
+    const std::lock_guard lock(external->mutex);
+    if (ReleasePtr in_use = external->unpacked.lock()) return in_use;
   }
   // Without the lock, for which an I/O thread may wait. Not make_shared(), whose memory the weak pointer would keep.
   auto release = std::make_unique<Release>();
-  unpack_texts(*release);
-  const std::lock_guard lock(larger->mutex);
-  ReleasePtr in_use = larger->unpacked.lock();
-  if (!in_use) larger->unpacked = in_use = std::move(release);
+  unpack_into(*release);
+  const std::lock_guard lock(external->mutex);
+  ReleasePtr in_use = external->unpacked.lock();
+  if (!in_use) external->unpacked = in_use = std::move(release);
   return in_use;
 }
 
-void PackedRelease::unpack_texts(Release& release) const {
-  const Small& small = *this->small();
-  const char* at = text();
-  const auto next = [&at](std::size_t size) { return std::string_view(std::exchange(at, at + size), size); };
+void PackedRelease::unpack_into(Release& release) const {
+  const InlineHeader& header = *this->inline_header();
+  const char* pos = trailing_data();
+  const auto next = [&pos](std::size_t size) { return std::string_view(std::exchange(pos, pos + size), size); };
 
-  release.key_text = next(key_size_);
-  release.key = ConfigKey::of(parts_of(release.key_text));
+  release.address_text = next(address_size_);
+  release.address = ConfigAddress::from_parts(split_address(release.address_text));
   release.revision = revision_;
-  release.version = small.version;
+  release.number = header.number;
   release.deleted = deleted_;
-  release.format = static_cast<Format>(small.format);
+  release.format = static_cast<Format>(header.format);
   release.secret = secret_;
-  release.content = next(small.content_size);
-  if (larger() != nullptr) release.content = larger()->content.text();
+  release.content = next(header.content_size);
+  if (external_content() != nullptr) release.content = external_content()->content.text();
   release.size = release.content.size();
-  release.author = next(small.author_size);
-  release.comment = next(small.comment_size);
-  if (const std::string_view from = next(small.rolled_back_from_size); !from.empty())
+  release.author = next(header.author_size);
+  release.comment = next(header.comment_size);
+  if (const std::string_view from = next(header.rolled_back_from_size); !from.empty())
     std::from_chars(from.begin(), from.end(), release.rolled_back_from.emplace());
   if (!deleted_) {
     release.md5 = to_hex(next(kMd5Size));
     release.sha256 =
-        release.size > kMaxHashedAgain ? to_hex(next(kSha256Size)) : sha256_hex(release.content.unguarded());
+        release.size > kMaxRehashedBytes ? to_hex(next(kSha256Size)) : sha256_hex(release.content.unchecked_bytes());
   }
   if (has_details_) {
     PackedDetails head{};
-    std::memcpy(&head, std::exchange(at, at + sizeof head), sizeof head);
+    std::memcpy(&head, std::exchange(pos, pos + sizeof head), sizeof head);
     release.change_request = head.change_request;
     release.draft_author = next(head.draft_author_size);
     release.warnings = next(head.warnings_size);
-    release.emergency = next(head.emergency_size);
+    release.emergency_reason = next(head.emergency_size);
     release.source = next(head.source_size);
     release.declared_type = next(head.declared_type_size);
     release.encrypted_data_key = next(head.data_key_size);
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), revision_);
-  release.time = small.time;
-  release.created = small.created;
-  release.flags = small.flags;
+  release.time = header.time;
+  release.create_revision = header.created_revision;
+  release.flags = header.flags;
 }
 
 std::size_t PackedRelease::unpacked_size() const {
-  constexpr std::size_t kOtherTexts = 300;
-  return small() == nullptr ? kOtherTexts : sizeof(Release) + kOtherTexts + content_size();
+  constexpr std::size_t kOverheadBytes = 300;
+  return inline_header() == nullptr ? kOverheadBytes : sizeof(Release) + kOverheadBytes + content_size();
 }
 
-std::vector<PackedPtr> pack(std::span<const Event> events) {
-  std::vector<PackedPtr> packed;
+std::vector<PackedReleasePtr> pack(std::span<const ConfigEvent> events) {
+  std::vector<PackedReleasePtr> packed;
   packed.reserve(events.size());
-  for (const Event& event : events)
+  for (const ConfigEvent& event : events)
     packed.push_back(PackedRelease::pack(event.release));
   return packed;
 }

@@ -22,32 +22,32 @@
 namespace cc::view {
 
 class PackedRelease;
-using PackedPtr = boost::intrusive_ptr<const PackedRelease>;
+using PackedReleasePtr = boost::intrusive_ptr<const PackedRelease>;
 
 // Immutable. Larger contents are outside the block, and shared with equal ones (shared_content.h). Large secrets,
 // releases with encrypted values or gray releases, and the first with a large content are stored as a Release.
 class PackedRelease {
  public:
-  // `frame`: the result of zstd_compress() for the content, if the caller has it.
-  static PackedPtr pack(const ReleasePtr& release, std::string_view frame = {});
+  // `zstd_frame`: the result of zstd_compress() for the content, if the caller has it.
+  static PackedReleasePtr pack(const ReleasePtr& release, std::string_view zstd_frame = {});
   // The same. `release` keeps the memory of its texts for reuse.
-  static PackedPtr pack(Release&& release, std::string_view frame = {});
+  static PackedReleasePtr pack(Release&& release, std::string_view zstd_frame = {});
 
-  std::string_view key() const { return {text(), key_size_}; }
+  std::string_view address() const { return {trailing_data(), address_size_}; }
   Revision revision() const { return revision_; }
   bool deleted() const { return deleted_; }
   bool secret() const { return secret_; }
-  bool is_from_apollo() const { return is_from_apollo_; }  // see kApolloNamespace
-  Version version() const;
+  bool is_from_apollo() const { return is_from_apollo_; }  // see kApolloDeclaredType
+  ReleaseNumber number() const;
   Format format() const;
-  Revision created() const;
+  Revision created_revision() const;
   std::uint64_t content_size() const;
-  bool has_values() const;  // Release::with_values
-  bool shows_values() const;
+  bool has_encrypted_values() const;  // Release::with_values
+  bool is_revealed() const;
   // Null: all instances get this release.
   const GrayReleases* gray() const;
   // The revision of the latest change of the release or of its gray releases.
-  Revision changed() const { return is_gray_ ? gray()->changed() : revision_; }
+  Revision last_change_revision() const { return is_gray_ ? gray()->last_change_revision() : revision_; }
 
   // Callers on all threads share one copy of a larger content, as long as any of them holds it.
   ReleasePtr unpack() const;
@@ -57,54 +57,54 @@ class PackedRelease {
   PackedRelease(const PackedRelease&) = delete;
 
  private:
-  struct Small {
-    Version version;
-    Wall time;
-    Revision created;
+  struct InlineHeader {
+    ReleaseNumber number;
+    Timestamp time;
+    Revision created_revision;
     std::uint64_t flags;
     std::uint16_t content_size, author_size, comment_size;
     std::uint8_t rolled_back_from_size, format;
   };
-  struct Larger {
-    Small small;  // without a content
+  struct ExternalContent {
+    InlineHeader header;  // without a content
     SharedContent content;
     std::mutex mutex{};
     std::weak_ptr<const Release> unpacked{};  // guarded by mutex
   };
-  using Rest = std::variant<ReleasePtr, Small, std::unique_ptr<Larger>>;
+  using Storage = std::variant<ReleasePtr, InlineHeader, std::unique_ptr<ExternalContent>>;
 
-  PackedRelease(const Release& release, Rest rest);
+  PackedRelease(const Release& release, Storage storage);
   ~PackedRelease() = default;
-  static PackedPtr make(const Release& release, Rest rest, std::span<const std::string_view> texts);
-  static PackedPtr pack_whole(const ReleasePtr& release);
-  static PackedPtr pack_texts(const Release& release, std::optional<SharedContent> shared = {});
-  const Small* small() const;  // null if it is stored as a Release
-  Larger* larger() const;
-  void unpack_texts(Release& release) const;
+  static PackedReleasePtr make(const Release& release, Storage storage, std::span<const std::string_view> texts);
+  static PackedReleasePtr wrap_unpacked(const ReleasePtr& release);
+  static PackedReleasePtr pack_inline(const Release& release, std::optional<SharedContent> shared = {});
+  const InlineHeader* inline_header() const;  // null if it is stored as a Release
+  ExternalContent* external_content() const;
+  void unpack_into(Release& release) const;
 
   // The key is stored after the object, followed by the other texts of a small release.
-  const char* text() const { return reinterpret_cast<const char*>(this + 1); }
+  const char* trailing_data() const { return reinterpret_cast<const char*>(this + 1); }
 
   friend void intrusive_ptr_add_ref(const PackedRelease* packed) noexcept {
-    packed->references_.fetch_add(1, std::memory_order_relaxed);
+    packed->ref_count_.fetch_add(1, std::memory_order_relaxed);
   }
   friend void intrusive_ptr_release(const PackedRelease* packed) noexcept;
 
-  mutable std::atomic<std::uint32_t> references_ = 0;
-  std::uint16_t key_size_;
+  mutable std::atomic<std::uint32_t> ref_count_ = 0;
+  std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
   bool is_gray_ : 1;      // it has gray releases
   bool has_details_ : 1;  // it has members that most releases lack: their texts follow the others
   Revision revision_;
-  Rest rest_;
+  Storage storage_;
 };
 
-std::vector<PackedPtr> pack(std::span<const Event> events);
+std::vector<PackedReleasePtr> pack(std::span<const ConfigEvent> events);
 
-// The revision with which `who` gets the release.
-inline Revision revision_for(const PackedRelease& release, const InstanceIdentity& who) {
+// The revision with which `instance` gets the release.
+inline Revision effective_revision(const PackedRelease& release, const InstanceIdentity& instance) {
   const GrayReleases* const gray = release.gray();
-  return gray == nullptr ? release.revision() : gray->revision_for(release.revision(), who);
+  return gray == nullptr ? release.revision() : gray->select_revision(release.revision(), instance);
 }
 
 }  // namespace cc::view

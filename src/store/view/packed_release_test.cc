@@ -13,10 +13,10 @@ namespace {
 
 Release published(std::string content) {
   Release release;
-  release.key = {.environment = "prod", .application = "shop", .cluster = "default", .name = "a/b.yaml"};
-  release.key_text = release.key.to_string();
+  release.address = {.environment = "prod", .application = "shop", .cluster = "default", .name = "a/b.yaml"};
+  release.address_text = release.address.to_string();
   release.revision = 77;
-  release.version = 12;
+  release.number = 12;
   release.format = Format::yaml;
   release.secret = true;
   release.content = std::move(content);
@@ -24,24 +24,24 @@ Release published(std::string content) {
   release.etag = "\"77\"";
   release.author = "wang";
   release.comment = "a comment";
-  release.time = Wall(std::chrono::milliseconds(1'798'078'230'561));
+  release.time = Timestamp(std::chrono::milliseconds(1'798'078'230'561));
   release.rolled_back_from = 3;
-  release.created = 5;
+  release.create_revision = 5;
   release.flags = 42;
-  release.md5 = md5_hex(release.content.unguarded());
-  release.sha256 = sha256_hex(release.content.unguarded());
+  release.md5 = md5_hex(release.content.unchecked_bytes());
+  release.sha256 = sha256_hex(release.content.unchecked_bytes());
   return release;
 }
 
 void expect_equal(const Release& a, const Release& b) {
-  EXPECT_EQ(a.key, b.key);
+  EXPECT_EQ(a.address, b.address);
   EXPECT_EQ(static_cast<const ReleaseInfo&>(a), static_cast<const ReleaseInfo&>(b));
-  EXPECT_EQ(a.content.unguarded(), b.content.unguarded());
+  EXPECT_EQ(a.content.unchecked_bytes(), b.content.unchecked_bytes());
   EXPECT_EQ(a.etag, b.etag);
-  EXPECT_EQ(a.created, b.created);
+  EXPECT_EQ(a.create_revision, b.create_revision);
   EXPECT_EQ(a.flags, b.flags);
-  EXPECT_EQ(a.with_values, b.with_values);
-  EXPECT_EQ(a.shows_values, b.shows_values);
+  EXPECT_EQ(a.revealed_copy, b.revealed_copy);
+  EXPECT_EQ(a.is_revealed, b.is_revealed);
 }
 
 ReleasePtr not_secret(std::string content, Revision revision = 77) {
@@ -56,8 +56,8 @@ TEST(PackedRelease, RoundTripsEqualContentsOfAnySize) {
   for (const std::size_t size : {0, 999, 1000, 16'384, 16'385, 100'000}) {
     SCOPED_TRACE(size);
     const ReleasePtr first = not_secret(std::string(size, 'x')), second = not_secret(std::string(size, 'x'), 78);
-    PackedPtr packed_first = PackedRelease::pack(first);
-    const PackedPtr packed_second = PackedRelease::pack(second);
+    PackedReleasePtr packed_first = PackedRelease::pack(first);
+    const PackedReleasePtr packed_second = PackedRelease::pack(second);
     expect_equal(*packed_first->unpack(), *first);
     packed_first.reset();
     EXPECT_EQ(packed_second->content_size(), size);
@@ -67,10 +67,10 @@ TEST(PackedRelease, RoundTripsEqualContentsOfAnySize) {
 }
 
 TEST(PackedRelease, KeepsEqualContentsOnceAndOnlyWhileTheyAreUsed) {
-  ReleasePtr first = not_secret(std::string(100'000, 'y')), second = not_secret(first->content.unguarded(), 78);
+  ReleasePtr first = not_secret(std::string(100'000, 'y')), second = not_secret(first->content.unchecked_bytes(), 78);
   const std::weak_ptr<const Release> first_copy = first, second_copy = second;
-  PackedPtr packed_first = PackedRelease::pack(std::exchange(first, nullptr));
-  PackedPtr packed_second = PackedRelease::pack(std::exchange(second, nullptr));
+  PackedReleasePtr packed_first = PackedRelease::pack(std::exchange(first, nullptr));
+  PackedReleasePtr packed_second = PackedRelease::pack(std::exchange(second, nullptr));
   EXPECT_TRUE(second_copy.expired());
   packed_first.reset();
   EXPECT_FALSE(first_copy.expired());
@@ -82,14 +82,14 @@ TEST(PackedRelease, DoesNotShareContentsWhoseChecksumsOnlyAreEqual) {
   for (const std::size_t size : {2000, 100'000}) {
     const ReleasePtr first = not_secret(std::string(size, 'a'));
     Release other = *first;
-    other.content = other.content.unguarded().substr(0, other.content.size() - 1) + 'b';
-    const PackedPtr packed_first = PackedRelease::pack(first);
-    EXPECT_EQ(PackedRelease::pack(Release(other))->unpack()->content.unguarded(), other.content.unguarded());
+    other.content = other.content.unchecked_bytes().substr(0, other.content.size() - 1) + 'b';
+    const PackedReleasePtr packed_first = PackedRelease::pack(first);
+    EXPECT_EQ(PackedRelease::pack(Release(other))->unpack()->content.unchecked_bytes(), other.content.unchecked_bytes());
   }
 }
 
 TEST(PackedRelease, HasOneUnpackedCopyWhileItIsUsed) {
-  const PackedPtr packed = PackedRelease::pack(not_secret(std::string(5000, 'x')));
+  const PackedReleasePtr packed = PackedRelease::pack(not_secret(std::string(5000, 'x')));
   ReleasePtr copy = packed->unpack();
   EXPECT_EQ(packed->unpack(), copy);
   const std::weak_ptr<const Release> unused = std::exchange(copy, nullptr);
@@ -100,13 +100,13 @@ TEST(PackedRelease, RoundTripsASecretOfAnySize) {
   for (const std::size_t size : {0, 1, 256, 512, 513, 4096, 4097, 100'000}) {
     SCOPED_TRACE(size);
     const Release release = published(std::string(size, 'x'));
-    const PackedPtr packed = PackedRelease::pack(Release(release));
-    EXPECT_EQ(packed->key(), release.key_text);
+    const PackedReleasePtr packed = PackedRelease::pack(Release(release));
+    EXPECT_EQ(packed->address(), release.address_text);
     EXPECT_EQ(packed->revision(), 77u);
     EXPECT_FALSE(packed->deleted());
     EXPECT_TRUE(packed->secret());
     EXPECT_EQ(packed->format(), Format::yaml);
-    EXPECT_EQ(packed->created(), 5u);
+    EXPECT_EQ(packed->created_revision(), 5u);
     EXPECT_EQ(packed->content_size(), size);
     expect_equal(*packed->unpack(), release);
     expect_equal(*PackedRelease::pack(std::make_shared<const Release>(release))->unpack(), release);
@@ -118,7 +118,7 @@ TEST(PackedRelease, KeepsHowItWasPublished) {
   release.draft_author = "li";
   release.warnings = R"([{"code":"octal","line":1,"column":7}])";
   release.change_request = 9;
-  release.emergency = "the shop is down";
+  release.emergency_reason = "the shop is down";
   expect_equal(*PackedRelease::pack(Release(release))->unpack(), release);
 }
 
@@ -126,7 +126,7 @@ TEST(PackedRelease, CanBeATombstone) {
   Release tombstone = published("");
   tombstone.deleted = true;
   tombstone.md5 = tombstone.sha256 = "";
-  const PackedPtr packed = PackedRelease::pack(Release(tombstone));
+  const PackedReleasePtr packed = PackedRelease::pack(Release(tombstone));
   EXPECT_TRUE(packed->deleted());
   expect_equal(*packed->unpack(), tombstone);
 }
@@ -139,15 +139,15 @@ TEST(PackedRelease, KeepsTheAppearanceOfARelease) {
 
   Release with_values = published("password: x");
   with_values.etag = "\"77-values\"";
-  with_values.shows_values = true;
-  const PackedPtr packed = PackedRelease::pack(Release(with_values));
-  EXPECT_FALSE(packed->has_values());
+  with_values.is_revealed = true;
+  const PackedReleasePtr packed = PackedRelease::pack(Release(with_values));
+  EXPECT_FALSE(packed->has_encrypted_values());
   expect_equal(*packed->unpack(), with_values);
 
-  Release sealed = published("password: SEALED(x)");
-  sealed.with_values = std::make_shared<const Release>(with_values);
-  EXPECT_TRUE(PackedRelease::pack(Release(sealed))->has_values());
-  expect_equal(*PackedRelease::pack(Release(sealed))->unpack(), sealed);
+  Release encrypted = published("password: SEALED(x)");
+  encrypted.revealed_copy = std::make_shared<const Release>(with_values);
+  EXPECT_TRUE(PackedRelease::pack(Release(encrypted))->has_encrypted_values());
+  expect_equal(*PackedRelease::pack(Release(encrypted))->unpack(), encrypted);
 }
 
 // Large configs are not copied for each I/O thread that reads them.
@@ -158,9 +158,9 @@ TEST(PackedRelease, SharesLargeContent) {
 
 TEST(PackedRelease, ReusesTheMemoryOfASmallRelease) {
   Release release = published(std::string(256, 'x'));
-  const char* const memory = release.content.unguarded().data();
+  const char* const memory = release.content.unchecked_bytes().data();
   PackedRelease::pack(std::move(release));
-  EXPECT_EQ(release.content.unguarded().data(),
+  EXPECT_EQ(release.content.unchecked_bytes().data(),
             memory);  // NOLINT(bugprone-use-after-move): pack() promises to keep the memory
 }
 

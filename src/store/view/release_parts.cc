@@ -7,44 +7,44 @@
 
 namespace cc::view {
 
-ReleaseParts::ReleaseParts(std::vector<std::string> first_keys, std::size_t configs, Load load)
-    : first_keys_(std::move(first_keys)), configs_(configs), load_(std::move(load)), parts_(first_keys_.size()) {
-  CHECK(!first_keys_.empty() && first_keys_.front().empty());
+ShardLoader::ShardLoader(std::vector<std::string> shard_starts, std::size_t config_count, LoadCallback load)
+    : shard_starts_(std::move(shard_starts)), config_count_(config_count), load_(std::move(load)), shards_(shard_starts_.size()) {
+  CHECK(!shard_starts_.empty() && shard_starts_.front().empty());
 }
 
-void ReleaseParts::load_in_background(unsigned threads) {
-  while (threads_.size() < std::min<std::size_t>(threads, size())) {
+void ShardLoader::load_in_background(unsigned threads) {
+  while (threads_.size() < std::min<std::size_t>(threads, shard_count())) {
     threads_.emplace_back([this](const std::stop_token& stop) {
-      for (std::size_t part = next_++; part < size() && !stop.stop_requested(); part = next_++)
-        static_cast<void>(get(part));
+      for (std::size_t shard = next_++; shard < shard_count() && !stop.stop_requested(); shard = next_++)
+        static_cast<void>(get(shard));
     });
   }
 }
 
-std::size_t ReleaseParts::part_of(std::string_view key) const {
-  return static_cast<std::size_t>(std::ranges::upper_bound(first_keys_, key, std::less<>()) - first_keys_.begin()) - 1;
+std::size_t ShardLoader::shard_index(std::string_view address) const {
+  return static_cast<std::size_t>(std::ranges::upper_bound(shard_starts_, address, std::less<>()) - shard_starts_.begin()) - 1;
 }
 
-const Result<ReleaseParts::Releases>& ReleaseParts::get(std::size_t number) {
-  Part& part = parts_[number];
-  const std::lock_guard lock(part.mutex);
-  if (!part.is_loaded) {
-    part.releases = load_(number);
-    part.is_loaded = true;
-    if (++loaded_ == size()) load_ = nullptr;
+const Result<ShardLoader::Releases>& ShardLoader::get(std::size_t number) {
+  Shard& entry = shards_[number];
+  const std::lock_guard lock(entry.mutex);
+  if (!entry.is_loaded) {
+    entry.releases = load_(number);
+    entry.is_loaded = true;
+    if (++loaded_ == shard_count()) load_ = nullptr;
   }
-  return part.releases;
+  return entry.releases;
 }
 
-Result<ReleaseParts::Releases> ReleaseParts::get_all() {
-  Releases all;
-  all.reserve(configs_);
-  for (std::size_t part = 0; part < size(); ++part) {
-    const Result<Releases>& releases = get(part);
+Result<ShardLoader::Releases> ShardLoader::get_all() {
+  Releases result;
+  result.reserve(config_count_);
+  for (std::size_t shard = 0; shard < shard_count(); ++shard) {
+    const Result<Releases>& releases = get(shard);
     if (!releases) return releases;
-    all.insert(all.end(), releases->begin(), releases->end());
+    result.insert(result.end(), releases->begin(), releases->end());
   }
-  return all;
+  return result;
 }
 
 }  // namespace cc::view

@@ -18,39 +18,39 @@
 namespace cc::view {
 
 // Thread-safe.
-class ReleaseParts {
+class ShardLoader {
  public:
-  using Releases = std::vector<PackedPtr>;  // in order of key
-  using Load = std::function<Result<Releases>(std::size_t part)>;
+  using Releases = std::vector<PackedReleasePtr>;  // in order of key
+  using LoadCallback = std::function<Result<Releases>(std::size_t shard)>;
 
-  // A part has the keys from its entry of `first_keys` up to the next one; the first entry is "". `configs`: the number
+  // A part has the keys from its entry of `shard_starts` up to the next one; the first entry is "". `config_count`: the number
   // of releases that are no tombstones. `load` is called once for each part, on any thread, and then destroyed.
-  ReleaseParts(std::vector<std::string> first_keys, std::size_t configs, Load load);
+  ShardLoader(std::vector<std::string> shard_starts, std::size_t config_count, LoadCallback load);
 
   // Call it once. The threads end with the last part, or with this object.
   void load_in_background(unsigned threads);
 
-  std::size_t size() const { return first_keys_.size(); }
-  std::size_t configs() const { return configs_; }
-  const std::string& first_key(std::size_t part) const { return first_keys_[part]; }
-  std::size_t part_of(std::string_view key) const;
+  std::size_t shard_count() const { return shard_starts_.size(); }
+  std::size_t config_count() const { return config_count_; }
+  const std::string& shard_start(std::size_t shard) const { return shard_starts_[shard]; }
+  std::size_t shard_index(std::string_view address) const;
 
-  bool is_loaded(std::size_t part) const { return parts_[part].is_loaded; }
+  bool is_loaded(std::size_t shard) const { return shards_[shard].is_loaded; }
   // Blocks until it is loaded.
-  const Result<Releases>& get(std::size_t part);
+  const Result<Releases>& get(std::size_t shard);
   Result<Releases> get_all();
 
  private:
-  struct Part {
+  struct Shard {
     std::mutex mutex;  // held while it is loaded
     std::atomic<bool> is_loaded{false};
     Result<Releases> releases;
   };
 
-  const std::vector<std::string> first_keys_;
-  const std::size_t configs_;
-  Load load_;
-  std::vector<Part> parts_;
+  const std::vector<std::string> shard_starts_;
+  const std::size_t config_count_;
+  LoadCallback load_;
+  std::vector<Shard> shards_;
   std::atomic<std::size_t> next_{0}, loaded_{0};
   std::vector<std::jthread> threads_;  // last, so that they end first
 };

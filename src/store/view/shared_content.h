@@ -14,16 +14,16 @@ namespace cc::view {
 class SharedContent {
  public:
   // Smaller contents are not worth it.
-  static constexpr std::size_t kSmallest = 1000;
+  static constexpr std::size_t kMinBytes = 1000;
   // An I/O thread decompresses so much in the time of a small request.
-  static constexpr std::size_t kLargestCompressed = 16u << 10;
+  static constexpr std::size_t kMaxCompressedBytes = 16u << 10;
 
   // Finds an equal content by its checksum. Otherwise compresses this one, or refers to `release` if it is larger.
-  // `frame`: the result of zstd_compress() for the content, or empty.
-  static SharedContent of(const ReleasePtr& release, std::string_view frame);
+  // `zstd_frame`: the result of zstd_compress() for the content, or empty.
+  static SharedContent intern(const ReleasePtr& release, std::string_view zstd_frame);
 
   std::size_t size() const { return size_; }
-  bool refers_to(const Release& release) const { return bytes_.get() == &release.content.unguarded(); }
+  bool refers_to(const Release& release) const { return bytes_.get() == &release.content.unchecked_bytes(); }
   std::string text() const;
 
  private:

@@ -19,215 +19,215 @@ using testing::ElementsAre;
 
 TEST(Watching, WakesOnceAndOnlyForItsKey) {
   View view;
-  load(view, {release("a", 1)}, 1);
-  Counting one;
-  one.wait(view, {key("a", 1)});
-  EXPECT_TRUE(one.waiter.waiting());
-  EXPECT_EQ(view.waiters(), 1u);
-  update(view, {event("b", 2), event("ab", 2)});
-  EXPECT_EQ(one.woken, 0);
-  update(view, {event("a", 3)});
-  EXPECT_EQ(one.woken, 1);
-  EXPECT_FALSE(one.waiter.waiting());
-  EXPECT_EQ(view.waiters(), 0u);
-  update(view, {event("a", 4)});
-  EXPECT_EQ(one.woken, 1);
+  load(view, {make_release("a", 1)}, 1);
+  CountingWaiter entry;
+  entry.wait(view, {watch_address("a", 1)});
+  EXPECT_TRUE(entry.waiter.is_waiting());
+  EXPECT_EQ(view.waiter_count(), 1u);
+  update(view, {make_event("b", 2), make_event("ab", 2)});
+  EXPECT_EQ(entry.wake_count, 0);
+  update(view, {make_event("a", 3)});
+  EXPECT_EQ(entry.wake_count, 1);
+  EXPECT_FALSE(entry.waiter.is_waiting());
+  EXPECT_EQ(view.waiter_count(), 0u);
+  update(view, {make_event("a", 4)});
+  EXPECT_EQ(entry.wake_count, 1);
 }
 
 TEST(Watching, CanWaitForAConfigThatDoesNotExist) {
   View view;
-  Counting one;
-  one.wait(view, {key("later")});
-  update(view, {event("later", 1)});
-  EXPECT_EQ(one.woken, 1);
+  CountingWaiter entry;
+  entry.wait(view, {watch_address("later")});
+  update(view, {make_event("later", 1)});
+  EXPECT_EQ(entry.wake_count, 1);
 }
 
 TEST(Watching, WakesForEachPrefixOfTheKey) {
   View view;
-  std::deque<Counting> waiters(6);
-  waiters[0].wait(view, {prefix("")});
-  waiters[1].wait(view, {prefix("prod/")});
-  waiters[2].wait(view, {prefix("prod/shop/default/a")});
-  waiters[3].wait(view, {prefix("prod/shop/default/a.yaml")});
-  waiters[4].wait(view, {prefix("prod/shop/default/a.yaml2")});
-  waiters[5].wait(view, {prefix("prod/shap/")});
-  update(view, {event("prod/shop/default/a.yaml", 1)});
+  std::deque<CountingWaiter> waiters(6);
+  waiters[0].wait(view, {watch_prefix("")});
+  waiters[1].wait(view, {watch_prefix("prod/")});
+  waiters[2].wait(view, {watch_prefix("prod/shop/default/a")});
+  waiters[3].wait(view, {watch_prefix("prod/shop/default/a.yaml")});
+  waiters[4].wait(view, {watch_prefix("prod/shop/default/a.yaml2")});
+  waiters[5].wait(view, {watch_prefix("prod/shap/")});
+  update(view, {make_event("prod/shop/default/a.yaml", 1)});
   std::vector<int> woken;
-  for (const Counting& one : waiters)
-    woken.push_back(one.woken);
+  for (const CountingWaiter& entry : waiters)
+    woken.push_back(entry.wake_count);
   EXPECT_THAT(woken, ElementsAre(1, 1, 1, 1, 0, 0));
-  EXPECT_EQ(view.waiters(), 2u);
+  EXPECT_EQ(view.waiter_count(), 2u);
 }
 
 TEST(Watching, UpdatesTheMapBeforeWaking) {
   View view;
   Waiter waiter;
   std::string seen;
-  const std::vector<Interest> interests{key("a")};
-  view.wait(waiter, interests, [&] {
-    seen = view.find("b")->content.unguarded() + std::to_string(view.revision()) + std::to_string(view.waiters());
+  const std::vector<WatchKey> watch_keys{watch_address("a")};
+  view.wait_for_change(waiter, watch_keys, [&] {
+    seen = view.find("b")->content.unchecked_bytes() + std::to_string(view.revision()) + std::to_string(view.waiter_count());
   });
-  const std::vector<Event> events{event("a", 1), event("b", 2, "content of b ")};
+  const std::vector<ConfigEvent> events{make_event("a", 1), make_event("b", 2, "content of b ")};
   view.update(pack(events), 2);
   EXPECT_EQ(seen, "content of b 20");
 }
 
 TEST(Watching, WakesAWaiterOfSeveralInterestsOnce) {
   View view;
-  Counting one;
-  one.wait(view, {key("a"), key("b"), key("a"), prefix("a"), prefix("")});
-  const std::vector<Event> events{event("a", 1), event("b", 1), event("a", 2)};
+  CountingWaiter entry;
+  entry.wait(view, {watch_address("a"), watch_address("b"), watch_address("a"), watch_prefix("a"), watch_prefix("")});
+  const std::vector<ConfigEvent> events{make_event("a", 1), make_event("b", 1), make_event("a", 2)};
   view.update(pack(events), 2);
-  EXPECT_EQ(one.woken, 1);
-  EXPECT_EQ(view.waiters(), 0u);
-  one.wait(view, {key("a", 2)});
-  update(view, {event("b", 3)});
-  EXPECT_EQ(one.woken, 1);
-  update(view, {event("a", 4)});
-  EXPECT_EQ(one.woken, 2);
+  EXPECT_EQ(entry.wake_count, 1);
+  EXPECT_EQ(view.waiter_count(), 0u);
+  entry.wait(view, {watch_address("a", 2)});
+  update(view, {make_event("b", 3)});
+  EXPECT_EQ(entry.wake_count, 1);
+  update(view, {make_event("a", 4)});
+  EXPECT_EQ(entry.wake_count, 2);
 }
 
 TEST(Watching, KeepsAClientWaitingThatIsAheadOfTheNode) {
   View view;
-  Counting one;
-  one.wait(view, {key("a", 10)});
-  update(view, {event("a", 9)});
-  EXPECT_EQ(one.woken, 0);
-  EXPECT_TRUE(one.waiter.waiting());
-  update(view, {event("a", 11)});
-  EXPECT_EQ(one.woken, 1);
+  CountingWaiter entry;
+  entry.wait(view, {watch_address("a", 10)});
+  update(view, {make_event("a", 9)});
+  EXPECT_EQ(entry.wake_count, 0);
+  EXPECT_TRUE(entry.waiter.is_waiting());
+  update(view, {make_event("a", 11)});
+  EXPECT_EQ(entry.wake_count, 1);
 }
 
 TEST(Watching, WakesNoWaiterForAnOldEvent) {
   View view;
-  load(view, {release("a", 5)}, 5);
-  Counting one;
-  one.wait(view, {key("a", 5)});
-  update(view, {event("a", 5), event("a", 3)});
-  EXPECT_EQ(one.woken, 0);
+  load(view, {make_release("a", 5)}, 5);
+  CountingWaiter entry;
+  entry.wait(view, {watch_address("a", 5)});
+  update(view, {make_event("a", 5), make_event("a", 3)});
+  EXPECT_EQ(entry.wake_count, 0);
 }
 
 TEST(Watching, WakesWaitersOfNewerReleasesWhenLoadedAgain) {
   View view;
-  load(view, {release("a", 1), release("b", 2)}, 2);
-  Counting a, b, below, other;
-  a.wait(view, {key("a", 1)});
-  b.wait(view, {key("b", 2)});
-  below.wait(view, {prefix("", 2), key("a", 1)});
-  other.wait(view, {prefix("z", 0)});
-  load(view, {release("a", 7), release("b", 2)}, 7);
-  EXPECT_EQ(a.woken, 1);
-  EXPECT_EQ(b.woken, 0);
-  EXPECT_EQ(below.woken, 1);
-  EXPECT_EQ(other.woken, 0);
-  EXPECT_EQ(view.waiters(), 2u);
+  load(view, {make_release("a", 1), make_release("b", 2)}, 2);
+  CountingWaiter a, b, below, other;
+  a.wait(view, {watch_address("a", 1)});
+  b.wait(view, {watch_address("b", 2)});
+  below.wait(view, {watch_prefix("", 2), watch_address("a", 1)});
+  other.wait(view, {watch_prefix("z", 0)});
+  load(view, {make_release("a", 7), make_release("b", 2)}, 7);
+  EXPECT_EQ(a.wake_count, 1);
+  EXPECT_EQ(b.wake_count, 0);
+  EXPECT_EQ(below.wake_count, 1);
+  EXPECT_EQ(other.wake_count, 0);
+  EXPECT_EQ(view.waiter_count(), 2u);
 }
 
 TEST(Watching, ForgetsADestroyedWaiter) {
   View view;
-  Counting stays;
-  stays.wait(view, {key("a")});
+  CountingWaiter stays;
+  stays.wait(view, {watch_address("a")});
   {
-    Counting goes, between;
-    goes.wait(view, {key("a"), prefix("a")});
-    between.wait(view, {key("a")});
-    EXPECT_EQ(view.waiters(), 3u);
+    CountingWaiter goes, between;
+    goes.wait(view, {watch_address("a"), watch_prefix("a")});
+    between.wait(view, {watch_address("a")});
+    EXPECT_EQ(view.waiter_count(), 3u);
   }
-  EXPECT_EQ(view.waiters(), 1u);
-  update(view, {event("a", 1)});
-  EXPECT_EQ(stays.woken, 1);
+  EXPECT_EQ(view.waiter_count(), 1u);
+  update(view, {make_event("a", 1)});
+  EXPECT_EQ(stays.wake_count, 1);
 }
 
 TEST(Watching, LetsAWaiterOutliveTheView) {
-  Counting one;
+  CountingWaiter entry;
   {
     View view;
-    one.wait(view, {key("a"), prefix("b")});
+    entry.wait(view, {watch_address("a"), watch_prefix("b")});
   }
-  EXPECT_FALSE(one.waiter.waiting());
+  EXPECT_FALSE(entry.waiter.is_waiting());
 }
 
 TEST(Waiting, ForARevisionEndsWhenItIsReached) {
   View view;
   load(view, {}, 3);
-  Counting fourth, sixth, again;
-  const auto wait_for = [&](Counting& one, Revision revision) {
-    view.wait_for(one.waiter, revision, [&one] { ++one.woken; });
+  CountingWaiter fourth, sixth, again;
+  const auto wait_for = [&](CountingWaiter& entry, Revision revision) {
+    view.wait_for_revision(entry.waiter, revision, [&entry] { ++entry.wake_count; });
   };
   wait_for(fourth, 4);
   wait_for(sixth, 6);
   wait_for(again, 6);
-  EXPECT_EQ(view.waiters(), 3u);
+  EXPECT_EQ(view.waiter_count(), 3u);
   view.update({}, 4);  // the commit changed a draft or a user
-  EXPECT_EQ(fourth.woken, 1);
-  EXPECT_FALSE(fourth.waiter.waiting());
-  EXPECT_EQ(sixth.woken, 0);
-  update(view, {event("a", 7)});
-  EXPECT_EQ(sixth.woken, 1);
-  EXPECT_EQ(again.woken, 1);
-  EXPECT_EQ(fourth.woken, 1);
-  EXPECT_EQ(view.waiters(), 0u);
+  EXPECT_EQ(fourth.wake_count, 1);
+  EXPECT_FALSE(fourth.waiter.is_waiting());
+  EXPECT_EQ(sixth.wake_count, 0);
+  update(view, {make_event("a", 7)});
+  EXPECT_EQ(sixth.wake_count, 1);
+  EXPECT_EQ(again.wake_count, 1);
+  EXPECT_EQ(fourth.wake_count, 1);
+  EXPECT_EQ(view.waiter_count(), 0u);
   wait_for(fourth, 9);
   load(view, {}, 9);
-  EXPECT_EQ(fourth.woken, 2);
+  EXPECT_EQ(fourth.wake_count, 2);
 }
 
 TEST(WaitingDeathTest, StopsTheProgramIfAWaiterWaitsTwiceOrForThePast) {
   View view;
   load(view, {}, 3);
-  Counting one;
-  EXPECT_DEATH(view.wait_for(one.waiter, 3, [] {}), "revision_ < revision");
-  one.wait(view, {key("a")});
-  EXPECT_DEATH(one.wait(view, {key("b")}), "waiter.waiting");
+  CountingWaiter entry;
+  EXPECT_DEATH(view.wait_for_revision(entry.waiter, 3, [] {}), "revision_ < revision");
+  entry.wait(view, {watch_address("a")});
+  EXPECT_DEATH(entry.wait(view, {watch_address("b")}), "waiter.waiting");
 }
 
 TEST(ViewDeathTest, StopsTheProgramIfAnotherThreadUsesIt) {
   View view;
-  view.set_thread(std::this_thread::get_id());
+  view.set_owner_thread(std::this_thread::get_id());
   const auto read_on_another_thread = [&] { std::thread([&] { view.find("a"); }).join(); };
   EXPECT_EQ(view.find("a"), nullptr);
   EXPECT_DEATH(read_on_another_thread(), "this_thread");
-  view.set_thread({});
+  view.set_owner_thread({});
   read_on_another_thread();
 }
 
 TEST(Waiting, ForARevisionEndsWithItsWaiter) {
-  Counting outlives;
+  CountingWaiter outlives;
   {
     View view;
     {
-      Counting goes;
-      view.wait_for(goes.waiter, 2, [&goes] { ++goes.woken; });
+      CountingWaiter goes;
+      view.wait_for_revision(goes.waiter, 2, [&goes] { ++goes.wake_count; });
     }
-    view.wait_for(outlives.waiter, 3, [&outlives] { ++outlives.woken; });
+    view.wait_for_revision(outlives.waiter, 3, [&outlives] { ++outlives.wake_count; });
     view.update({}, 2);
   }
-  EXPECT_EQ(outlives.woken, 0);
-  EXPECT_FALSE(outlives.waiter.waiting());
+  EXPECT_EQ(outlives.wake_count, 0);
+  EXPECT_FALSE(outlives.waiter.is_waiting());
 }
 
 TEST(Watching, HandlesThousandsOfWaitersOnOneKeyAndOfInterestsOfOneWaiter) {
   View view;
-  std::deque<Counting> crowd(15'000);
-  for (Counting& one : crowd)
-    one.wait(view, {key("hot")});
-  Counting broad;
-  std::vector<Interest> interests;
+  std::deque<CountingWaiter> crowd(15'000);
+  for (CountingWaiter& entry : crowd)
+    entry.wait(view, {watch_address("hot")});
+  CountingWaiter broad;
+  std::vector<WatchKey> watch_keys;
   for (int i = 0; i < 5'000; ++i) {
-    interests.push_back(key("key/" + std::to_string(i)));
-    interests.push_back(prefix("prefix/" + std::to_string(i) + "/"));
+    watch_keys.push_back(watch_address("key/" + std::to_string(i)));
+    watch_keys.push_back(watch_prefix("prefix/" + std::to_string(i) + "/"));
   }
-  broad.wait(view, interests);
-  EXPECT_EQ(view.waiters(), 15'001u);
+  broad.wait(view, watch_keys);
+  EXPECT_EQ(view.waiter_count(), 15'001u);
   // Half of the waiters are removed, in the worst order for a list that is searched.
   for (std::size_t i = 0; i < crowd.size(); i += 2)
-    view.forget(crowd[i].waiter);
-  update(view, {event("hot", 1)});
-  EXPECT_EQ(std::ranges::count(crowd, 1, &Counting::woken), 7'500);
-  EXPECT_EQ(broad.woken, 0);
-  update(view, {event("prefix/4999/x", 2)});
-  EXPECT_EQ(broad.woken, 1);
-  EXPECT_EQ(view.waiters(), 0u);
+    view.remove_waiter(crowd[i].waiter);
+  update(view, {make_event("hot", 1)});
+  EXPECT_EQ(std::ranges::count(crowd, 1, &CountingWaiter::wake_count), 7'500);
+  EXPECT_EQ(broad.wake_count, 0);
+  update(view, {make_event("prefix/4999/x", 2)});
+  EXPECT_EQ(broad.wake_count, 1);
+  EXPECT_EQ(view.waiter_count(), 0u);
 }
 
 // Compares with a simple model: random publishes, deletions and waits for a few names.
@@ -244,84 +244,84 @@ TEST(Watching, AgreesWithASimpleModel) {
   std::map<std::string, ReleasePtr> model;
   Revision revision = 0;
   struct Waiting {
-    Counting counting;
-    std::vector<Interest> interests;
+    CountingWaiter counting;
+    std::vector<WatchKey> watch_keys;
   };
   std::list<Waiting> waiting;
   for (int round = 0; round < 3'000; ++round) {
-    const Interest interest{
-        .text = name().substr(0, 3), .prefix = any(2) == 0, .after = Revision(any(int(revision) + 3))};
+    const WatchKey watch_key{
+        .address = name().substr(0, 3), .is_prefix = any(2) == 0, .after_revision = Revision(any(int(revision) + 3))};
     std::set<std::pair<Revision, std::string>> expected;
-    for (const auto& [text, there] : model) {
-      if (there->revision > interest.after &&
-          (interest.prefix ? text.starts_with(interest.text) : text == interest.text))
-        expected.emplace(there->revision, text);
+    for (const auto& [text, existing] : model) {
+      if (existing->revision > watch_key.after_revision &&
+          (watch_key.is_prefix ? text.starts_with(watch_key.address) : text == watch_key.address))
+        expected.emplace(existing->revision, text);
     }
     std::set<std::pair<Revision, std::string>> found;
-    const std::vector<Interest> one{interest};
-    for (const auto& there : view.changes(one).releases)
-      found.emplace(there->revision, there->key_text);
-    ASSERT_EQ(found, expected) << interest.text << " prefix " << interest.prefix << " after " << interest.after;
+    const std::vector<WatchKey> single{watch_key};
+    for (const auto& existing : view.find_changes(single).releases)
+      found.emplace(existing->revision, existing->address_text);
+    ASSERT_EQ(found, expected) << watch_key.address << " prefix " << watch_key.is_prefix << " after " << watch_key.after_revision;
     if (expected.empty()) {
-      waiting.emplace_back().interests = one;
-      waiting.back().counting.wait(view, one);
+      waiting.emplace_back().watch_keys = single;
+      waiting.back().counting.wait(view, single);
     }
 
-    std::vector<Event> events;
+    std::vector<ConfigEvent> events;
     for (int i = any(3); i > 0; --i) {
-      Event next = any(4) == 0 ? deletion(name(), revision + 1) : event(name(), revision + 1);
-      if (model.contains(next.release->key_text) && model[next.release->key_text]->revision > revision) continue;
-      model[next.release->key_text] = next.release;
+      ConfigEvent next = any(4) == 0 ? make_deletion(name(), revision + 1) : make_event(name(), revision + 1);
+      if (model.contains(next.release->address_text) && model[next.release->address_text]->revision > revision) continue;
+      model[next.release->address_text] = next.release;
       events.push_back(next);
     }
     ++revision;
     view.update(pack(events), revision);
-    for (Waiting& each : waiting) {
-      const Interest& on = each.interests.front();
-      const bool due = std::ranges::any_of(events, [&](const Event& happened) {
-        const std::string& text = happened.release->key_text;
-        return happened.revision > on.after && (on.prefix ? text.starts_with(on.text) : text == on.text);
+    for (Waiting& entry : waiting) {
+      const WatchKey& on = entry.watch_keys.front();
+      const bool due = std::ranges::any_of(events, [&](const ConfigEvent& happened) {
+        const std::string& text = happened.release->address_text;
+        return happened.revision > on.after_revision && (on.is_prefix ? text.starts_with(on.address) : text == on.address);
       });
-      ASSERT_EQ(each.counting.woken, due ? 1 : 0) << on.text;
-      ASSERT_EQ(each.counting.waiter.waiting(), !due);
+      ASSERT_EQ(entry.counting.wake_count, due ? 1 : 0) << on.address;
+      ASSERT_EQ(entry.counting.waiter.is_waiting(), !due);
     }
-    std::erase_if(waiting, [](const Waiting& each) { return each.counting.woken != 0; });
+    std::erase_if(waiting, [](const Waiting& entry) { return entry.counting.wake_count != 0; });
   }
 }
 
 // --- gray releases ---
 
 // `published` at `revision`, with a gray release for `percent` of the instances since `since`.
-Event with_gray(std::string key, Revision revision, Revision since, std::uint32_t percent) {
-  auto gray = std::make_shared<Release>(*release(key, since, "gray"));
+ConfigEvent with_gray(std::string address, Revision revision, Revision since, std::uint32_t percent) {
+  auto gray = std::make_shared<Release>(*make_release(address, since, "gray"));
   gray->gray_name = "canary";
   GrayRule rule;
-  EXPECT_TRUE(allot(rule, percent * 100, {}));
+  EXPECT_TRUE(allocate_slots(rule, percent * 100, {}));
   GrayHistory history(revision);
   history.add(since, revision, {{.rule = rule, .content = since}});
-  auto published = std::make_shared<Release>(*release(key, revision));
-  published->gray = std::make_shared<const GrayReleases>(key, history, std::vector<ReleasePtr>{gray});
+  auto published = std::make_shared<Release>(*make_release(address, revision));
+  published->gray_releases = std::make_shared<const GrayReleases>(address, history, std::vector<ReleasePtr>{gray});
   return {.revision = since, .release = published};
 }
 
 TEST(GrayReleasesInView, WakeOnlyTheirInstances) {
   View view;
-  update(view, {event("dev/a", 1)});
+  update(view, {make_event("dev/a", 1)});
   std::vector<InstanceIdentity> instances;
   for (int i = 0; i < 1000; ++i)
-    instances.push_back(identify("shop-" + std::to_string(i), "", ""));
-  std::deque<Counting> waiting(instances.size());
-  const std::vector<Interest> interests{key("dev/a", 1)};
+    instances.push_back(make_instance_identity("shop-" + std::to_string(i), "", ""));
+  std::deque<CountingWaiter> waiting(instances.size());
+  const std::vector<WatchKey> watch_keys{watch_address("dev/a", 1)};
   for (std::size_t i = 0; i < waiting.size(); ++i)
-    view.wait(waiting[i].waiter, interests, [&one = waiting[i]] { ++one.woken; }, instances[i]);
+    view.wait_for_change(waiting[i].waiter, watch_keys, [&entry = waiting[i]] { ++entry.wake_count; }, instances[i]);
   update(view, {with_gray("dev/a", 1, 2, 10)});
   int woken = 0;
   for (std::size_t i = 0; i < waiting.size(); ++i) {
-    woken += waiting[i].woken;
-    EXPECT_EQ(waiting[i].woken == 1, view.find("dev/a", instances[i])->content.unguarded() == "gray");
+    woken += waiting[i].wake_count;
+    EXPECT_EQ(waiting[i].wake_count == 1, view.find("dev/a", instances[i])->content.unchecked_bytes() == "gray");
   }
   EXPECT_NEAR(woken, 100, 10);
-  EXPECT_EQ(view.find("dev/a")->content.unguarded(), "x") << "what is published, for everything else";
+  EXPECT_EQ(view.find("dev/a")->content.unchecked_bytes(), "x") << "what is published, for everything else";
 }
 
 // A watcher misses no change, whether it reads the changes in several steps or at once.
@@ -331,23 +331,23 @@ TEST(GrayReleasesInView, ReturnTheSameChangesInParts) {
   for (Revision revision = 1; revision <= 60; ++revision) {
     const std::string name = fmt::format("dev/{:03}", revision * 37 % 100);
     releases.push_back(revision % 3 == 0 ? with_gray(name, revision, 100 + revision, 50).release
-                                         : release(name, revision));
+                                         : make_release(name, revision));
   }
-  std::ranges::sort(releases, {}, &Release::key_text);
+  std::ranges::sort(releases, {}, &Release::address_text);
   load(view, releases, 200);
   for (int i = 0; i < 20; ++i) {
-    const InstanceIdentity who = identify("shop-" + std::to_string(i), "", "");
-    const auto at_once = keys_of(view.changes(std::vector{prefix("dev/", 5)}, 0, {}, who).releases);
+    const InstanceIdentity instance = make_instance_identity("shop-" + std::to_string(i), "", "");
+    const auto at_once = format_releases(view.find_changes(std::vector{watch_prefix("dev/", 5)}, 0, {}, instance).releases);
     for (const std::size_t limit : {1, 2, 7}) {
-      std::vector<std::string> in_pieces;
+      std::vector<std::string> in_chunks;
       for (Revision after = 5; after < view.revision();) {
-        const auto changes = view.changes(std::vector{prefix("dev/", after)}, limit, {}, who);
-        for (const std::string& each : keys_of(changes.releases))
-          in_pieces.push_back(each);
+        const auto changes = view.find_changes(std::vector{watch_prefix("dev/", after)}, limit, {}, instance);
+        for (const std::string& entry : format_releases(changes.releases))
+          in_chunks.push_back(entry);
         ASSERT_GT(changes.revision, after);
         after = changes.revision;
       }
-      EXPECT_EQ(in_pieces, at_once);
+      EXPECT_EQ(in_chunks, at_once);
     }
   }
 }

@@ -20,65 +20,65 @@ constexpr std::string_view kCluster = "default";
 
 }  // namespace
 
-void add_bench_place(CLI::App& command, BenchPlace& place) {
-  command.add_option("--size", place.size, "Size of each config in bytes")
+void add_config_options(CLI::App& command, BenchConfigOptions& config_options) {
+  command.add_option("--size", config_options.size, "Size of each config in bytes")
       ->capture_default_str()
-      ->check(cli::between(32, 16ull << 20))
+      ->check(cli::in_range(32, 16ull << 20))
       ->type_name("BYTES");
-  command.add_option("--environment", place.environment, "Environment to publish to")
+  command.add_option("--environment", config_options.environment, "Environment to publish to")
       ->capture_default_str()
       ->type_name("ENV");
-  command.add_option("--application", place.application, "Application to publish to")
+  command.add_option("--application", config_options.application, "Application to publish to")
       ->capture_default_str()
       ->type_name("APP");
-  command.add_flag("--keep", place.keep, "Keep the benchmark's configs afterward");
+  command.add_flag("--keep", config_options.keep, "Keep the benchmark's configs afterward");
 }
 
 BenchConfigs::~BenchConfigs() {
-  if (place_.keep) return;
-  cli::Progress progress("cleaning up", made_.size() + removals_.size());
-  std::size_t left = 0;
+  if (config_options_.keep) return;
+  cli::ProgressBar progress("cleaning up", created_.size() + removals_.size());
+  std::size_t failures = 0;
   const auto remove = [&](const http::ClientRequest& request) {
-    const auto answer = session_.send(request);
-    if (!answer || (answer->status >= 400 && answer->status != 404)) ++left;
+    const auto response = session_.send(request);
+    if (!response || (response->status >= 400 && response->status != 404)) ++failures;
     progress.advance();
   };
-  for (const ConfigKey& key : made_)
-    remove(client::request_of(contract::kDeleteConfig, {key}));
+  for (const ConfigAddress& address : created_)
+    remove(client::make_request(contract::kDeleteConfig, {address}));
   for (const http::ClientRequest& request : removals_)
     remove(request);
-  if (left > 0) {
+  if (failures > 0) {
     fmt::print(stderr, "{}",
                fmt::format("cannot delete {} of the benchmark's objects; to list them: config-center list {}/{}\n",
-                           left, place_.environment, place_.application));
+                           failures, config_options_.environment, config_options_.application));
   }
 }
 
 void BenchConfigs::find_missing_parents() {
-  const auto application = session_.find(contract::kReadApplication, {place_.application});
-  const auto clusters = session_.list(contract::kListClusters, {place_.environment, place_.application});
+  const auto application = session_.call_optional(contract::kReadApplication, {config_options_.application});
+  const auto clusters = session_.list_all(contract::kListClusters, {config_options_.environment, config_options_.application});
   if (clusters && std::ranges::find(*clusters, kCluster, &Cluster::name) == clusters->end()) {
     removals_.push_back(
-        client::request_of(contract::kDeleteCluster, {place_.environment, place_.application, std::string(kCluster)}));
+        client::make_request(contract::kDeleteCluster, {config_options_.environment, config_options_.application, std::string(kCluster)}));
   }
   if (application && !*application)
-    removals_.push_back(client::request_of(contract::kDeleteApplication, {place_.application}));
+    removals_.push_back(client::make_request(contract::kDeleteApplication, {config_options_.application}));
 }
 
-ConfigKey BenchConfigs::key(const std::string& name) {
-  if (made_.empty()) find_missing_parents();
-  made_.push_back(
-      {place_.environment, place_.application, std::string(kCluster), fmt::format("{}-{}.txt", name, ::getpid())});
-  return made_.back();
+ConfigAddress BenchConfigs::reserve_address(const std::string& name) {
+  if (created_.empty()) find_missing_parents();
+  created_.push_back(
+      {config_options_.environment, config_options_.application, std::string(kCluster), fmt::format("{}-{}.txt", name, ::getpid())});
+  return created_.back();
 }
 
-Result<Revision> BenchConfigs::publish(const ConfigKey& key, const std::string& start) {
-  TRY(const auto outcome, session_.call(contract::kPublishConfig, {key, content(start, place_.size)}));
+Result<Revision> BenchConfigs::publish(const ConfigAddress& address, const std::string& prefix) {
+  TRY(const auto outcome, session_.call(contract::kPublishConfig, {address, make_content(prefix, config_options_.size)}));
   return outcome.revision;
 }
 
-std::string BenchConfigs::content(const std::string& start, std::size_t size) {
-  std::string out = start + " ";
+std::string BenchConfigs::make_content(const std::string& prefix, std::size_t size) {
+  std::string out = prefix + " ";
   out.resize(size, 'x');
   return out;
 }

@@ -9,15 +9,15 @@
 namespace cc::bench {
 namespace {
 
-double in_milliseconds(std::uint32_t us) {
+double to_milliseconds(std::uint32_t us) {
   return static_cast<double>(us) / 1000;
 }
 
 // Formats 1234567 as "1,234,567".
-std::string grouped(std::uint64_t number) {
+std::string format_thousands(std::uint64_t number) {
   std::string out = std::to_string(number);
-  for (std::size_t at = out.size(); at > 3;)
-    out.insert(at -= 3, ",");
+  for (std::size_t index = out.size(); index > 3;)
+    out.insert(index -= 3, ",");
   return out;
 }
 
@@ -28,86 +28,86 @@ std::uint32_t percentile(const std::vector<std::uint32_t>& sorted, double percen
   return sorted[std::clamp<std::size_t>(rank, 1, sorted.size()) - 1];
 }
 
-void Measured::add(const Measured& other) {
+void LoadStats::add(const LoadStats& other) {
   latencies_us.insert(latencies_us.end(), other.latencies_us.begin(), other.latencies_us.end());
-  for (const auto& [status, count] : other.statuses)
-    statuses[status] += count;
-  lost += other.lost;
+  for (const auto& [status, count] : other.status_counts)
+    status_counts[status] += count;
+  lost_connections += other.lost_connections;
   seconds = std::max(seconds, other.seconds);
   connections += other.connections;
 }
 
-std::uint64_t Measured::answers() const {
+std::uint64_t LoadStats::response_count() const {
   std::uint64_t sum = 0;
-  for (const auto& [status, count] : statuses)
+  for (const auto& [status, count] : status_counts)
     sum += count;
   return sum;
 }
 
-std::uint64_t Measured::failures() const {
-  std::uint64_t sum = lost;
-  for (const auto& [status, count] : statuses)
+std::uint64_t LoadStats::failure_count() const {
+  std::uint64_t sum = lost_connections;
+  for (const auto& [status, count] : status_counts)
     if (status >= 400) sum += count;
   return sum;
 }
 
-void Measured::sort() {
+void LoadStats::sort() {
   std::ranges::sort(latencies_us);
 }
 
-boost::json::value Measured::to_json() {
+boost::json::value LoadStats::to_json() {
   sort();
   boost::json::object latency, by_status;
   if (!latencies_us.empty()) {
-    latency = {{"p50", in_milliseconds(percentile(latencies_us, 50))},
-               {"p90", in_milliseconds(percentile(latencies_us, 90))},
-               {"p99", in_milliseconds(percentile(latencies_us, 99))},
-               {"max", in_milliseconds(latencies_us.back())}};
+    latency = {{"p50", to_milliseconds(percentile(latencies_us, 50))},
+               {"p90", to_milliseconds(percentile(latencies_us, 90))},
+               {"p99", to_milliseconds(percentile(latencies_us, 99))},
+               {"max", to_milliseconds(latencies_us.back())}};
   }
-  for (const auto& [status, count] : statuses)
+  for (const auto& [status, count] : status_counts)
     by_status[std::to_string(status)] = count;
-  return {{"requests", answers()},
+  return {{"requests", response_count()},
           {"seconds", seconds},
-          {"per_second", seconds > 0 ? static_cast<double>(answers()) / seconds : 0.0},
+          {"per_second", seconds > 0 ? static_cast<double>(response_count()) / seconds : 0.0},
           {"connections", connections},
           {"latency_ms", latency},
           {"statuses", by_status},
-          {"lost", lost}};
+          {"lost", lost_connections}};
 }
 
-std::string Measured::to_text() {
+std::string LoadStats::to_text() {
   sort();
-  std::string out = fmt::format("requests    {} in {:.1f} s over {} connections\n", grouped(answers()), seconds,
-                                grouped(connections));
+  std::string out = fmt::format("requests    {} in {:.1f} s over {} connections\n", format_thousands(response_count()), seconds,
+                                format_thousands(connections));
   if (seconds > 0) {
     out += fmt::format("throughput  {} requests/s\n",
-                       grouped(static_cast<std::uint64_t>(static_cast<double>(answers()) / seconds)));
+                       format_thousands(static_cast<std::uint64_t>(static_cast<double>(response_count()) / seconds)));
   }
   return out + latency_text() + status_text();
 }
 
-std::string Measured::to_watch_text() {
+std::string LoadStats::to_watch_text() {
   sort();
-  std::string out = fmt::format("watchers    {}, one connection each\n", grouped(connections));
-  if (!latencies_us.empty() && lost == 0) {
-    out += fmt::format("answered    all within {:.1f} ms after the publish\n", in_milliseconds(latencies_us.back()));
+  std::string out = fmt::format("watchers    {}, one connection each\n", format_thousands(connections));
+  if (!latencies_us.empty() && lost_connections == 0) {
+    out += fmt::format("answered    all within {:.1f} ms after the publish\n", to_milliseconds(latencies_us.back()));
   }
   return out + latency_text() + status_text();
 }
 
-std::string Measured::latency_text() const {
+std::string LoadStats::latency_text() const {
   if (latencies_us.empty()) return "";
   return fmt::format("latency     p50 {:.3f} ms   p90 {:.3f} ms   p99 {:.3f} ms   max {:.3f} ms\n",
-                     in_milliseconds(percentile(latencies_us, 50)), in_milliseconds(percentile(latencies_us, 90)),
-                     in_milliseconds(percentile(latencies_us, 99)), in_milliseconds(latencies_us.back()));
+                     to_milliseconds(percentile(latencies_us, 50)), to_milliseconds(percentile(latencies_us, 90)),
+                     to_milliseconds(percentile(latencies_us, 99)), to_milliseconds(latencies_us.back()));
 }
 
-std::string Measured::status_text() const {
+std::string LoadStats::status_text() const {
   std::string line;
-  for (const auto& [status, count] : statuses)
-    line += fmt::format("{}{}: {}", line.empty() ? "" : "   ", status, grouped(count));
+  for (const auto& [status, count] : status_counts)
+    line += fmt::format("{}{}: {}", line.empty() ? "" : "   ", status, format_thousands(count));
   std::string out = fmt::format("statuses    {}\n", line.empty() ? "none" : line);
-  if (lost > 0) out += fmt::format("lost        {} connections closed before the response\n", grouped(lost));
+  if (lost_connections > 0) out += fmt::format("lost        {} connections closed before the response\n", format_thousands(lost_connections));
   return out;
 }
 

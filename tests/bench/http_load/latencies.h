@@ -15,16 +15,16 @@ namespace cc::bench {
 // ascending and not empty.
 std::uint32_t percentile(const std::vector<std::uint32_t>& sorted, double percent);
 
-struct Measured {
+struct LoadStats {
   std::vector<std::uint32_t> latencies_us;
-  std::map<unsigned, std::uint64_t> statuses;  // number of responses for each status
-  std::uint64_t lost = 0;                      // connections that closed before the response
+  std::map<unsigned, std::uint64_t> status_counts;  // number of responses for each status
+  std::uint64_t lost_connections = 0;                      // connections that closed before the response
   double seconds = 0;
   std::size_t connections = 0;
 
-  void add(const Measured& other);  // adds the results of another thread
-  std::uint64_t answers() const;
-  std::uint64_t failures() const;  // responses with a status of 400 or more, and lost ones
+  void add(const LoadStats& other);  // adds the results of another thread
+  std::uint64_t response_count() const;
+  std::uint64_t failure_count() const;  // responses with a status of 400 or more, and lost ones
 
   // {"requests","seconds","per_second","connections","latency_ms":{"p50","p90","p99","max"},"statuses","lost"}
   boost::json::value to_json();

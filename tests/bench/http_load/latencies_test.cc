@@ -29,16 +29,16 @@ TEST(Percentile, ReturnsOneOfTheValues) {
 }
 
 TEST(Measured, CountsErrorsAndLostConnectionsAsFailures) {
-  Measured measured;
-  measured.statuses = {{200, 10}, {304, 5}, {503, 2}};
-  measured.lost = 1;
-  EXPECT_EQ(measured.answers(), 17u);
-  EXPECT_EQ(measured.failures(), 3u);
+  LoadStats stats;
+  stats.status_counts = {{200, 10}, {304, 5}, {503, 2}};
+  stats.lost_connections = 1;
+  EXPECT_EQ(stats.response_count(), 17u);
+  EXPECT_EQ(stats.failure_count(), 3u);
 }
 
 TEST(Measured, MergesTheResultsOfThreads) {
-  Measured one{.latencies_us = {1000}, .statuses = {{200, 1}}, .lost = 0, .seconds = 2, .connections = 3};
-  one.add({.latencies_us = {3000}, .statuses = {{200, 1}, {500, 1}}, .lost = 1, .seconds = 2.5, .connections = 4});
+  LoadStats one{.latencies_us = {1000}, .status_counts = {{200, 1}}, .lost_connections = 0, .seconds = 2, .connections = 3};
+  one.add({.latencies_us = {3000}, .status_counts = {{200, 1}, {500, 1}}, .lost_connections = 1, .seconds = 2.5, .connections = 4});
   const auto json = one.to_json();
   EXPECT_EQ(json.at("requests").to_number<int>(), 3);
   EXPECT_EQ(json.at("connections").to_number<int>(), 7);
@@ -50,9 +50,9 @@ TEST(Measured, MergesTheResultsOfThreads) {
 }
 
 TEST(Measured, IsReadable) {
-  Measured measured{
-      .latencies_us = {300, 500}, .statuses = {{200, 1'234'567}}, .lost = 0, .seconds = 10, .connections = 64};
-  const std::string text = measured.to_text();
+  LoadStats stats{
+      .latencies_us = {300, 500}, .status_counts = {{200, 1'234'567}}, .lost_connections = 0, .seconds = 10, .connections = 64};
+  const std::string text = stats.to_text();
   EXPECT_THAT(text, HasSubstr("1,234,567 in 10.0 s over 64 connections"));
   EXPECT_THAT(text, HasSubstr("123,456 requests/s"));
   EXPECT_THAT(text, HasSubstr("p50 0.300 ms"));

@@ -26,28 +26,28 @@ constexpr std::size_t kSpareFiles = 64;
 
 }  // namespace
 
-Result<> allow_connections(std::size_t all) {
+Result<> raise_file_limit(std::size_t connection_count) {
   rlimit limit{};
   ::getrlimit(RLIMIT_NOFILE, &limit);
-  const rlim_t wanted = all + kSpareFiles;
-  if (limit.rlim_cur >= wanted) return {};
-  if (limit.rlim_max < wanted) {
+  const rlim_t required = connection_count + kSpareFiles;
+  if (limit.rlim_cur >= required) return {};
+  if (limit.rlim_max < required) {
     return fail(
         Code::exhausted,
         fmt::format(
             "{} connections need as many open files, but this process is limited to {}; to raise it: ulimit -Hn {}",
-            all, limit.rlim_max, wanted));
+            connection_count, limit.rlim_max, required));
   }
-  limit.rlim_cur = wanted;
+  limit.rlim_cur = required;
   ::setrlimit(RLIMIT_NOFILE, &limit);
   return {};
 }
 
-Result<Endpoint> Endpoint::of_url(std::string_view url) {
-  auto normal = cli::normal_url(url);
-  if (!normal) return cli::wrong_usage(std::move(normal).error());
+Result<Endpoint> Endpoint::from_url(std::string_view url) {
+  auto normal = cli::normalize_server_url(url);
+  if (!normal) return cli::usage_error(std::move(normal).error());
   if (normal->starts_with("https")) {
-    return cli::wrong_usage(
+    return cli::usage_error(
         "benchmarks support only plain HTTP, because they would measure their own TLS; use an http:// URL");
   }
   Endpoint endpoint;
@@ -74,15 +74,15 @@ Result<Endpoint> Endpoint::of_url(std::string_view url) {
 }
 
 Result<std::unique_ptr<LoadConnections>> LoadConnections::open(const Endpoint& endpoint, std::size_t connections) {
-  std::unique_ptr<LoadConnections> swarm(new LoadConnections(endpoint, ::epoll_create1(EPOLL_CLOEXEC)));
-  swarm->connections_.resize(connections);
-  cli::Progress progress("connecting", connections);
+  std::unique_ptr<LoadConnections> pool(new LoadConnections(endpoint, ::epoll_create1(EPOLL_CLOEXEC)));
+  pool->connections_.resize(connections);
+  cli::ProgressBar progress("connecting", connections);
   for (std::size_t i = 0; i < connections; ++i) {
-    if (cli::DeferredSignals::noted() != 0) return fail(Code::unavailable, "interrupted");
-    TRYV(swarm->connect(i));
+    if (cli::DeferredSignals::pending_signal() != 0) return fail(Code::unavailable, "interrupted");
+    TRYV(pool->connect(i));
     progress.advance();
   }
-  return swarm;
+  return pool;
 }
 
 LoadConnections::~LoadConnections() {
@@ -91,7 +91,7 @@ LoadConnections::~LoadConnections() {
   ::close(epoll_);
 }
 
-Result<> LoadConnections::connect(std::size_t at) {
+Result<> LoadConnections::connect(std::size_t index) {
   const int fd = ::socket(endpoint_.address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
   const auto failed = [&] {
     const int error = errno;
@@ -102,26 +102,26 @@ Result<> LoadConnections::connect(std::size_t at) {
                                  : "";
     return fail(
         Code::unavailable,
-        fmt::format("connection {} to {}: {}", at + 1, endpoint_.host, std::system_category().message(error)) + advice);
+        fmt::format("connection {} to {}: {}", index + 1, endpoint_.host, std::system_category().message(error)) + advice);
   };
   if (fd < 0) return failed();
   if (::connect(fd, reinterpret_cast<const sockaddr*>(&endpoint_.address), endpoint_.length) != 0) return failed();
   const int on = 1;
   ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   ::fcntl(fd, F_SETFL, ::fcntl(fd, F_GETFL) | O_NONBLOCK);
-  epoll_event event{.events = EPOLLIN, .data = {.u64 = at}};
+  epoll_event event{.events = EPOLLIN, .data = {.u64 = index}};
   if (::epoll_ctl(epoll_, EPOLL_CTL_ADD, fd, &event) != 0) return failed();
-  connections_[at] = Connection{.fd = fd, .reader = {}, .out = {}};
+  connections_[index] = Connection{.fd = fd, .reader = {}, .out = {}};
   return {};
 }
 
-void LoadConnections::close(std::size_t at) {
-  if (connections_[at].fd >= 0) ::close(connections_[at].fd);
-  connections_[at].fd = -1;
+void LoadConnections::close(std::size_t index) {
+  if (connections_[index].fd >= 0) ::close(connections_[index].fd);
+  connections_[index].fd = -1;
 }
 
-void LoadConnections::send(std::size_t at, std::string_view bytes) {
-  Connection& connection = connections_[at];
+void LoadConnections::send(std::size_t index, std::string_view bytes) {
+  Connection& connection = connections_[index];
   if (connection.out.empty()) {
     const ssize_t sent = ::send(connection.fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (sent > 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
@@ -129,46 +129,46 @@ void LoadConnections::send(std::size_t at, std::string_view bytes) {
     // An error is reported again when the socket is polled.
   }
   connection.out += bytes;
-  if (connection.waits_to_write) return;
-  connection.waits_to_write = true;
-  epoll_event event{.events = EPOLLIN | EPOLLOUT, .data = {.u64 = at}};
+  if (connection.write_pending) return;
+  connection.write_pending = true;
+  epoll_event event{.events = EPOLLIN | EPOLLOUT, .data = {.u64 = index}};
   ::epoll_ctl(epoll_, EPOLL_CTL_MOD, connection.fd, &event);
 }
 
-bool LoadConnections::flush(std::size_t at) {
-  Connection& connection = connections_[at];
+bool LoadConnections::flush(std::size_t index) {
+  Connection& connection = connections_[index];
   while (!connection.out.empty()) {
     const ssize_t sent = ::send(connection.fd, connection.out.data(), connection.out.size(), MSG_NOSIGNAL);
     if (sent < 0) return errno == EAGAIN || errno == EINTR;
     connection.out.erase(0, static_cast<std::size_t>(sent));
   }
-  connection.waits_to_write = false;
-  epoll_event event{.events = EPOLLIN, .data = {.u64 = at}};
+  connection.write_pending = false;
+  epoll_event event{.events = EPOLLIN, .data = {.u64 = index}};
   ::epoll_ctl(epoll_, EPOLL_CTL_MOD, connection.fd, &event);
   return true;
 }
 
-bool LoadConnections::receive(std::size_t at, const OnReply& on_reply) {
-  const ssize_t count = ::recv(connections_[at].fd, buffer_.data(), buffer_.size(), 0);
+bool LoadConnections::receive(std::size_t index, const ReplyCallback& on_reply) {
+  const ssize_t count = ::recv(connections_[index].fd, buffer_.data(), buffer_.size(), 0);
   if (count < 0) return errno == EAGAIN || errno == EINTR;
   if (count == 0) return false;
-  return connections_[at].reader.feed({buffer_.data(), static_cast<std::size_t>(count)},
-                                      [&](unsigned status) { on_reply(at, status); });
+  return connections_[index].reader.feed({buffer_.data(), static_cast<std::size_t>(count)},
+                                      [&](unsigned status) { on_reply(index, status); });
 }
 
-Result<> LoadConnections::poll(std::chrono::milliseconds max, const OnReply& on_reply, const OnLost& on_lost) {
+Result<> LoadConnections::poll(std::chrono::milliseconds timeout, const ReplyCallback& on_reply, const DisconnectCallback& on_lost) {
   std::array<epoll_event, 256> events;
-  const int count = ::epoll_wait(epoll_, events.data(), events.size(), static_cast<int>(max.count()));
+  const int count = ::epoll_wait(epoll_, events.data(), events.size(), static_cast<int>(timeout.count()));
   for (int i = 0; i < count; ++i) {
     const epoll_event& event = events.at(static_cast<std::size_t>(i));
-    const std::size_t at = event.data.u64;
+    const std::size_t index = event.data.u64;
     bool alive = true;
-    if ((event.events & EPOLLOUT) != 0) alive = flush(at);
-    if (alive && (event.events & (EPOLLIN | EPOLLERR | EPOLLHUP)) != 0) alive = receive(at, on_reply);
+    if ((event.events & EPOLLOUT) != 0) alive = flush(index);
+    if (alive && (event.events & (EPOLLIN | EPOLLERR | EPOLLHUP)) != 0) alive = receive(index, on_reply);
     if (alive) continue;
-    close(at);
-    TRYV(connect(at));
-    on_lost(at);
+    close(index);
+    TRYV(connect(index));
+    on_lost(index);
   }
   return {};
 }

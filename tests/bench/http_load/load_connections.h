@@ -23,12 +23,12 @@ struct Endpoint {
   std::string host;  // for the Host header: "127.0.0.1:8848"
 
   // Returns a usage error for https, and unavailable if the name cannot be resolved.
-  static Result<Endpoint> of_url(std::string_view url);
+  static Result<Endpoint> from_url(std::string_view url);
 };
 
 // Raises the limit for open files, so that all threads of a benchmark can have so many connections in total. Returns
 // exhausted, with advice, if the system does not allow it.
-Result<> allow_connections(std::size_t all);
+Result<> raise_file_limit(std::size_t connection_count);
 
 class LoadConnections {
  public:
@@ -41,25 +41,25 @@ class LoadConnections {
   std::size_t size() const { return connections_.size(); }
   void send(std::size_t connection, std::string_view bytes);
 
-  using OnReply = std::function<void(std::size_t connection, unsigned status)>;
-  using OnLost = std::function<void(std::size_t connection)>;
-  // Waits at most `max` for events and handles them. Reopens a lost connection before it calls `on_lost`; the requests
+  using ReplyCallback = std::function<void(std::size_t connection, unsigned status)>;
+  using DisconnectCallback = std::function<void(std::size_t connection)>;
+  // Waits at most `timeout` for events and handles them. Reopens a lost connection before it calls `on_lost`; the requests
   // without a response are lost. Returns unavailable if the connection cannot be reopened.
-  Result<> poll(std::chrono::milliseconds max, const OnReply& on_reply, const OnLost& on_lost);
+  Result<> poll(std::chrono::milliseconds timeout, const ReplyCallback& on_reply, const DisconnectCallback& on_lost);
 
  private:
   struct Connection {
     int fd = -1;
     ReplyReader reader;
     std::string out;  // not sent yet
-    bool waits_to_write = false;
+    bool write_pending = false;
   };
 
   LoadConnections(const Endpoint& endpoint, int epoll) : endpoint_(endpoint), epoll_(epoll) {}
-  Result<> connect(std::size_t at);
-  void close(std::size_t at);
-  bool flush(std::size_t at);                             // returns false if the connection was lost
-  bool receive(std::size_t at, const OnReply& on_reply);  // returns false if the connection was lost
+  Result<> connect(std::size_t index);
+  void close(std::size_t index);
+  bool flush(std::size_t index);                             // returns false if the connection was lost
+  bool receive(std::size_t index, const ReplyCallback& on_reply);  // returns false if the connection was lost
 
   Endpoint endpoint_;
   int epoll_;

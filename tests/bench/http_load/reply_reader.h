@@ -15,11 +15,11 @@ class ReplyReader {
   template <class OnReply>
   bool feed(std::string_view bytes, const OnReply& on_reply) {
     while (!bytes.empty()) {
-      if (!in_body_ && !take_head(bytes)) return !broken_;
-      const std::uint64_t taken = bytes.size() < body_left_ ? bytes.size() : body_left_;
+      if (!in_body_ && !consume_head(bytes)) return !failed_;
+      const std::uint64_t taken = bytes.size() < body_remaining_ ? bytes.size() : body_remaining_;
       bytes.remove_prefix(taken);
-      body_left_ -= taken;
-      if (body_left_ > 0) return true;
+      body_remaining_ -= taken;
+      if (body_remaining_ > 0) return true;
       in_body_ = false;
       on_reply(status_);
     }
@@ -28,13 +28,13 @@ class ReplyReader {
 
  private:
   // Removes the head from `bytes`; false if it is incomplete or invalid.
-  bool take_head(std::string_view& bytes);
+  bool consume_head(std::string_view& bytes);
   bool parse(std::string_view head);
 
   std::string partial_;  // the beginning of an incomplete head
-  std::uint64_t body_left_ = 0;
+  std::uint64_t body_remaining_ = 0;
   unsigned status_ = 0;
-  bool in_body_ = false, broken_ = false;
+  bool in_body_ = false, failed_ = false;
 };
 
 }  // namespace cc::bench

@@ -19,10 +19,10 @@ TEST(ReplyReader, ParsesResponsesSplitAtAnyByte) {
     for (std::size_t second = first; second <= kTwo.size(); ++second) {
       ReplyReader reader;
       std::vector<unsigned> statuses;
-      const auto note = [&](unsigned status) { statuses.push_back(status); };
-      ASSERT_TRUE(reader.feed(kTwo.substr(0, first), note));
-      ASSERT_TRUE(reader.feed(kTwo.substr(first, second - first), note));
-      ASSERT_TRUE(reader.feed(kTwo.substr(second), note));
+      const auto record = [&](unsigned status) { statuses.push_back(status); };
+      ASSERT_TRUE(reader.feed(kTwo.substr(0, first), record));
+      ASSERT_TRUE(reader.feed(kTwo.substr(first, second - first), record));
+      ASSERT_TRUE(reader.feed(kTwo.substr(second), record));
       ASSERT_THAT(statuses, ElementsAre(200, 503)) << "cut at " << first << " and " << second;
     }
   }

@@ -42,201 +42,201 @@ bool is_zip(const std::string& from) {
 }
 
 // --format 'templates/*=text'
-Result<> name_formats(const ImportOptions& options, Tree& tree) {
-  for (const std::string& each : options.formats) {
-    const std::size_t equals = each.rfind('=');
+Result<> apply_format_overrides(const ImportOptions& options, ConfigTree& tree) {
+  for (const std::string& spec : options.format_overrides) {
+    const std::size_t equals = spec.rfind('=');
     if (equals == std::string::npos)
-      return wrong_usage(translated("--format {}: use 'PATTERN=FORMAT', such as '*.tmpl.yaml=text'", each));
-    auto format = parse_format(std::string_view(each).substr(equals + 1));
-    if (!format) return wrong_usage(std::move(format).error());
-    const std::vector<std::string> pattern{each.substr(0, equals)};
+      return usage_error(tr("--format {}: use 'PATTERN=FORMAT', such as '*.tmpl.yaml=text'", spec));
+    auto format = parse_format(std::string_view(spec).substr(equals + 1));
+    if (!format) return usage_error(std::move(format).error());
+    const std::vector<std::string> pattern{spec.substr(0, equals)};
     std::size_t matched = 0;
     for (const ZipEntry& entry : tree.entries) {
       if (!matches_any_pattern(entry.name, pattern)) continue;
-      tree.listing.configs[entry.name].format = *format;
+      tree.manifest.configs[entry.name].format = *format;
       ++matched;
     }
-    if (matched == 0) return wrong_usage(translated("--format {}: no file matches", each));
+    if (matched == 0) return usage_error(tr("--format {}: no file matches", spec));
   }
   return {};
 }
 
-Result<Tree> read_tree(const ImportOptions& options, const ImportTarget& target) {
-  Tree tree;
-  if (is_zip(options.from)) {
-    TRY(const std::string zip, read_file_or_input(options.from));
-    TRY(tree, read_zip_tree(zip, options.selection, target));
+Result<ConfigTree> read_tree(const ImportOptions& options, const ImportTarget& target) {
+  ConfigTree tree;
+  if (is_zip(options.source_path)) {
+    TRY(const std::string zip, read_file_or_stdin(options.source_path));
+    TRY(tree, read_zip_tree(zip, options.read_options, target));
   } else {
-    TRY(tree, read_folder(options.from, options.selection, target));
+    TRY(tree, read_directory_tree(options.source_path, options.read_options, target));
   }
   std::erase_if(tree.entries,
-                [&](const ZipEntry& each) { return matches_any_pattern(each.name, options.source.exclude); });
-  TRYV(name_formats(options, tree));
+                [&](const ZipEntry& entry) { return matches_any_pattern(entry.name, options.source.exclude); });
+  TRYV(apply_format_overrides(options, tree));
   return tree;
 }
 
-Tree in_folder(const std::string& folder, Tree tree) {
-  Tree out{.entries = {}, .listing = prefix_manifest(folder, std::move(tree.listing)), .left_out = {}};
-  for (ZipEntry& each : tree.entries)
-    out.entries.push_back({fmt::format("{}/{}", folder, each.name), std::move(each.content)});
+ConfigTree prefix_tree(const std::string& directory, ConfigTree tree) {
+  ConfigTree out{.entries = {}, .manifest = prefix_manifest(directory, std::move(tree.manifest)), .skip_messages = {}};
+  for (ZipEntry& entry : tree.entries)
+    out.entries.push_back({fmt::format("{}/{}", directory, entry.name), std::move(entry.content)});
   return out;
 }
 
-void tell_what_was_read(const Tree& tree) {
-  if (!tree.exported_by.empty()) fmt::print(stderr, "{}", translated("detected an export from {}\n", tree.exported_by));
-  for (const std::string& each : tree.left_out)
-    fmt::print(stderr, "{}\n", translated("left out, {}", each));
+void report_tree_summary(const ConfigTree& tree) {
+  if (!tree.source_product.empty()) fmt::print(stderr, "{}", tr("detected an export from {}\n", tree.source_product));
+  for (const std::string& line : tree.skip_messages)
+    fmt::print(stderr, "{}\n", tr("left out, {}", line));
 }
 
-std::string change_text(const contract::ImportedConfig& config, bool dry_run) {
-  if (config.unchanged) return translated("unchanged");
-  if (config.version == 1) return translated("new");
-  if (dry_run) return translated("would change");
-  return config.version == 0 ? translated("rolling out") : translated("changed");
+std::string format_import_change(const contract::ImportedConfig& config, bool dry_run) {
+  if (config.unchanged) return tr("unchanged");
+  if (config.release_number == 1) return tr("new");
+  if (dry_run) return tr("would change");
+  return config.release_number == 0 ? tr("rolling out") : tr("changed");
 }
 
 // The differences between the files and the published configs, in the format of `diff`.
-Result<std::string> differences(Session& session, const contract::Imported& outcome,
+Result<std::string> compute_import_diff(Session& session, const contract::ImportResponse& outcome,
                                 const std::map<std::string, std::string>& contents,
                                 const std::set<std::string>& secrets) {
   std::string out;
-  for (const contract::ImportedConfig& each : outcome.published) {
-    if (each.unchanged) continue;
-    const std::string& name = each.key;
+  for (const contract::ImportedConfig& config : outcome.published) {
+    if (config.unchanged) continue;
+    const std::string& name = config.address;
     const auto after = contents.find(name);
     if (after == contents.end()) {
-      out += hidden_diff(name);
+      out += secret_diff_placeholder(name);
       continue;
     }
-    TRY(const ConfigKey key, parse_key(name));
-    TRY(const auto before, published(session, key));
-    TRY(const bool was_secret, before ? before->secret : is_secret(session, key));
-    out += planned_diff(name, before, after->second, was_secret || secrets.contains(name));
+    TRY(const ConfigAddress address, parse_config_address(name));
+    TRY(const auto before, fetch_published_config(session, address));
+    TRY(const bool was_secret, before ? before->secret : is_secret_config(session, address));
+    out += make_preview_diff(name, before, after->second, was_secret || secrets.contains(name));
   }
   return out;
 }
 
 // The name of the config in the other product; null if it has none.
-const std::string* source_of(const contract::ImportedConfig& config, const std::string& where, const Sources& sources) {
-  const auto source = sources.find(config.key.substr(where.size() + 1));
+const std::string* find_source_name(const contract::ImportedConfig& config, const std::string& scope, const SourceNameMap& sources) {
+  const auto source = sources.find(config.address.substr(scope.size() + 1));
   return source != sources.end() ? &source->second : nullptr;
 }
 
-void tell_of_plain_secrets(const contract::Imported& outcome, const std::string& where) {
-  constexpr std::size_t kMaxPlaces = 10;
+void warn_about_plaintext_secrets(const contract::ImportResponse& outcome, const std::string& scope) {
+  constexpr std::size_t kMaxLocations = 10;
   std::size_t count = 0;
-  std::string places;
+  std::string locations;
   for (const contract::ImportedConfig& config : outcome.published) {
-    for (const contract::PlainSecret& each : config.plain_secrets) {
-      if (++count <= kMaxPlaces) places += fmt::format("  {}:{} {}\n", config.key, each.line, visible(each.key));
+    for (const contract::PlaintextSecret& secret : config.plaintext_secrets) {
+      if (++count <= kMaxLocations) locations += fmt::format("  {}:{} {}\n", config.address, secret.line, escape_for_terminal(secret.key));
     }
   }
   if (count == 0) return;
   fmt::print(stderr, "{}{}",
-             translated_plural(count, "warning: {} password in clear text; to list all: config-center secret find {}\n",
+             tr_plural(count, "warning: {} password in clear text; to list all: config-center secret find {}\n",
                                "warning: {} passwords in clear text; to list all: config-center secret find {}\n",
-                               count, where),
-             places);
+                               count, scope),
+             locations);
 }
 
 // Names the configs that were not imported as they are.
-void tell_exceptions(const contract::Imported& outcome) {
-  for (const std::string& key : outcome.as_text)
-    fmt::print(stderr, "{}", translated("JSON with comments is treated as text: {}\n", visible(key)));
+void report_import_caveats(const contract::ImportResponse& outcome) {
+  for (const std::string& address : outcome.imported_as_text)
+    fmt::print(stderr, "{}", tr("JSON with comments is treated as text: {}\n", escape_for_terminal(address)));
   if (!outcome.other_sources.empty()) {
     fmt::print(stderr, "{}\n",
-               translated("this environment also has configs from {}: clients get the configs from all sources",
-                          visible(list_text(outcome.other_sources))));
+               tr("this environment also has configs from {}: clients get the configs from all sources",
+                          escape_for_terminal(format_list(outcome.other_sources))));
   }
-  if (outcome.history_left_out > 0) {
+  if (outcome.skipped_history_count > 0) {
     fmt::print(stderr, "{}\n",
-               translated("earlier releases that cannot be imported: {}. They are too large, or you do not administer "
+               tr("earlier releases that cannot be imported: {}. They are too large, or you do not administer "
                           "their application",
-                          outcome.history_left_out));
+                          outcome.skipped_history_count));
   }
-  if (!outcome.kept) return;
-  for (const std::string& key : *outcome.kept)
+  if (!outcome.retained) return;
+  for (const std::string& address : *outcome.retained)
     fmt::print(stderr, "{}",
-               translated("not imported because it was changed here since the last import: {}\n", visible(key)));
+               tr("not imported because it was changed here since the last import: {}\n", escape_for_terminal(address)));
 }
 
-void warn_of_imported(Session& session, const contract::Imported& outcome) {
-  std::vector<contract::Published> configs;
+void report_import_warnings(Session& session, const contract::ImportResponse& outcome) {
+  std::vector<contract::PublishResponse> configs;
   configs.reserve(outcome.published.size());
-  for (const contract::ImportedConfig& each : outcome.published)
-    configs.push_back({.key = each.key, .warnings = each.warnings, .gray_releases = each.gray_releases});
-  print_warnings(session, configs);
+  for (const contract::ImportedConfig& config : outcome.published)
+    configs.push_back({.address = config.address, .warnings = config.warnings, .gray_releases = config.gray_releases});
+  report_warnings(session, configs);
   if (session.dry_run && outcome.rollout)
-    session.add_notice(translated("the environment requires steps: this change would be rolled out"));
+    session.add_notice(tr("the environment requires steps: this change would be rolled out"));
 }
 
-Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOptions& options, const Sources& sources,
+Result<> print_import_result(Session& session, ImportResult outcome, const ImportOptions& options, const SourceNameMap& sources,
                        const std::string& diff, const std::string& verification = {}) {
   for (std::size_t index = 0; index < outcome.published.size(); ++index) {
-    if (const std::string* const source = source_of(outcome.published[index], options.where, sources))
+    if (const std::string* const source = find_source_name(outcome.published[index], options.target_scope, sources))
       outcome.json.at("published").at(index).as_object()["source"] = *source;
   }
-  if (options.diff) outcome.json.as_object()["diff"] = diff;
-  warn_of_imported(session, outcome);
+  if (options.show_diff) outcome.json.as_object()["diff"] = diff;
+  report_import_warnings(session, outcome);
   return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
-    const bool foreign = !options.source.kind.empty();
-    Table table(foreign ? columns({"SOURCE", "CONFIG", "FORMAT", "CHANGE"}) : columns({"CHANGE", "RELEASE", "CONFIG"}));
-    for (const contract::ImportedConfig& each : outcome.published) {
-      ++counts.at(each.unchanged ? 1 : 0);
+    const bool foreign = !options.source.product.empty();
+    Table table(foreign ? translate_headers({"SOURCE", "CONFIG", "FORMAT", "CHANGE"}) : translate_headers({"CHANGE", "RELEASE", "CONFIG"}));
+    for (const contract::ImportedConfig& config : outcome.published) {
+      ++counts.at(config.unchanged ? 1 : 0);
       if (foreign) {
-        const std::string* const source = source_of(each, options.where, sources);
-        table.add({source != nullptr ? *source : "", each.key, each.format, change_text(each, session.dry_run)});
+        const std::string* const source = find_source_name(config, options.target_scope, sources);
+        table.add_row({source != nullptr ? *source : "", config.address, config.format, format_import_change(config, session.dry_run)});
       } else {
-        table.add(cells(change_text(each, session.dry_run), cell_if_set(each.version), each.key));
+        table.add_row(make_row(format_import_change(config, session.dry_run), to_cell_if_nonzero(config.release_number), config.address));
       }
     }
-    for (const std::string& key : outcome.deleted)
-      table.add({session.dry_run ? translated("would be deleted") : translated("deleted"), "", key});
+    for (const std::string& address : outcome.deleted)
+      table.add_row({session.dry_run ? tr("would be deleted") : tr("deleted"), "", address});
     const auto [changed, unchanged] = counts;
     if (!session.dry_run && is_rolling_out(outcome.rollout))
-      return table.to_text() + rolling_out_text(*outcome.rollout);
+      return table.render() + format_rollout_started(*outcome.rollout);
     if (!session.dry_run) {
       // A row for each config would hide what the verification has found.
-      return (verification.empty() ? table.to_text() : "") +
-             translated_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
-                               "published {} configs from {}; {} unchanged; revision {}\n", changed, options.from,
+      return (verification.empty() ? table.render() : "") +
+             tr_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
+                               "published {} configs from {}; {} unchanged; revision {}\n", changed, options.source_path,
                                unchanged, outcome.revision) +
              verification;
     }
-    const std::string would =
-        !options.change_request.is_given()
-            ? translated_plural(changed, "would publish {} config from {}; {} unchanged; nothing was changed\n",
+    const std::string summary =
+        !options.change_request.is_set()
+            ? tr_plural(changed, "would publish {} config from {}; {} unchanged; nothing was changed\n",
                                 "would publish {} configs from {}; {} unchanged; nothing was changed\n", changed,
-                                options.from, unchanged)
-            : translated_plural(
+                                options.source_path, unchanged)
+            : tr_plural(
                   changed, "would open a change request for {} config from {}; {} unchanged; nothing was changed\n",
                   "would open a change request for {} configs from {}; {} unchanged; nothing was changed\n", changed,
-                  options.from, unchanged);
-    return printed_diff(diff) + table.to_text() + would;
+                  options.source_path, unchanged);
+    return render_diff(diff) + table.render() + summary;
   });
 }
 
 // The import stays, whatever the verification finds.
-Result<> print_verified(Session& session, ImportOutcome outcome, const ImportOptions& options, const Sources& sources,
+Result<> verify_and_print_import(Session& session, ImportResult outcome, const ImportOptions& options, const SourceNameMap& sources,
                         const ThirdPartySource& source) {
-  Result<Verification> verification = verify_import(session, options.source, source);
+  Result<VerificationReport> verification = verify_import(session, options.source, source);
   if (verification) outcome.json.as_object()["verification"] = verification->json;
-  TRYV(print_outcome(session, std::move(outcome), options, sources, "", verification ? verification->text : ""));
+  TRYV(print_import_result(session, std::move(outcome), options, sources, "", verification ? verification->text : ""));
   if (!verification)
-    return fail(std::move(verification).error().with_context(translated("imported, but not verified")));
-  if (verification->equal) return {};
+    return fail(std::move(verification).error().with_context(tr("imported, but not verified")));
+  if (verification->passed) return {};
   return fail(Code::conflict,
-              translated("imported, but applications may be affected by the migration: see the differences"));
+              tr("imported, but applications may be affected by the migration: see the differences"));
 }
 
 // Without configs that are encrypted in the other product.
-std::map<std::string, std::string> contents_by_key(const ImportOptions& options, const Tree& tree) {
+std::map<std::string, std::string> contents_by_address(const ImportOptions& options, const ConfigTree& tree) {
   std::map<std::string, std::string> out;
-  for (const ZipEntry& each : tree.entries) {
-    const ManifestEntry* const listed = tree.listing.find(each.name);
-    if (!options.source.kind.empty() && listed != nullptr && listed->secret) continue;
-    out.emplace(fmt::format("{}/{}", options.where, each.name), each.content);
+  for (const ZipEntry& entry : tree.entries) {
+    const ManifestEntry* const manifest_entry = tree.manifest.find(entry.name);
+    if (!options.source.product.empty() && manifest_entry != nullptr && manifest_entry->secret) continue;
+    out.emplace(fmt::format("{}/{}", options.target_scope, entry.name), entry.content);
   }
   return out;
 }
@@ -244,222 +244,222 @@ std::map<std::string, std::string> contents_by_key(const ImportOptions& options,
 // --- configs that are no longer in the folder ---
 
 // Whether the folder contains the file, but it was not read.
-bool is_unread(const Tree& tree, std::string_view name) {
-  return std::ranges::any_of(tree.unread, [&](const std::string& unread) {
+bool is_unread(const ConfigTree& tree, std::string_view name) {
+  return std::ranges::any_of(tree.unread_paths, [&](const std::string& unread) {
     return name.starts_with(unread) && (name.size() == unread.size() || name[unread.size()] == '/');
   });
 }
 
 // Adds deleted files with the revisions of their export. So a config that another user has created since then is not
 // deleted.
-Result<> find_removed(Session& session, const ImportOptions& options, const Where& where, Tree& tree) {
+Result<> mark_pruned_configs(Session& session, const ImportOptions& options, const AddressFilter& scope, ConfigTree& tree) {
   std::set<std::string_view> files;
-  for (const ZipEntry& each : tree.entries)
-    files.insert(each.name);
-  TRY(const auto there, session.list(contract::kListConfigs, {where}));
+  for (const ZipEntry& entry : tree.entries)
+    files.insert(entry.name);
+  TRY(const auto existing, session.list_all(contract::kListConfigs, {scope}));
   std::size_t count = 0;
-  for (const contract::Config& each : there) {
-    const std::string name = each.key.substr(options.where.size() + 1);
+  for (const contract::ConfigInfo& config : existing) {
+    const std::string name = config.address.substr(options.target_scope.size() + 1);
     if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude)) continue;
     // Skips hidden files, except for exported ones.
-    if (!options.selection.hidden && is_hidden(name) && tree.listing.find(name) == nullptr) continue;
-    tree.listing.configs[name].removed = true;
-    const std::string key = fmt::format("{}/{}", options.where, visible(name));
+    if (!options.read_options.include_hidden && is_hidden_path(name) && tree.manifest.find(name) == nullptr) continue;
+    tree.manifest.configs[name].removed = true;
+    const std::string address = fmt::format("{}/{}", options.target_scope, escape_for_terminal(name));
     fmt::print(stderr, "{}",
-               session.dry_run ? translated("would be deleted: {}\n", key) : translated("to be deleted: {}\n", key));
+               session.dry_run ? tr("would be deleted: {}\n", address) : tr("to be deleted: {}\n", address));
     ++count;
   }
   if (count == 0) return {};
-  return session.confirm(translated_plural(count, "delete {} config that is not in {}",
-                                           "delete {} configs that are not in {}", count, options.from));
+  return session.confirm(tr_plural(count, "delete {} config that is not in {}",
+                                           "delete {} configs that are not in {}", count, options.source_path));
 }
 
-Result<> check_options(Session& session, const ImportOptions& options, const Where& where) {
-  const bool foreign = !options.source.kind.empty();
-  if (!foreign && is_server_url(options.from))
-    return wrong_usage(translated("specify which product this server runs: --from apollo, consul, nacos or spring"));
-  if (foreign && options.prune) return wrong_usage(translated("--prune cannot be used with --from"));
-  if (options.from.empty()) return wrong_usage(translated("specify the source: a folder, a .zip file, or -"));
-  if (options.by_application && !where.application.empty())
-    return wrong_usage(translated("--by-application requires a whole environment"));
-  if (options.prune && (options.drafts || options.by_application || !options.selection.include.empty()))
-    return wrong_usage(translated("--prune cannot be used with --draft, --include or --by-application"));
-  if (options.verify) TRYV(check_verifiable(options.source, options.from));
-  if (session.dry_run) TRYV(session.call(contract::kReadEnvironment, {where.environment}));
+Result<> validate_import_options(Session& session, const ImportOptions& options, const AddressFilter& scope) {
+  const bool foreign = !options.source.product.empty();
+  if (!foreign && is_server_url(options.source_path))
+    return usage_error(tr("specify which product this server runs: --from apollo, consul, nacos or spring"));
+  if (foreign && options.prune) return usage_error(tr("--prune cannot be used with --from"));
+  if (options.source_path.empty()) return usage_error(tr("specify the source: a folder, a .zip file, or -"));
+  if (options.split_by_application && !scope.application.empty())
+    return usage_error(tr("--by-application requires a whole environment"));
+  if (options.prune && (options.as_drafts || options.split_by_application || !options.read_options.include_glob.empty()))
+    return usage_error(tr("--prune cannot be used with --draft, --include or --by-application"));
+  if (options.verify) TRYV(validate_verify_options(options.source, options.source_path));
+  if (session.dry_run) TRYV(session.call(contract::kReadEnvironment, {scope.environment}));
   return {};
 }
 
 // The differences that a dry run has found, for a change request.
-Result<Proposal> proposal_of(const ImportOptions& options, const contract::Imported& outcome,
+Result<ChangeProposal> build_import_proposal(const ImportOptions& options, const contract::ImportResponse& outcome,
                              const std::map<std::string, std::string>& contents, const std::set<std::string>& secrets) {
-  Proposal proposal{
-      .environment = options.where.substr(0, options.where.find('/')),
+  ChangeProposal proposal{
+      .environment = options.target_scope.substr(0, options.target_scope.find('/')),
       .title = options.change_request.title,
       .description = options.message,
       .reviewers = options.change_request.reviewers,
-      .compares = [place = options.where + "/"](const std::string& key) { return key.starts_with(place); }};
-  for (const contract::ImportedConfig& each : outcome.published) {
-    const std::string& key = each.key;
-    const auto content = contents.find(key);
-    if (each.unchanged || content == contents.end()) continue;
-    contract::WantedConfig config{.key = {}, .content = content->second, .may_be_empty = options.force};
-    TRY(config.key, parse_key(key));
-    TRY(config.format, parse_format(each.format));
-    if (secrets.contains(key)) config.secret = true;
+      .is_in_scope = [scope = options.target_scope + "/"](const std::string& address) { return address.starts_with(scope); }};
+  for (const contract::ImportedConfig& imported : outcome.published) {
+    const std::string& address = imported.address;
+    const auto content = contents.find(address);
+    if (imported.unchanged || content == contents.end()) continue;
+    contract::ChangeRequestItem config{.address = {}, .content = content->second, .allow_empty = options.force};
+    TRY(config.address, parse_config_address(address));
+    TRY(config.format, parse_format(imported.format));
+    if (secrets.contains(address)) config.secret = true;
     proposal.configs.push_back(std::move(config));
   }
-  for (const std::string& key : outcome.deleted) {
-    TRY(ConfigKey deleted, parse_key(key));
-    proposal.configs.push_back({.key = std::move(deleted), .remove = true});
+  for (const std::string& address : outcome.deleted) {
+    TRY(ConfigAddress deleted, parse_config_address(address));
+    proposal.configs.push_back({.address = std::move(deleted), .remove = true});
   }
   return proposal;
 }
 
-void tell_not_noted(Session& session, const Result<>& noted) {
-  if (!noted)
-    session.notice =
-        translated("{}: export again before you import this folder again", translated_error(noted.error()));
+void warn_if_not_recorded(Session& session, const Result<>& recorded) {
+  if (!recorded)
+    session.notices =
+        tr("{}: export again before you import this folder again", localize_error(recorded.error()));
 }
 
 // Opens or updates a change request instead of publishing.
-Result<> propose_import(Session& session, const ImportOptions& options, const ProposedRequest& request,
-                        const contract::Imported& outcome) {
-  TRYV(put_request(session, request,
-                   translated("{} already matches {}; no change request is needed\n", options.where, options.from)));
-  if (options.source.kind.empty()) tell_not_noted(session, note_proposal(options.from, options.where, outcome));
+Result<> propose_import(Session& session, const ImportOptions& options, const ChangeRequestPlan& request,
+                        const contract::ImportResponse& outcome) {
+  TRYV(submit_change_request(session, request,
+                   tr("{} already matches {}; no change request is needed\n", options.target_scope, options.source_path)));
+  if (options.source.product.empty()) warn_if_not_recorded(session, record_proposed_changes(options.source_path, options.target_scope, outcome));
   return {};
 }
 
 Result<> import_configs(Session& session, ImportOptions options) {
-  const bool proposes = options.change_request.is_given(), only_checks = session.dry_run;
-  session.dry_run = session.dry_run || options.diff || proposes;
-  TRY(Where where, parse_import_where(options.where));
-  TRYV(check_options(session, options, where));
-  if (!where.application.empty())
-    TRYV(confirm_new_application(session, {where.environment, where.application, where.cluster, ""}));
-  Tree tree;
-  Sources sources;
+  const bool proposes = options.change_request.is_set(), is_dry_run = session.dry_run;
+  session.dry_run = session.dry_run || options.show_diff || proposes;
+  TRY(AddressFilter scope, parse_import_scope(options.target_scope));
+  TRYV(validate_import_options(session, options, scope));
+  if (!scope.application.empty())
+    TRYV(confirm_new_application(session, {scope.environment, scope.application, scope.cluster, ""}));
+  ConfigTree tree;
+  SourceNameMap sources;
   ThirdPartySource source;
-  if (options.source.kind.empty()) {
-    session.pipeline = to_header({.source = source_of_files(options.from), .force = options.force});
-    TRYV(renew_revisions(session, options.from));
-    TRY(tree, read_tree(options, import_target_of(session, where)));
-    tell_what_was_read(tree);
+  if (options.source.product.empty()) {
+    session.pipeline_header = format_pipeline_header({.source = detect_release_source(options.source_path), .force = options.force});
+    TRYV(refresh_base_revisions(session, options.source_path));
+    TRY(tree, read_tree(options, make_import_target(session, scope)));
+    report_tree_summary(tree);
   } else {
-    TRY(source, read_third_party(options.source, options.from, options.selection.include,
-                                 import_target_of(session, where), !options.drafts && !proposes));
-    TRY(ThirdPartyConfigs foreign, configs_to_import(source));
+    TRY(source, read_third_party_source(options.source, options.source_path, options.read_options.include_glob,
+                                 make_import_target(session, scope), !options.as_drafts && !proposes));
+    TRY(ThirdPartyConfigs foreign, build_import_tree(source));
     tree = std::move(foreign.tree);
-    sources = std::move(foreign.sources);
-    options.migration_source = options.source.kind + (source.found.part.empty() ? "" : ":" + source.found.part);
-    TRYV(name_formats(options, tree));
-    where = {.environment = where.environment, .application = {}, .cluster = {}, .name_prefix = {}};
-    options.where = where.environment;
+    sources = std::move(foreign.source_names);
+    options.migration_source = options.source.product + (source.imported.source_environment.empty() ? "" : ":" + source.imported.source_environment);
+    TRYV(apply_format_overrides(options, tree));
+    scope = {.environment = scope.environment, .application = {}, .cluster = {}, .name_prefix = {}};
+    options.target_scope = scope.environment;
   }
-  if (tree.entries.empty()) return fail(Code::not_found, translated("there is nothing to import in {}", options.from));
-  const auto has_grays = [](const importers::Config& each) { return each.grays && !each.grays->empty(); };
-  if ((options.drafts || proposes) && std::ranges::any_of(source.found.configs, has_grays))
-    session.add_notice(translated("gray releases are not imported with --draft or --change-request"));
-  if (options.drafts || proposes) TRYV(check_no_new_data_keys(session, options, tree));
-  if (options.drafts) return save_drafts(session, options, tree, sources);
+  if (tree.entries.empty()) return fail(Code::not_found, tr("there is nothing to import in {}", options.source_path));
+  const auto has_grays = [](const importers::SourceConfig& config) { return config.gray_releases && !config.gray_releases->empty(); };
+  if ((options.as_drafts || proposes) && std::ranges::any_of(source.imported.configs, has_grays))
+    session.add_notice(tr("gray releases are not imported with --draft or --change-request"));
+  if (options.as_drafts || proposes) TRYV(check_no_new_data_keys(session, options, tree));
+  if (options.as_drafts) return import_as_drafts(session, options, tree, sources);
 
   const auto contents =
-      options.diff || proposes ? contents_by_key(options, tree) : std::map<std::string, std::string>();
+      options.show_diff || proposes ? contents_by_address(options, tree) : std::map<std::string, std::string>();
   std::set<std::string> secrets;
-  for (const auto& [name, config] : tree.listing.configs) {
-    if (config.secret) secrets.insert(fmt::format("{}/{}", options.where, name));
+  for (const auto& [name, config] : tree.manifest.configs) {
+    if (config.secret) secrets.insert(fmt::format("{}/{}", options.target_scope, name));
   }
-  if (options.prune) TRYV(find_removed(session, options, where, tree));
-  if (!where.cluster.empty()) tree = in_folder(where.cluster, std::move(tree));
-  TRY(ImportOutcome outcome, options.by_application
-                                 ? send_by_application(session, options, where.environment, std::move(tree))
-                                 : send_tree(session, options, where.environment, where.application, std::move(tree)));
-  tell_exceptions(outcome);
-  tell_of_plain_secrets(outcome, options.where);
-  ProposedRequest request;
+  if (options.prune) TRYV(mark_pruned_configs(session, options, scope, tree));
+  if (!scope.cluster.empty()) tree = prefix_tree(scope.cluster, std::move(tree));
+  TRY(ImportResult outcome, options.split_by_application
+                                 ? import_tree_by_application(session, options, scope.environment, std::move(tree))
+                                 : import_tree(session, options, scope.environment, scope.application, std::move(tree)));
+  report_import_caveats(outcome);
+  warn_about_plaintext_secrets(outcome, options.target_scope);
+  ChangeRequestPlan request;
   if (proposes) {
-    TRY(Proposal proposal, proposal_of(options, outcome, contents, secrets));
-    TRY(request, plan_request(session, std::move(proposal)));
-    if (!only_checks) return propose_import(session, options, request, outcome);
+    TRY(ChangeProposal proposal, build_import_proposal(options, outcome, contents, secrets));
+    TRY(request, plan_change_request(session, std::move(proposal)));
+    if (!is_dry_run) return propose_import(session, options, request, outcome);
   }
-  if (!session.dry_run && options.source.kind.empty())
-    tell_not_noted(session, note_revisions(options.from, options.where, outcome));
+  if (!session.dry_run && options.source.product.empty())
+    warn_if_not_recorded(session, record_imported_revisions(options.source_path, options.target_scope, outcome));
   std::string diff;
-  if (options.diff) {
-    TRY(diff, differences(session, outcome, contents, secrets));
+  if (options.show_diff) {
+    TRY(diff, compute_import_diff(session, outcome, contents, secrets));
   }
-  const Result<> with_grays = proposes ? Result<>()
-                                       : import_grays(session, options.source.kind, where.environment,
-                                                      source.found.configs, outcome, options.force);
-  const Result<> refusal = proposes                         ? check_request(session, request)
-                           : only_checks && outcome.refusal ? fail(*outcome.refusal)
+  const Result<> gray_result = proposes ? Result<>()
+                                       : import_gray_releases(session, options.source.product, scope.environment,
+                                                      source.imported.configs, outcome, options.force);
+  const Result<> validation = proposes                         ? dry_run_change_request(session, request)
+                           : is_dry_run && outcome.rejection ? fail(*outcome.rejection)
                                                             : Result<>();
-  if (options.verify && with_grays) return print_verified(session, std::move(outcome), options, sources, source);
-  TRYV(print_outcome(session, std::move(outcome), options, sources, diff));
-  return refusal ? with_grays : refusal;
+  if (options.verify && gray_result) return verify_and_print_import(session, std::move(outcome), options, sources, source);
+  TRYV(print_import_result(session, std::move(outcome), options, sources, diff));
+  return validation ? gray_result : validation;
 }
 
 Result<int> verify_earlier_import(Session& session, const ImportOptions& options) {
-  TRY(const Where where, parse_import_where(options.where));
-  const ImportTarget target = import_target_of(session, where);
-  TRYV(check_verifiable(options.source, options.from));
+  TRY(const AddressFilter scope, parse_import_scope(options.target_scope));
+  const ImportTarget target = make_import_target(session, scope);
+  TRYV(validate_verify_options(options.source, options.source_path));
   TRYV(session.call(contract::kReadEnvironment, {target.environment}));
-  TRY(const ThirdPartySource source, read_third_party(options.source, options.from, options.selection.include, target));
-  TRY(const Verification verification, verify_import(session, options.source, source));
+  TRY(const ThirdPartySource source, read_third_party_source(options.source, options.source_path, options.read_options.include_glob, target));
+  TRY(const VerificationReport verification, verify_import(session, options.source, source));
   TRYV(session.print(verification.json, [&] { return verification.text; }));
-  return verification.equal ? 0 : 1;
+  return verification.passed ? 0 : 1;
 }
 
 // The target without --to: the place that a folder was exported from, or else its name.
 Result<std::string> default_target(const ImportOptions& options) {
-  std::error_code unreadable;
-  if (!options.source.kind.empty() || !std::filesystem::is_directory(options.from, unreadable))
-    return wrong_usage(translated("--to is required, unless {} is a folder of configs", options.from));
-  TRY(const ExportManifest listing, read_folder_listing(options.from));
-  if (!listing.origin.place.empty()) return listing.origin.place;
-  return std::filesystem::weakly_canonical(std::filesystem::absolute(options.from)).filename().string();
+  std::error_code error;
+  if (!options.source.product.empty() || !std::filesystem::is_directory(options.source_path, error))
+    return usage_error(tr("--to is required, unless {} is a folder of configs", options.source_path));
+  TRY(const ExportManifest manifest, read_directory_manifest(options.source_path));
+  if (!manifest.origin.scope.empty()) return manifest.origin.scope;
+  return std::filesystem::weakly_canonical(std::filesystem::absolute(options.source_path)).filename().string();
 }
 
-Result<int> apply_source(Session& session, ImportOptions options) {
-  if (!options.plan.empty()) return plan_move(session, options);
-  std::error_code unreadable;
-  if (options.source.kind.empty() && options.where.empty() && !is_zip(options.from) &&
-      std::filesystem::is_regular_file(options.from, unreadable))
-    return carry_out_move(session, std::move(options));
-  if (options.where.empty()) {
-    TRY(options.where, default_target(options));
+Result<int> run_apply(Session& session, ImportOptions options) {
+  if (!options.plan_file.empty()) return plan_migration(session, options);
+  std::error_code error;
+  if (options.source.product.empty() && options.target_scope.empty() && !is_zip(options.source_path) &&
+      std::filesystem::is_regular_file(options.source_path, error))
+    return execute_migration(session, std::move(options));
+  if (options.target_scope.empty()) {
+    TRY(options.target_scope, default_target(options));
   }
-  while (options.where.ends_with('/'))
-    options.where.pop_back();
-  if (options.only_verify) return verify_earlier_import(session, options);
+  while (options.target_scope.ends_with('/'))
+    options.target_scope.pop_back();
+  if (options.verify_only) return verify_earlier_import(session, options);
   // The differences of a whole other product would hide the table of the new names.
-  if (session.dry_run && options.source.kind.empty() && !options.drafts) options.diff = true;
+  if (session.dry_run && options.source.product.empty() && !options.as_drafts) options.show_diff = true;
   TRYV(import_configs(session, std::move(options)));
   return 0;
 }
 
 }  // namespace
 
-void add_apply(CLI::App& root, Session& session) {
+void add_apply_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ImportOptions>();
   CLI::App* command = add_command(
       root, "apply",
       "Publish a folder or zip file, or import from another product; uses one revision unless steps are required");
   command
-      ->add_option("source", options->from,
+      ->add_option("source", options->source_path,
                    "Folder, .zip file, - for a zip on standard input, Nacos or Apollo export, or migration plan. With "
                    "--from, it can also be the URL of a running server")
       ->required()
       ->type_name("DIR|ZIP|URL|PLAN");
   command
-      ->add_option("--to", options->where,
+      ->add_option("--to", options->target_scope,
                    "environment[/application[/cluster]]; default: where it was exported from, or the folder name")
       ->type_name("WHERE");
   command->add_option("-m,--message", options->message, "Reason to record in the history, such as the commit")
       ->type_name("TEXT");
-  command->add_option("--include", options->selection.include, "Only files whose names match")->type_name("'*.yml'");
-  command->add_flag("--hidden", options->selection.hidden, "Include hidden files; exported ones are always included");
-  command->add_option("--format", options->formats, "Format of files whose names match; may be repeated")
+  command->add_option("--include", options->read_options.include_glob, "Only files whose names match")->type_name("'*.yml'");
+  command->add_flag("--hidden", options->read_options.include_hidden, "Include hidden files; exported ones are always included");
+  command->add_option("--format", options->format_overrides, "Format of files whose names match; may be repeated")
       ->type_name("'*.tmpl=text'");
   command->add_flag(
       "--force", options->force,
@@ -467,36 +467,36 @@ void add_apply(CLI::App& root, Session& session) {
   command->add_flag("--prune", options->prune,
                     "Delete configs that are not in the folder or zip, or no longer on a plan's source server; asks "
                     "for confirmation");
-  command->add_flag("--draft", options->drafts, "Save drafts instead of publishing");
-  command->add_flag("--diff", options->diff,
+  command->add_flag("--draft", options->as_drafts, "Save drafts instead of publishing");
+  command->add_flag("--diff", options->show_diff,
                     "Show the differences without publishing; without --from, --dry-run shows them too");
-  command->add_flag("--by-application", options->by_application,
+  command->add_flag("--by-application", options->split_by_application,
                     "Split an import that is too large into one revision per application");
-  command->add_flag("--in-parts", options->in_parts,
+  command->add_flag("--in-parts", options->allow_split,
                     "Split an import that is too large into several requests, each with its own revision");
   add_source_options(*command, options->source);
-  add_no_wait(*command, session);
-  add_emergency(*command, session);
+  add_no_wait_flag(*command, session);
+  add_emergency_option(*command, session);
   command->get_option("--emergency")->excludes("--draft");
-  add_change_request(*command, options->change_request)
+  add_change_request_options(*command, options->change_request)
       ->excludes("--draft", "--diff", "--by-application", "--in-parts");
-  add_yes(*command, session);
-  add_dry_run(*command, session);
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
   command
       ->add_flag("--verify", options->verify,
                  "After importing, check that applications read the same from both servers")
       ->needs("--from")
       ->excludes("--draft", "--diff", "--dry-run", "--change-request", "--no-wait");
-  command->add_flag("--verify-only", options->only_verify, "Compare as --verify does, without importing")
+  command->add_flag("--verify-only", options->verify_only, "Compare as --verify does, without importing")
       ->excludes("--verify", "--draft", "--diff", "--dry-run", "--change-request", "--prune");
   command
-      ->add_option("--plan", options->plan,
+      ->add_option("--plan", options->plan_file,
                    "Write a migration plan for an entire Apollo or Nacos server; changes nothing")
       ->type_name("FILE")
       ->needs("--from")
       ->excludes("--verify", "--verify-only", "--draft", "--diff", "--dry-run", "--change-request", "--prune",
                  "--application", "--include", "--format");
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center apply ./prod --dry-run                     shows the differences",
       "config-center apply ./prod --prune --yes -m \"$(git log -1 --format=%s)\"",
       "config-center apply ./prod --prune --change-request \"Release 2.1\"",
@@ -507,7 +507,7 @@ void add_apply(CLI::App& root, Session& session) {
       "config-center apply move.yaml                            migrates the entire server",
       "config-center apply http://apollo-config:8080 --to prod --from apollo --verify-only",
   }));
-  on_run(*command, session, [&session, options] { return apply_source(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_apply(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -12,9 +12,9 @@
 namespace cc::cli {
 
 // Empty if there is no information. Returns invalid_argument if the file in the folder has another format.
-Result<ExportManifest> read_folder_listing(const Path& folder);
+Result<ExportManifest> read_directory_manifest(const Path& directory);
 
 // Replaces earlier information. Returns unavailable if only the revisions could not be saved.
-Result<> write_folder_listing(const Path& folder, const ExportManifest& listing);
+Result<> write_directory_manifest(const Path& directory, const ExportManifest& manifest);
 
 }  // namespace cc::cli

@@ -16,113 +16,113 @@
 namespace cc::cli {
 namespace {
 
-// The listing of a folder that was exported from `where`; otherwise an empty one.
-Result<ExportManifest> listing_of_export(const Path& folder, std::string_view where) {
+// The listing of a folder that was exported from `scope`; otherwise an empty one.
+Result<ExportManifest> load_export_manifest(const Path& directory, std::string_view scope) {
   std::error_code error;
-  if (!std::filesystem::is_directory(folder, error)) return ExportManifest{};
-  TRY(ExportManifest listing, read_folder_listing(folder));
-  if (listing.origin.cluster_id.empty() || listing.origin.place != where) return ExportManifest{};
-  return listing;
+  if (!std::filesystem::is_directory(directory, error)) return ExportManifest{};
+  TRY(ExportManifest manifest, read_directory_manifest(directory));
+  if (manifest.origin.cluster_id.empty() || manifest.origin.scope != scope) return ExportManifest{};
+  return manifest;
 }
 
-std::string name_in_folder(std::string_view where, const std::string& key) {
-  return key.substr(where.size() + 1);
+std::string path_relative_to_scope(std::string_view scope, const std::string& address) {
+  return address.substr(scope.size() + 1);
 }
 
 // What the folder is based on: the published content if `is_current`, otherwise the proposed one.
-Result<> note_config(ManifestEntry& listed, const contract::ImportedConfig& config, bool is_current) {
-  TRY(listed.format, parse_format(config.format));
-  listed.proposed = is_current ? "" : config.md5;
+Result<> update_manifest_entry(ManifestEntry& manifest_entry, const contract::ImportedConfig& config, bool is_current) {
+  TRY(manifest_entry.format, parse_format(config.format));
+  manifest_entry.proposed_md5 = is_current ? "" : config.md5;
   if (is_current) {
-    listed.revision = config.revision;
-    listed.md5 = config.md5;
+    manifest_entry.revision = config.revision;
+    manifest_entry.md5 = config.md5;
   }
   return {};
 }
 
 // The release with the proposed content, or the proposed deletion, that is newer than the folder. 0: there is none.
-Result<Revision> published_proposal(Session& session, const std::string& key, const ManifestEntry& listed) {
-  TRY(const ConfigKey config, parse_key(key));
-  TRY(const auto history, session.call(contract::kReadHistory, {.key = config, .page = {.limit = 100}}));
+Result<Revision> find_published_proposal(Session& session, const std::string& address, const ManifestEntry& manifest_entry) {
+  TRY(const ConfigAddress config, parse_config_address(address));
+  TRY(const auto history, session.call(contract::kReadHistory, {.address = config, .page = {.limit = 100}}));
   for (const ReleaseInfo& release : history.items) {
-    if (release.revision <= listed.revision) break;
-    if (listed.proposed == (release.deleted ? std::string(kProposedDeletion) : release.md5)) return release.revision;
+    if (release.revision <= manifest_entry.revision) break;
+    if (manifest_entry.proposed_md5 == (release.deleted ? std::string(kProposedDeletion) : release.md5)) return release.revision;
   }
   return 0;
 }
 
 // The revisions of the published configs by key.
-Result<std::map<std::string, Revision>> current_revisions(Session& session, const std::string& place) {
-  TRY(const Where where, parse_where(place));
-  TRY(const auto configs, session.list(contract::kListConfigs, {where}));
+Result<std::map<std::string, Revision>> fetch_current_revisions(Session& session, const std::string& scope) {
+  TRY(const AddressFilter filter, parse_address_filter(scope));
+  TRY(const auto configs, session.list_all(contract::kListConfigs, {filter}));
   std::map<std::string, Revision> current;
-  for (const contract::Config& each : configs)
-    current.emplace(each.key, each.revision);
+  for (const contract::ConfigInfo& config : configs)
+    current.emplace(config.address, config.revision);
   return current;
 }
 
 }  // namespace
 
-Result<> note_revisions(const Path& folder, std::string_view where, const contract::Imported& outcome) {
-  TRY(ExportManifest listing, listing_of_export(folder, where));
-  if (listing.origin.cluster_id.empty() || !outcome.compared) return {};
-  for (const contract::ImportedConfig& each : outcome.published)
-    TRYV(note_config(listing.configs[name_in_folder(where, each.key)], each, each.version != 0 || each.unchanged));
-  for (const std::string& key : outcome.deleted)
-    listing.configs.erase(name_in_folder(where, key));
-  return write_folder_listing(folder, listing);
+Result<> record_imported_revisions(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result) {
+  TRY(ExportManifest manifest, load_export_manifest(directory, scope));
+  if (manifest.origin.cluster_id.empty() || !import_result.revisions_compared) return {};
+  for (const contract::ImportedConfig& config : import_result.published)
+    TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config, config.release_number != 0 || config.unchanged));
+  for (const std::string& address : import_result.deleted)
+    manifest.configs.erase(path_relative_to_scope(scope, address));
+  return write_directory_manifest(directory, manifest);
 }
 
-Result<> note_proposal(const Path& folder, std::string_view where, const contract::Imported& outcome) {
-  TRY(ExportManifest listing, listing_of_export(folder, where));
-  if (listing.origin.cluster_id.empty() || !outcome.compared) return {};
-  for (const contract::ImportedConfig& each : outcome.published)
-    TRYV(note_config(listing.configs[name_in_folder(where, each.key)], each, each.unchanged));
-  for (const std::string& key : outcome.deleted) {
-    const auto listed = listing.configs.find(name_in_folder(where, key));
-    if (listed != listing.configs.end()) listed->second.proposed = kProposedDeletion;
+Result<> record_proposed_changes(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result) {
+  TRY(ExportManifest manifest, load_export_manifest(directory, scope));
+  if (manifest.origin.cluster_id.empty() || !import_result.revisions_compared) return {};
+  for (const contract::ImportedConfig& config : import_result.published)
+    TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config, config.unchanged));
+  for (const std::string& address : import_result.deleted) {
+    const auto manifest_entry = manifest.configs.find(path_relative_to_scope(scope, address));
+    if (manifest_entry != manifest.configs.end()) manifest_entry->second.proposed_md5 = kProposedDeletion;
   }
-  return write_folder_listing(folder, listing);
+  return write_directory_manifest(directory, manifest);
 }
 
-Result<> note_drafts(const Path& folder, std::string_view where, const std::vector<NotedDraft>& drafts) {
-  TRY(ExportManifest listing, listing_of_export(folder, where));
-  if (listing.origin.cluster_id.empty() || drafts.empty()) return {};
-  for (const NotedDraft& each : drafts) {
-    ManifestEntry& listed = listing.configs[name_in_folder(where, each.key)];
-    listed.format = each.format;
-    listed.proposed = each.md5;
+Result<> record_saved_drafts(const Path& directory, std::string_view scope, const std::vector<DraftDigest>& drafts) {
+  TRY(ExportManifest manifest, load_export_manifest(directory, scope));
+  if (manifest.origin.cluster_id.empty() || drafts.empty()) return {};
+  for (const DraftDigest& draft : drafts) {
+    ManifestEntry& manifest_entry = manifest.configs[path_relative_to_scope(scope, draft.address)];
+    manifest_entry.format = draft.format;
+    manifest_entry.proposed_md5 = draft.md5;
   }
-  return write_folder_listing(folder, listing);
+  return write_directory_manifest(directory, manifest);
 }
 
-Result<> renew_revisions(Session& session, const Path& folder) {
+Result<> refresh_base_revisions(Session& session, const Path& directory) {
   std::error_code error;
-  if (!std::filesystem::is_directory(folder, error)) return {};
-  TRY(ExportManifest listing, read_folder_listing(folder));
-  if (std::ranges::none_of(listing.configs, [](const auto& each) { return !each.second.proposed.empty(); })) return {};
+  if (!std::filesystem::is_directory(directory, error)) return {};
+  TRY(ExportManifest manifest, read_directory_manifest(directory));
+  if (std::ranges::none_of(manifest.configs, [](const auto& entry) { return !entry.second.proposed_md5.empty(); })) return {};
   TRY(const auto node, session.call(contract::kReadCluster));
-  if (node.cluster_id != listing.origin.cluster_id) return {};
-  TRY(const auto current, current_revisions(session, listing.origin.place));
+  if (node.cluster_id != manifest.origin.cluster_id) return {};
+  TRY(const auto current, fetch_current_revisions(session, manifest.origin.scope));
   bool changed = false;
-  for (auto next = listing.configs.begin(); next != listing.configs.end();) {
-    const auto at = next++;
-    ManifestEntry& listed = at->second;
-    if (listed.proposed.empty()) continue;
-    const std::string key = fmt::format("{}/{}", listing.origin.place, at->first);
-    const auto now = current.find(key);
-    if (listed.revision == (now == current.end() ? 0 : now->second)) continue;
-    TRY(const Revision published, published_proposal(session, key, listed));
+  for (auto next = manifest.configs.begin(); next != manifest.configs.end();) {
+    const auto it = next++;
+    ManifestEntry& manifest_entry = it->second;
+    if (manifest_entry.proposed_md5.empty()) continue;
+    const std::string address = fmt::format("{}/{}", manifest.origin.scope, it->first);
+    const auto found = current.find(address);
+    if (manifest_entry.revision == (found == current.end() ? 0 : found->second)) continue;
+    TRY(const Revision published, find_published_proposal(session, address, manifest_entry));
     if (published == 0) continue;
     changed = true;
-    if (listed.proposed == kProposedDeletion) {
-      listing.configs.erase(at);
+    if (manifest_entry.proposed_md5 == kProposedDeletion) {
+      manifest.configs.erase(it);
     } else {
-      listed.revision = published;
-      listed.md5 = std::exchange(listed.proposed, {});
+      manifest_entry.revision = published;
+      manifest_entry.md5 = std::exchange(manifest_entry.proposed_md5, {});
     }
   }
-  return changed ? write_folder_listing(folder, listing) : Result<>();
+  return changed ? write_directory_manifest(directory, manifest) : Result<>();
 }
 
 }  // namespace cc::cli

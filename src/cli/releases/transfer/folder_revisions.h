@@ -1,5 +1,5 @@
 // Keeps the revisions of an exported folder up to date (folder_manifest.h), so that changes made with the folder are
-// not conflicts later. All functions do nothing for a folder that was not exported from `where`, and for other files.
+// not conflicts later. All functions do nothing for a folder that was not exported from `scope`, and for other files.
 #pragma once
 
 #include <string>
@@ -13,23 +13,23 @@
 
 namespace cc::cli {
 
-// After an import: the imported revisions are the new base. `outcome`: the response of the server.
-Result<> note_revisions(const Path& folder, std::string_view where, const contract::Imported& outcome);
+// After an import: the imported revisions are the new base. `import_result`: the response of the server.
+Result<> record_imported_revisions(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result);
 
-// After a change request: the proposed contents become the base when they are published, see renew_revisions().
-// `outcome`: the response to the dry run of the import.
-Result<> note_proposal(const Path& folder, std::string_view where, const contract::Imported& outcome);
+// After a change request: the proposed contents become the base when they are published, see refresh_base_revisions().
+// `import_result`: the response to the dry run of the import.
+Result<> record_proposed_changes(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result);
 
-struct NotedDraft {
-  std::string key;
+struct DraftDigest {
+  std::string address;
   Format format = Format::text;
   std::string md5;
 };
 // The same after saving drafts.
-Result<> note_drafts(const Path& folder, std::string_view where, const std::vector<NotedDraft>& drafts);
+Result<> record_saved_drafts(const Path& directory, std::string_view scope, const std::vector<DraftDigest>& drafts);
 
 // Must be called before the revisions are used. If proposed contents were published since, the folder is based on these
 // releases.
-Result<> renew_revisions(Session& session, const Path& folder);
+Result<> refresh_base_revisions(Session& session, const Path& directory);
 
 }  // namespace cc::cli

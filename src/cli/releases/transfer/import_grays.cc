@@ -18,116 +18,116 @@ namespace {
 constexpr auto kImportedGrayComment = "imported gray release";
 
 // The name of the gray release follows. The value is "DIGEST@REVISION".
-std::string gray_marks_of(const ConfigKey& key) {
-  return fmt::format("gray/{}//", key.to_string());
+std::string gray_mark_prefix(const ConfigAddress& address) {
+  return fmt::format("gray/{}//", address.to_string());
 }
 
-void tell_of_gray(const std::string& line) {
-  fmt::print(stderr, "{}\n", visible(line));
+void report_gray_change(const std::string& line) {
+  fmt::print(stderr, "{}\n", escape_for_terminal(line));
 }
 
 }  // namespace
 
-Result<GrayImport> GrayImport::begin(Session& session, ImportMarks& marks, const std::string& environment, bool force) {
-  TRY(const auto all, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
-  GrayImport grays(session, marks, force);
-  for (const GrayRelease& each : all.items)
-    grays.running_[each.key].emplace(each.name, each);
+Result<GrayReleaseImporter> GrayReleaseImporter::create(Session& session, ImportMarkStore& marks, const std::string& environment, bool force) {
+  TRY(const auto response, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
+  GrayReleaseImporter grays(session, marks, force);
+  for (const GrayRelease& gray : response.items)
+    grays.running_[gray.address].emplace(gray.name, gray);
   return grays;
 }
 
-Result<> GrayImport::follow(const ConfigKey& key, const std::vector<importers::Gray>& wanted, bool is_secret) {
+Result<> GrayReleaseImporter::sync(const ConfigAddress& address, const std::vector<importers::SourceGrayRelease>& desired, bool is_secret) {
   const auto has_ended = [&](const std::string& name) {
-    return std::ranges::find(wanted, name, &importers::Gray::name) == wanted.end();
+    return std::ranges::find(desired, name, &importers::SourceGrayRelease::name) == desired.end();
   };
-  auto& running = running_[key.to_string()];
+  auto& running = running_[address.to_string()];
   for (const auto& [name, gray] : std::map(running)) {
     if (has_ended(name) && gray.comment == kImportedGrayComment &&
-        !has_changed_here(gray_marks_of(key) + name, gray.revision)) {
-      TRYV(abandon(key, gray));
+        !is_locally_modified(gray_mark_prefix(address) + name, gray.revision)) {
+      TRYV(abandon(address, gray));
       running.erase(name);
     }
   }
-  for (const auto& [name, value] : marks_.below(gray_marks_of(key))) {
-    if (has_ended(name) && !running.contains(name)) TRYV(marks_.set(gray_marks_of(key) + name, ""));
+  for (const auto& [name, value] : marks_.list_by_prefix(gray_mark_prefix(address))) {
+    if (has_ended(name) && !running.contains(name)) TRYV(marks_.set(gray_mark_prefix(address) + name, ""));
   }
-  for (const importers::Gray& each : wanted)
-    TRYV(put(key, each, is_secret));
+  for (const importers::SourceGrayRelease& gray : desired)
+    TRYV(upsert(address, gray, is_secret));
   return {};
 }
 
-bool GrayImport::has_changed_here(const std::string& mark, Revision now) const {
-  const std::string last = marks_.value_of(mark);
-  return !force_ && !last.empty() && !last.ends_with(fmt::format("@{}", now));
+bool GrayReleaseImporter::is_locally_modified(const std::string& mark, Revision current_revision) const {
+  const std::string last = marks_.get(mark);
+  return !force_ && !last.empty() && !last.ends_with(fmt::format("@{}", current_revision));
 }
 
-Result<> GrayImport::put(const ConfigKey& key, const importers::Gray& gray, bool is_secret) {
-  const std::string config = key.to_string(), mark = gray_marks_of(key) + gray.name;
+Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray, bool is_secret) {
+  const std::string config = address.to_string(), mark = gray_mark_prefix(address) + gray.name;
   const auto& running = running_[config];
-  const auto here = running.find(gray.name);
-  const Revision now = here == running.end() ? 0 : here->second.revision;
-  if (has_changed_here(mark, now)) {
-    tell_of_gray(translated("{}: the gray release {} was changed or ended here, and is left as is", config, gray.name));
+  const auto local = running.find(gray.name);
+  const Revision current_revision = local == running.end() ? 0 : local->second.revision;
+  if (is_locally_modified(mark, current_revision)) {
+    report_gray_change(tr("{}: the gray release {} was changed or ended here, and is left as is", config, gray.name));
     return {};
   }
-  if (now != 0 && here->second.comment != kImportedGrayComment)
+  if (current_revision != 0 && local->second.comment != kImportedGrayComment)
     return fail(Code::conflict,
-                translated("a gray release {} was started here: promote or abandon it first", gray.name));
+                tr("a gray release {} was started here: promote or abandon it first", gray.name));
   // The digest of a secret would confirm a guess, so a secret is sent each time.
   const std::string digest =
-      is_secret ? "" : sha256_hex(fmt::format("{}{}{}", gray.addresses, gray.labels, gray.content));
-  if (!is_secret && marks_.value_of(mark) == fmt::format("{}@{}", digest, now)) return {};
+      is_secret ? "" : sha256_hex(fmt::format("{}{}{}", gray.ips, gray.labels, gray.content));
+  if (!is_secret && marks_.get(mark) == fmt::format("{}@{}", digest, current_revision)) return {};
   if (session_.dry_run) {
-    tell_of_gray(translated("{}: would start the gray release {}", config, gray.name));
+    report_gray_change(tr("{}: would start the gray release {}", config, gray.name));
     return {};
   }
   TRY(const auto saved,
       session_.call(
           contract::kPutGrayRelease,
-          {.gray = {key, gray.name},
-           .precondition = contract::expecting(now),
+          {.gray = {address, gray.name},
+           .precondition = contract::make_precondition(current_revision),
            .content = gray.content,
            .comment = kImportedGrayComment,
-           .targeting = {.percent = contract::Percent{kSlots}, .labels = gray.labels, .addresses = gray.addresses},
-           .may_be_empty = true}));
-  ++changes_;
-  tell_of_gray(translated("{}: the gray release {} is running", config, gray.name));
+           .targeting = {.percent = contract::Percent{kGraySlotCount}, .labels = gray.labels, .ip_ranges = gray.ips},
+           .allow_empty = true}));
+  ++change_count_;
+  report_gray_change(tr("{}: the gray release {} is running", config, gray.name));
   TRYV(marks_.set(mark, fmt::format("{}@{}", digest, saved.revision)));
-  return marks_.store();
+  return marks_.flush();
 }
 
-Result<> GrayImport::abandon(const ConfigKey& key, const GrayRelease& gray) {
+Result<> GrayReleaseImporter::abandon(const ConfigAddress& address, const GrayRelease& gray) {
   if (session_.dry_run) {
-    tell_of_gray(
-        translated("{}: would abandon the gray release {}, which has ended on the old server", gray.key, gray.name));
+    report_gray_change(
+        tr("{}: would abandon the gray release {}, which has ended on the old server", gray.address, gray.name));
     return {};
   }
   TRYV(session_.call(contract::kAbandonGrayRelease,
-                     {.gray = {key, gray.name}, .if_match = contract::expecting(gray.revision).if_match}));
-  ++changes_;
-  tell_of_gray(translated("{}: abandoned the gray release {}, which has ended on the old server", gray.key, gray.name));
+                     {.gray = {address, gray.name}, .if_match = contract::make_precondition(gray.revision).if_match}));
+  ++change_count_;
+  report_gray_change(tr("{}: abandoned the gray release {}, which has ended on the old server", gray.address, gray.name));
   return {};
 }
 
-Result<> import_grays(Session& session, const std::string& product, const std::string& environment,
-                      const std::vector<importers::Config>& configs, const contract::Imported& outcome, bool force) {
-  if (std::ranges::none_of(configs, [](const importers::Config& each) { return each.grays.has_value(); })) return {};
-  ImportMarks marks(session, product);
+Result<> import_gray_releases(Session& session, const std::string& product, const std::string& environment,
+                      const std::vector<importers::SourceConfig>& configs, const contract::ImportResponse& import_result, bool force) {
+  if (std::ranges::none_of(configs, [](const importers::SourceConfig& config) { return config.gray_releases.has_value(); })) return {};
+  ImportMarkStore marks(session, product);
   if (Result<> loaded = marks.load(); !loaded && loaded.error().code != Code::permission_denied) return loaded;
-  TRY(GrayImport grays, GrayImport::begin(session, marks, environment, force));
+  TRY(GrayReleaseImporter grays, GrayReleaseImporter::create(session, marks, environment, force));
   std::set<std::string> imported;
-  for (const contract::ImportedConfig& each : outcome.published)
-    imported.insert(each.key);
+  for (const contract::ImportedConfig& config : import_result.published)
+    imported.insert(config.address);
   Result<> result;
-  for (const importers::Config& each : configs) {
-    const ConfigKey key{environment, each.application, each.cluster, each.name};
-    if (!each.grays || !imported.contains(key.to_string())) continue;
-    if (Result<> done = grays.follow(key, *each.grays, each.secret); !done && result) {
-      result = fail(std::move(done).error().with_context(
-          translated("the configs were imported, but not the gray release of {}", key.to_string())));
+  for (const importers::SourceConfig& config : configs) {
+    const ConfigAddress address{environment, config.application, config.cluster, config.name};
+    if (!config.gray_releases || !imported.contains(address.to_string())) continue;
+    if (Result<> synced = grays.sync(address, *config.gray_releases, config.secret); !synced && result) {
+      result = fail(std::move(synced).error().with_context(
+          tr("the configs were imported, but not the gray release of {}", address.to_string())));
     }
   }
-  TRYV(marks.store());
+  TRYV(marks.flush());
   return result;
 }
 

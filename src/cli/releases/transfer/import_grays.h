@@ -16,29 +16,29 @@
 namespace cc::cli {
 
 // Prints each change to standard error. For a dry run, it only prints.
-class GrayImport {
+class GrayReleaseImporter {
  public:
-  static Result<GrayImport> begin(Session& session, ImportMarks& marks, const std::string& environment, bool force);
+  static Result<GrayReleaseImporter> create(Session& session, ImportMarkStore& marks, const std::string& environment, bool force);
 
   // Starts, changes and abandons those of one config. Returns conflict if one of the same name was started here.
-  Result<> follow(const ConfigKey& key, const std::vector<importers::Gray>& wanted, bool is_secret);
-  std::size_t changes() const { return changes_; }
+  Result<> sync(const ConfigAddress& address, const std::vector<importers::SourceGrayRelease>& desired, bool is_secret);
+  std::size_t change_count() const { return change_count_; }
 
  private:
-  GrayImport(Session& session, ImportMarks& marks, bool force) : session_(session), marks_(marks), force_(force) {}
-  bool has_changed_here(const std::string& mark, Revision now) const;
-  Result<> put(const ConfigKey& key, const importers::Gray& gray, bool is_secret);
-  Result<> abandon(const ConfigKey& key, const GrayRelease& gray);
+  GrayReleaseImporter(Session& session, ImportMarkStore& marks, bool force) : session_(session), marks_(marks), force_(force) {}
+  bool is_locally_modified(const std::string& mark, Revision current_revision) const;
+  Result<> upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray, bool is_secret);
+  Result<> abandon(const ConfigAddress& address, const GrayRelease& gray);
 
   Session& session_;
-  ImportMarks& marks_;
+  ImportMarkStore& marks_;
   bool force_;
   std::map<std::string, std::map<std::string, GrayRelease>> running_;  // by config and name
-  std::size_t changes_ = 0;
+  std::size_t change_count_ = 0;
 };
 
-// For the `configs` in the `outcome` of an import. An error names the config; the import can then be repeated.
-Result<> import_grays(Session& session, const std::string& product, const std::string& environment,
-                      const std::vector<importers::Config>& configs, const contract::Imported& outcome, bool force);
+// For the `configs` in the `import_result` of an import. An error names the config; the import can then be repeated.
+Result<> import_gray_releases(Session& session, const std::string& product, const std::string& environment,
+                      const std::vector<importers::SourceConfig>& configs, const contract::ImportResponse& import_result, bool force);
 
 }  // namespace cc::cli

@@ -13,19 +13,19 @@
 
 namespace cc::cli {
 
-class ImportMarks {
+class ImportMarkStore {
  public:
   // Until load() succeeds, there are none, and none is stored.
-  ImportMarks(Session& session, std::string product) : session_(session), prefix_(std::move(product) + "/") {}
+  ImportMarkStore(Session& session, std::string product) : session_(session), prefix_(std::move(product) + "/") {}
 
   Result<> load();  // needs an administrator of all users
   // Empty if there is none.
-  std::string value_of(const std::string& name) const;
+  std::string get(const std::string& name) const;
   // Those with a value, by the rest of their names.
-  std::map<std::string, std::string> below(const std::string& prefix) const;
+  std::map<std::string, std::string> list_by_prefix(const std::string& prefix) const;
   // They are stored in batches, so an interruption loses the last ones: each step must be harmless to repeat.
   Result<> set(const std::string& name, const std::string& value);
-  Result<> store();
+  Result<> flush();
 
  private:
   Session& session_;

@@ -12,21 +12,21 @@
 namespace cc::cli {
 
 struct ImportOptions {
-  std::string where, from, message;
-  ChangeRequestOption change_request;
-  Selection selection;
-  std::vector<std::string> formats;  // "PATTERN=FORMAT"
-  SourceOption source;
-  bool by_application = false, in_parts = false, force = false, diff = false, drafts = false, prune = false;
-  bool verify = false, only_verify = false;
-  std::string plan;  // the file to write
+  std::string target_scope, source_path, message;
+  ChangeRequestOptions change_request;
+  TreeReadOptions read_options;
+  std::vector<std::string> format_overrides;  // "PATTERN=FORMAT"
+  ImportSourceOptions source;
+  bool split_by_application = false, allow_split = false, force = false, show_diff = false, as_drafts = false, prune = false;
+  bool verify = false, verify_only = false;
+  std::string plan_file;  // the file to write
 
   // Not typed by users.
   std::string migration_source;  // model/migration.h
-  bool is_part_of_move = false;  // skips conflicts, and prints no line for each config
+  bool is_migration = false;  // skips conflicts, and prints no line for each config
 };
 
 // The name of each config in the other product, by its name in the tree. Empty for a tree in the format of export.
-using Sources = std::map<std::string, std::string>;
+using SourceNameMap = std::map<std::string, std::string>;
 
 }  // namespace cc::cli

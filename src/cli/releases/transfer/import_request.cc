@@ -22,167 +22,167 @@ namespace cc::cli {
 namespace {
 
 // Groups files by their first folder, and removes it from the names.
-Result<std::map<std::string, Tree>> by_application(Tree tree) {
-  std::map<std::string, Tree> out;
-  for (ZipEntry& each : tree.entries) {
-    const std::size_t slash = each.name.find('/');
+Result<std::map<std::string, ConfigTree>> split_tree_by_application(ConfigTree tree) {
+  std::map<std::string, ConfigTree> out;
+  for (ZipEntry& entry : tree.entries) {
+    const std::size_t slash = entry.name.find('/');
     if (slash == std::string::npos) {
-      return fail(Code::invalid_argument, translated("{} is not in an application folder", visible(each.name)));
+      return fail(Code::invalid_argument, tr("{} is not in an application folder", escape_for_terminal(entry.name)));
     }
-    out[each.name.substr(0, slash)].entries.push_back({each.name.substr(slash + 1), std::move(each.content)});
+    out[entry.name.substr(0, slash)].entries.push_back({entry.name.substr(slash + 1), std::move(entry.content)});
   }
   for (auto& [application, part] : out)
-    part.listing = manifest_of_folder(application, tree.listing);
+    part.manifest = slice_manifest(application, tree.manifest);
   return out;
 }
 
 // The message contains the first invalid file. This adds the others, one on each line.
-Error with_all_files(Error error) {
-  const boost::json::object details = details_of(error);
-  const boost::json::value *const listed = details.if_contains("errors"), *const all = details.if_contains("count");
-  if (listed == nullptr || !listed->is_array()) return error;
-  const boost::json::array& files = listed->get_array();
+Error append_file_errors(Error error) {
+  const boost::json::object details = error_details(error);
+  const boost::json::value *const error_list = details.if_contains("errors"), *const total = details.if_contains("count");
+  if (error_list == nullptr || !error_list->is_array()) return error;
+  const boost::json::array& files = error_list->get_array();
   std::string others;
   for (std::size_t i = 1; i < files.size(); ++i)
     others += "\n" +
-              translated_error(error_from_problem(files[i]).with_context(std::string(files[i].at("name").as_string())));
-  const std::uint64_t count = all != nullptr ? all->to_number<std::uint64_t>() : files.size();
-  if (count > files.size()) others += translated("\nand {} more", count - files.size());
+              localize_error(error_from_problem_json(files[i]).with_context(std::string(files[i].at("name").as_string())));
+  const std::uint64_t count = total != nullptr ? total->to_number<std::uint64_t>() : files.size();
+  if (count > files.size()) others += tr("\nand {} more", count - files.size());
   return std::move(error).with_advice(others);
 }
 
 // Sends one request, which imports everything or nothing.
-Result<ImportOutcome> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
-                               const std::string& application, Tree& tree) {
+Result<ImportResult> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
+                               const std::string& application, ConfigTree& tree) {
   const std::size_t count = tree.entries.size();
-  if (!tree.listing.empty()) tree.entries.push_back({std::string(kManifestFile), write_manifest(tree.listing)});
-  auto made = write_zip(tree.entries);
+  if (!tree.manifest.empty()) tree.entries.push_back({std::string(kManifestFile), serialize_manifest(tree.manifest)});
+  auto encoded = write_zip(tree.entries);
   tree.entries.resize(count);
-  TRY(std::string zip, std::move(made));
-  const Waiting waiting(
-      translated_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_size(zip.size())));
-  contract::Import what{.environment = environment,
+  TRY(std::string zip, std::move(encoded));
+  const WaitIndicator waiting(
+      tr_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_size(zip.size())));
+  contract::ImportParams body{.environment = environment,
                         .application = application,
                         .zip = std::move(zip),
                         .comment = options.message,
                         .force = options.force,
-                        .migration = !options.source.kind.empty(),
+                        .migration = !options.source.product.empty(),
                         .source = options.migration_source,
-                        .skip_conflicts = options.is_part_of_move};
+                        .skip_conflicts = options.is_migration};
   http::ClientRequest request =
-      application.empty() ? client::request_of(contract::kImportEnvironment, {std::move(what), session.dry_run})
-                          : client::request_of(contract::kImportApplication, {std::move(what), session.dry_run});
+      application.empty() ? client::make_request(contract::kImportEnvironment, {std::move(body), session.dry_run})
+                          : client::make_request(contract::kImportApplication, {std::move(body), session.dry_run});
   request.headers.emplace_back("Content-Type", "application/zip");
-  request.wait = std::chrono::minutes(5);
+  request.long_poll_timeout = std::chrono::minutes(5);
   auto response = session.call(std::move(request));
-  if (!response) return fail(with_all_files(std::move(response).error()));
-  return client::response_of(contract::kImportEnvironment, *response);
+  if (!response) return fail(append_file_errors(std::move(response).error()));
+  return client::parse_response(contract::kImportEnvironment, *response);
 }
 
 // The same, and waits for its rollout: a later part is not sent if an earlier one was stopped.
-Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& options, const std::string& environment,
-                                   const std::string& application, Tree& tree) {
-  TRY(ImportOutcome outcome, send_zip(session, options, environment, application, tree));
+Result<ImportResult> send_zip_and_wait(Session& session, const ImportOptions& options, const std::string& environment,
+                                   const std::string& application, ConfigTree& tree) {
+  TRY(ImportResult outcome, send_zip(session, options, environment, application, tree));
   if (session.dry_run) return outcome;
   if (!outcome.rollout) {
-    if (options.is_part_of_move) return outcome;
-    for (const contract::ImportedConfig& each : outcome.published)
-      tell_at_once(each.key, each.at_once);
+    if (options.is_migration) return outcome;
+    for (const contract::ImportedConfig& config : outcome.published)
+      report_skipped_rollout(config.address, config.rollout_skip_reason);
     return outcome;
   }
   // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
-  if (options.source.kind.empty()) static_cast<void>(note_revisions(options.from, options.where, outcome));
-  for (const std::string& key : outcome.deleted)
-    tell_at_once(key, "no_instances");  // the rule allows no other deletion
-  TRYV(await_rollout_of(session, outcome));
+  if (options.source.product.empty()) static_cast<void>(record_imported_revisions(options.source_path, options.target_scope, outcome));
+  for (const std::string& address : outcome.deleted)
+    report_skipped_rollout(address, "no_instances");  // the rule allows no other deletion
+  TRYV(wait_for_commit_rollout(session, outcome));
   return outcome;
 }
 
 // Adds the response of a later request.
-void add_outcome(Session& session, ImportOutcome& to, const contract::Imported& from) {
-  const auto append = [](auto& all, const auto& more) { all.insert(all.end(), more.begin(), more.end()); };
+void merge_import_result(Session& session, ImportResult& to, const contract::ImportResponse& from) {
+  const auto append = [](auto& combined, const auto& more) { combined.insert(combined.end(), more.begin(), more.end()); };
   append(to.published, from.published);
   append(to.deleted, from.deleted);
-  append(to.left_out, from.left_out);
-  append(to.as_text, from.as_text);
-  if (to.kept && from.kept) append(*to.kept, *from.kept);
-  to.earlier_releases += from.earlier_releases;
-  to.history_left_out += from.history_left_out;
+  append(to.skipped_files, from.skipped_files);
+  append(to.imported_as_text, from.imported_as_text);
+  if (to.retained && from.retained) append(*to.retained, *from.retained);
+  to.imported_history_count += from.imported_history_count;
+  to.skipped_history_count += from.skipped_history_count;
   to.revision = from.revision;
   if (from.rollout) {
     // The response has room for one.
-    if (is_rolling_out(to.rollout) && !session.dry_run) session.add_notice(trim(rolling_out_text(*to.rollout)));
+    if (is_rolling_out(to.rollout) && !session.dry_run) session.add_notice(trim(format_rollout_started(*to.rollout)));
     to.rollout = from.rollout;
   }
-  if (from.refusal) to.refusal = from.refusal;
-  to.json = contract::to_json<contract::Imported>(to);
+  if (from.rejection) to.rejection = from.rejection;
+  to.json = contract::to_json<contract::ImportResponse>(to);
 }
 
 // Deletions stay in the first half.
-Tree take_second_half(Tree& tree) {
+ConfigTree take_second_half(ConfigTree& tree) {
   const auto middle = tree.entries.begin() + static_cast<std::ptrdiff_t>(tree.entries.size() / 2);
-  Tree second{.entries = {std::move_iterator(middle), std::move_iterator(tree.entries.end())},
-              .listing = tree.listing,
-              .left_out = {}};
-  std::erase_if(second.listing.configs, [](const auto& config) { return config.second.removed; });
+  ConfigTree second{.entries = {std::move_iterator(middle), std::move_iterator(tree.entries.end())},
+              .manifest = tree.manifest,
+              .skip_messages = {}};
+  std::erase_if(second.manifest.configs, [](const auto& config) { return config.second.removed; });
   tree.entries.erase(middle, tree.entries.end());
-  for (const ZipEntry& each : tree.entries)
-    second.listing.configs.erase(each.name);
-  for (const ZipEntry& each : second.entries)
-    tree.listing.configs.erase(each.name);
+  for (const ZipEntry& entry : tree.entries)
+    second.manifest.configs.erase(entry.name);
+  for (const ZipEntry& entry : second.entries)
+    tree.manifest.configs.erase(entry.name);
   return second;
 }
 
 }  // namespace
 
-bool is_too_large(const Error& error) {
-  return error.code == Code::exhausted && !details_of(error).contains("retry_after_seconds");
+bool is_too_large_error(const Error& error) {
+  return error.code == Code::exhausted && !error_details(error).contains("retry_after_seconds");
 }
 
-Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, const std::string& environment,
-                                const std::string& application, Tree tree) {
-  auto outcome = send_at_once(session, options, environment, application, tree);
-  if (outcome || !is_too_large(outcome.error()) || tree.entries.size() < 2) return outcome;
-  if (!options.in_parts) {
+Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,
+                                const std::string& application, ConfigTree tree) {
+  auto outcome = send_zip_and_wait(session, options, environment, application, tree);
+  if (outcome || !is_too_large_error(outcome.error()) || tree.entries.size() < 2) return outcome;
+  if (!options.allow_split) {
     outcome = fail(std::move(outcome).error().with_advice(
-        application.empty() ? translated("\nTo import it in several revisions, each one atomic, add --in-parts or "
+        application.empty() ? tr("\nTo import it in several revisions, each one atomic, add --in-parts or "
                                          "--by-application; or increase server.max_body on the nodes")
-                            : translated("\nTo import it in several revisions, each one atomic, add --in-parts; or "
+                            : tr("\nTo import it in several revisions, each one atomic, add --in-parts; or "
                                          "increase server.max_body on the nodes")));
     return outcome;
   }
   const std::size_t files = tree.entries.size();
-  Tree rest = take_second_half(tree);
-  TRY(ImportOutcome all, send_tree(session, options, environment, application, std::move(tree)));
-  auto second = send_tree(session, options, environment, application, std::move(rest));
+  ConfigTree rest = take_second_half(tree);
+  TRY(ImportResult combined, import_tree(session, options, environment, application, std::move(tree)));
+  auto second = import_tree(session, options, environment, application, std::move(rest));
   if (!second) {
-    return fail(std::move(second).error().with_context(translated(
+    return fail(std::move(second).error().with_context(tr(
         "{} of {} files were imported, but the rest were not; fix the problem and import again", files / 2, files)));
   }
-  add_outcome(session, all, *second);
-  return all;
+  merge_import_result(session, combined, *second);
+  return combined;
 }
 
-Result<ImportOutcome> send_by_application(Session& session, const ImportOptions& options,
-                                          const std::string& environment, Tree tree) {
-  TRY(auto trees, by_application(std::move(tree)));
-  ImportOutcome all{};
-  std::vector<std::string> done;
+Result<ImportResult> import_tree_by_application(Session& session, const ImportOptions& options,
+                                          const std::string& environment, ConfigTree tree) {
+  TRY(auto trees, split_tree_by_application(std::move(tree)));
+  ImportResult combined{};
+  std::vector<std::string> completed;
   for (auto& [application, part] : trees) {
-    auto outcome = send_tree(session, options, environment, application, std::move(part));
+    auto outcome = import_tree(session, options, environment, application, std::move(part));
     if (!outcome) {
       return fail(std::move(outcome).error().with_context(
-          done.empty() ? translated("{} (nothing was imported before it)", application)
-                       : translated("{} (imported before it: {})", application, list_text(done))));
+          completed.empty() ? tr("{} (nothing was imported before it)", application)
+                       : tr("{} (imported before it: {})", application, format_list(completed))));
     }
-    if (done.empty()) {
-      all = *std::move(outcome);
+    if (completed.empty()) {
+      combined = *std::move(outcome);
     } else {
-      add_outcome(session, all, *outcome);
+      merge_import_result(session, combined, *outcome);
     }
-    done.push_back(application);
+    completed.push_back(application);
   }
-  return all;
+  return combined;
 }
 
 }  // namespace cc::cli

@@ -10,19 +10,19 @@
 
 namespace cc::cli {
 
-using ImportOutcome = client::Received<contract::Imported>;
+using ImportResult = client::ParsedResponse<contract::ImportResponse>;
 
 // Not if the server is only busy: then the same request can be sent again.
-bool is_too_large(const Error& error);
+bool is_too_large_error(const Error& error);
 
 // Imports everything or nothing, in one revision. With ImportOptions::in_parts, a tree that is too large for one
 // request is sent in several, each with its own revision. If `application` is "", the folders of the tree are
 // applications. Returns the response of the server; for several requests, their combined responses.
-Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, const std::string& environment,
-                                const std::string& application, Tree tree);
+Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,
+                                const std::string& application, ConfigTree tree);
 
 // One revision for each application.
-Result<ImportOutcome> send_by_application(Session& session, const ImportOptions& options,
-                                          const std::string& environment, Tree tree);
+Result<ImportResult> import_tree_by_application(Session& session, const ImportOptions& options,
+                                          const std::string& environment, ConfigTree tree);
 
 }  // namespace cc::cli

@@ -20,60 +20,60 @@
 namespace cc::cli {
 namespace {
 
-using importers::Kind;
+using importers::SourceKind;
 
-const char* const kGroup = "With --from";
+const char* const kSourceOptionGroup = "With --from";
 
-Kind kind_of(const std::string& name) {
-  if (name == "apollo") return Kind::apollo;
-  if (name == "consul") return Kind::consul;
-  return name == "nacos" ? Kind::nacos : Kind::spring;
+SourceKind parse_importer_kind(const std::string& name) {
+  if (name == "apollo") return SourceKind::apollo;
+  if (name == "consul") return SourceKind::consul;
+  return name == "nacos" ? SourceKind::nacos : SourceKind::spring;
 }
 
-Result<std::string> token_of(const SourceOption& option) {
-  if (!option.token_file.empty()) {
-    TRY(const std::string text, read_file(option.token_file));
+Result<std::string> read_source_token(const ImportSourceOptions& source_options) {
+  if (!source_options.token_file.empty()) {
+    TRY(const std::string text, read_file(source_options.token_file));
     return std::string(trim(text));
   }
-  const char* const of_consul = option.kind == "consul" ? std::getenv("CONSUL_HTTP_TOKEN") : nullptr;
-  return std::string(of_consul != nullptr ? of_consul : "");
+  const char* const consul_token = source_options.product == "consul" ? std::getenv("CONSUL_HTTP_TOKEN") : nullptr;
+  return std::string(consul_token != nullptr ? consul_token : "");
 }
 
-Result<std::vector<ZipEntry>> read_export(const SourceOption& option, const std::string& from,
+Result<std::vector<ZipEntry>> read_export(const ImportSourceOptions& source_options, const std::string& location,
                                           std::vector<std::string>& notes) {
-  if (option.kind == "consul") {
-    TRY(std::string content, read_file_or_input(from));
-    return std::vector<ZipEntry>{{.name = from, .content = std::move(content)}};
+  if (source_options.product == "consul") {
+    TRY(std::string content, read_file_or_stdin(location));
+    return std::vector<ZipEntry>{{.name = location, .content = std::move(content)}};
   }
   // A dataId can begin with a dot.
-  const Selection all{.include = {}, .hidden = option.kind == "nacos", .adopt = false};
-  Tree tree;
-  if (from == "-" || from.ends_with(".zip")) {
-    TRY(const std::string zip, read_file_or_input(from));
-    TRY(tree, read_zip_tree(zip, all, {}));
+  const TreeReadOptions read_options{.include_glob = {}, .include_hidden = source_options.product == "nacos", .convert_third_party = false};
+  ConfigTree tree;
+  if (location == "-" || location.ends_with(".zip")) {
+    TRY(const std::string zip, read_file_or_stdin(location));
+    TRY(tree, read_zip_tree(zip, read_options, {}));
   } else {
-    TRY(tree, read_folder(from, all, {}));
+    TRY(tree, read_directory_tree(location, read_options, {}));
   }
-  std::erase_if(tree.entries, [](const ZipEntry& each) { return each.name.starts_with(".git/"); });
-  for (const std::string& each : tree.left_out)
-    notes.push_back(translated("left out, {}", each));
+  std::erase_if(tree.entries, [](const ZipEntry& entry) { return entry.name.starts_with(".git/"); });
+  for (const std::string& message : tree.skip_messages)
+    notes.push_back(tr("left out, {}", message));
   return std::move(tree.entries);
 }
 
 // An import is one revision, which has no room for a long history.
-void drop_long_history(Tree& tree) {
+void drop_long_history(ConfigTree& tree) {
   constexpr std::size_t kMaxBytes = 8u << 20;
   std::size_t count = 0, bytes = 0;
-  for (const auto& [name, config] : tree.listing.configs) {
-    count += config.earlier.size();
-    for (const SourceRelease& each : config.earlier)
-      bytes += each.content.size();
+  for (const auto& [name, config] : tree.manifest.configs) {
+    count += config.earlier_releases.size();
+    for (const SourceRelease& release : config.earlier_releases)
+      bytes += release.content.size();
   }
-  if (count <= kMaxEarlierReleases && bytes <= kMaxBytes) return;
-  for (auto& [name, config] : tree.listing.configs)
-    config.earlier.clear();
+  if (count <= kMaxImportedReleases && bytes <= kMaxBytes) return;
+  for (auto& [name, config] : tree.manifest.configs)
+    config.earlier_releases.clear();
   fmt::print(stderr, "{}\n",
-             translated("the history is too long for one revision. It is left out, and cannot be added later; to keep "
+             tr("the history is too long for one revision. It is left out, and cannot be added later; to keep "
                         "it, migrate with --plan instead"));
 }
 
@@ -90,159 +90,159 @@ bool matches_any_pattern(const std::string& path, const std::vector<std::string>
   });
 }
 
-bool ThirdPartySource::selects(const std::string& source, const std::string& name) const {
+bool ThirdPartySource::is_selected(const std::string& source, const std::string& name) const {
   const auto matches = [&](const std::vector<std::string>& patterns) {
     return matches_any_pattern(source, patterns) || matches_any_pattern(name, patterns);
   };
   return !matches(exclude) && (include.empty() || matches(include));
 }
 
-std::string fault_of(const importers::Config& config, const std::string& environment,
-                     const std::map<std::string, std::string>& before) {
+std::string describe_import_problem(const importers::SourceConfig& config, const std::string& environment,
+                     const std::map<std::string, std::string>& seen_sources) {
   if (config.name.empty()) {
-    return translated("the application is missing: use --to {}/APPLICATION", environment);
+    return tr("the application is missing: use --to {}/APPLICATION", environment);
   }
-  if (const auto key = ConfigKey::parse(fmt::format("{}/{}", environment, config.path())); !key)
-    return translated_error(key.error());
-  const auto same = before.find(config.path());
-  return same == before.end() ? "" : translated("would become {}, like {}", config.path(), same->second);
+  if (const auto address = ConfigAddress::parse(fmt::format("{}/{}", environment, config.path())); !address)
+    return localize_error(address.error());
+  const auto duplicate = seen_sources.find(config.path());
+  return duplicate == seen_sources.end() ? "" : tr("would become {}, like {}", config.path(), duplicate->second);
 }
 
-void add_to_tree(const importers::Config& config, Tree& tree) {
+void add_to_tree(const importers::SourceConfig& config, ConfigTree& tree) {
   if (config.format || config.secret || !config.declared_type.empty()) {
-    tree.listing.configs[config.path()] = {.format = config.format.value_or(format_of_name(config.name)),
+    tree.manifest.configs[config.path()] = {.format = config.format.value_or(format_from_extension(config.name)),
                                            .secret = config.secret,
                                            .declared_type = config.declared_type,
                                            .encrypted_data_key = config.encrypted_data_key,
                                            .release = config.release,
-                                           .earlier = config.earlier};
+                                           .earlier_releases = config.history};
   }
   tree.entries.push_back({.name = config.path(), .content = config.content});
 }
 
-Result<ThirdPartyConfigs> configs_to_import(const ThirdPartySource& source) {
-  const importers::ImportedConfigs& found = source.found;
+Result<ThirdPartyConfigs> build_import_tree(const ThirdPartySource& source) {
+  const importers::ImportedConfigs& found = source.imported;
   const std::string& environment = source.options.target.environment;
   ThirdPartyConfigs out;
-  std::string faults;
+  std::string problems;
   std::size_t count = 0;
-  for (const importers::Config& each : found.configs) {
-    const std::string fault = fault_of(each, environment, out.sources);
-    if (!fault.empty()) {
+  for (const importers::SourceConfig& config : found.configs) {
+    const std::string problem = describe_import_problem(config, environment, out.source_names);
+    if (!problem.empty()) {
       ++count;
-      faults += "\n" + translated("{}: {}", visible(each.source), visible(fault));
+      problems += "\n" + tr("{}: {}", escape_for_terminal(config.source_name), escape_for_terminal(problem));
       continue;
     }
-    out.sources.emplace(each.path(), each.source);
-    add_to_tree(each, out.tree);
+    out.source_names.emplace(config.path(), config.source_name);
+    add_to_tree(config, out.tree);
   }
   drop_long_history(out.tree);
   if (count == 0) return out;
   return fail(Code::invalid_argument,
-              translated("nothing was imported: {} of {} configs have no valid address. Rename them in the source, or "
+              tr("nothing was imported: {} of {} configs have no valid address. Rename them in the source, or "
                          "exclude them with --exclude",
                          count, found.configs.size()) +
-                  faults);
+                  problems);
 }
 
-void add_source_options(CLI::App& command, SourceOption& option) {
-  CLI::Option* const from = command
-                                .add_option("--from", option.kind,
+void add_source_options(CLI::App& command, ImportSourceOptions& source_options) {
+  CLI::Option* const from_option = command
+                                .add_option("--from", source_options.product,
                                             "Product to import from: apollo, consul, nacos or spring. The source can "
                                             "then be the URL of a running server")
                                 ->check(one_of({"apollo", "consul", "nacos", "spring"}))
                                 ->type_name("PRODUCT");
-  command.add_option("--exclude", option.exclude, "Exclude this name in the source; may be repeated")
+  command.add_option("--exclude", source_options.exclude, "Exclude this name in the source; may be repeated")
       ->type_name("'*.tmp'");
-  const auto add = [&](const char* name, auto& value, const char* type, const char* meaning) {
-    return command.add_option(name, value, meaning)->type_name(type)->group(kGroup)->needs(from);
+  const auto add = [&](const char* name, auto& value, const char* type, const char* description) {
+    return command.add_option(name, value, description)->type_name(type)->group(kSourceOptionGroup)->needs(from_option);
   };
   // A plan names the product itself.
-  const auto add_credential = [&](const char* name, auto& value, const char* type, const char* meaning) {
-    add(name, value, type, meaning)->remove_needs(from);
+  const auto add_credential = [&](const char* name, auto& value, const char* type, const char* description) {
+    add(name, value, type, description)->remove_needs(from_option);
   };
-  add("--application", option.applications, "NAME", "Only this source application; may be repeated");
-  add("--source-environment", option.environment, "NAME",
+  add("--application", source_options.applications, "NAME", "Only this source application; may be repeated");
+  add("--source-environment", source_options.environment, "NAME",
       "Apollo environment or Nacos namespace; default: the name of the target environment");
-  add("--profile", option.profiles, "NAME", "Include this profile from a Spring server; may be repeated");
-  add("--label", option.label, "NAME", "Branch or tag of a Spring server");
-  add("--strip", option.strip, "PREFIX", "Only Consul keys with this prefix, which is stripped");
-  add("--layout", option.layout, "HOW",
+  add("--profile", source_options.profiles, "NAME", "Include this profile from a Spring server; may be repeated");
+  add("--label", source_options.label, "NAME", "Branch or tag of a Spring server");
+  add("--strip", source_options.strip_prefix, "PREFIX", "Only Consul keys with this prefix, which is stripped");
+  add("--layout", source_options.layout, "HOW",
       "Consul key layout: values (each is a config) or spring (NAME,PROFILE/data, or one key per property)")
       ->check(one_of({"values", "spring"}));
-  add("--shared-application", option.shared_application, "NAME",
+  add("--shared-application", source_options.shared_application, "NAME",
       "Application that receives public namespaces and files shared by all applications")
       ->capture_default_str();
-  add_credential("--user", option.user, "NAME", "User on the running server");
-  command.add_flag("--password-stdin", option.password.from_input, "Read the password of --user from standard input")
-      ->group(kGroup);
-  add_credential("--password-file", option.password.file, "FILE", "Read the password of --user from a file");
-  add_credential("--token-file", option.token_file, "FILE", "Read a token for the running server from a file");
-  add_credential("--source-ca-file", option.ca_file, "FILE", "PEM file with CA certificates for the running server");
-  add("--source-server", option.server, "URL",
+  add_credential("--user", source_options.user, "NAME", "User on the running server");
+  command.add_flag("--password-stdin", source_options.password.from_stdin, "Read the password of --user from standard input")
+      ->group(kSourceOptionGroup);
+  add_credential("--password-file", source_options.password.file, "FILE", "Read the password of --user from a file");
+  add_credential("--token-file", source_options.token_file, "FILE", "Read a token for the running server from a file");
+  add_credential("--source-ca-file", source_options.ca_file, "FILE", "PEM file with CA certificates for the running server");
+  add("--source-server", source_options.verify_server_url, "URL",
       "For verification: the Spring server or Apollo config service, if applications do not read from the source");
-  add_credential("--source-secrets-file", option.secrets_file, "FILE",
+  add_credential("--source-secrets-file", source_options.secrets_file, "FILE",
                  "For verification: client credentials, one USER=PASSWORD or APPLICATION=ACCESS_KEY per line");
   command
-      .add_flag("--source-read-all", option.read_all,
+      .add_flag("--source-read-all", source_options.verify_all_reads,
                 "For verification: include reads that register an instance in Apollo's instance lists")
-      ->group(kGroup);
+      ->group(kSourceOptionGroup);
 }
 
-Result<> add_credentials(const SourceOption& option, importers::Options& into) {
-  into.user = option.user;
-  into.ca_file = option.ca_file;
-  TRY(into.token, token_of(option));
-  if (!option.user.empty()) {
-    TRY(into.password, password_of(option.password, translated("Password for {}: ", visible(option.user)), false));
+Result<> load_source_credentials(const ImportSourceOptions& source_options, importers::SourceOptions& out) {
+  out.user = source_options.user;
+  out.ca_file = source_options.ca_file;
+  TRY(out.token, read_source_token(source_options));
+  if (!source_options.user.empty()) {
+    TRY(out.password, read_password(source_options.password, tr("Password for {}: ", escape_for_terminal(source_options.user)), false));
   }
   return {};
 }
 
-Result<importers::Options> importer_options(const SourceOption& option, const std::string& from,
+Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions& source_options, const std::string& location,
                                             const ImportTarget& target) {
-  importers::Options options{.url = is_server_url(from) ? from : "",
+  importers::SourceOptions options{.url = is_server_url(location) ? location : "",
                              .target = target,
-                             .environment = option.environment,
-                             .applications = option.applications,
-                             .profiles = option.profiles,
-                             .label = option.label,
-                             .strip = option.strip,
-                             .layout = option.layout == "values"   ? importers::Layout::values
-                                       : option.layout == "spring" ? importers::Layout::spring
-                                                                   : importers::Layout::guess};
-  options.target.shared_application = option.shared_application;
-  if (!options.url.empty() || !option.server.empty()) TRYV(add_credentials(option, options));
+                             .environment = source_options.environment,
+                             .applications = source_options.applications,
+                             .profiles = source_options.profiles,
+                             .label = source_options.label,
+                             .strip_prefix = source_options.strip_prefix,
+                             .layout = source_options.layout == "values"   ? importers::ConsulLayout::values
+                                       : source_options.layout == "spring" ? importers::ConsulLayout::spring
+                                                                   : importers::ConsulLayout::auto_detect};
+  options.target.shared_application = source_options.shared_application;
+  if (!options.url.empty() || !source_options.verify_server_url.empty()) TRYV(load_source_credentials(source_options, options));
   return options;
 }
 
-Result<ThirdPartySource> read_third_party(const SourceOption& option, const std::string& from,
+Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& source_options, const std::string& location,
                                           const std::string& include, const ImportTarget& target, bool with_history) {
-  TRY(importers::Options options, importer_options(option, from, target));
+  TRY(importers::SourceOptions options, make_importer_options(source_options, location, target));
   options.with_history = with_history;
   std::vector<std::string> notes;
   std::vector<ZipEntry> files;
   if (options.url.empty()) {
-    TRY(files, read_export(option, from, notes));
+    TRY(files, read_export(source_options, location, notes));
   }
-  ThirdPartySource source{.kind = kind_of(option.kind), .options = std::move(options), .exclude = option.exclude};
-  if (source.kind == Kind::nacos || source.kind == Kind::consul) source.export_files = files;
+  ThirdPartySource source{.kind = parse_importer_kind(source_options.product), .options = std::move(options), .exclude = source_options.exclude};
+  if (source.kind == SourceKind::nacos || source.kind == SourceKind::consul) source.export_files = files;
   if (!include.empty()) source.include.push_back(include);
-  importers::ImportedConfigs& found = source.found;
+  importers::ImportedConfigs& found = source.imported;
   {
-    const Waiting waiting(translated("reading {}", visible(from)));
+    const WaitIndicator waiting(tr("reading {}", escape_for_terminal(location)));
     TRY(found, importers::read_source(source.kind, source.options, std::move(files)));
   }
-  source.excluded = std::erase_if(
-      found.configs, [&](const importers::Config& each) { return !source.selects(each.source, each.name); });
+  source.excluded_count = std::erase_if(
+      found.configs, [&](const importers::SourceConfig& config) { return !source.is_selected(config.source_name, config.name); });
   for (const ErrorValue& note : found.notes)
-    notes.push_back(translated_phrase(note));
-  for (const importers::Config& each : found.configs) {
-    for (const Error& why : each.left_behind)
-      notes.push_back(translated("{}: {}", each.source, translated_error(why)));
+    notes.push_back(localize_phrase(note));
+  for (const importers::SourceConfig& config : found.configs) {
+    for (const Error& error : config.unsupported)
+      notes.push_back(tr("{}: {}", config.source_name, localize_error(error)));
   }
   for (const std::string& note : notes)
-    fmt::print(stderr, "{}\n", visible(note));
+    fmt::print(stderr, "{}\n", escape_for_terminal(note));
   return source;
 }
 

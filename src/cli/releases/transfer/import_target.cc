@@ -11,30 +11,30 @@ namespace {
 Result<NameMappings> fetch_mappings(Session& session) {
   // Another node may have just acknowledged a mapping.
   TRY(const http::ClientResponse response,
-      session.call(client::consistent(client::request_of(contract::kListMappings, {}), {"strong", ""})));
-  TRY(const auto all, client::response_of(contract::kListMappings, response));
+      session.call(client::with_consistency(client::make_request(contract::kListMappings, {}), {"strong", ""})));
+  TRY(const auto list, client::parse_response(contract::kListMappings, response));
   std::vector<Mapping> mappings;
-  for (const contract::ShownMapping& each : all.items) {
-    if (const auto kind = parse_mapping_kind(each.kind))
-      mappings.push_back({.kind = *kind, .name = each.name, .target = each.target});
+  for (const contract::MappingInfo& mapping : list.items) {
+    if (const auto kind = parse_mapping_kind(mapping.kind))
+      mappings.push_back({.kind = *kind, .name = mapping.name, .target = mapping.target});
   }
   return NameMappings(mappings);
 }
 
 }  // namespace
 
-Result<Where> parse_import_where(std::string_view text) {
-  TRY(Where where, parse_where(text));
-  if (!where.environment.empty() && where.name_prefix.empty()) return where;
-  return wrong_usage(
-      translated("specify the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
+Result<AddressFilter> parse_import_scope(std::string_view text) {
+  TRY(AddressFilter scope, parse_address_filter(text));
+  if (!scope.environment.empty() && scope.name_prefix.empty()) return scope;
+  return usage_error(
+      tr("specify the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
 }
 
-ImportTarget import_target_of(Session& session, const Where& where) {
-  return {.environment = where.environment,
-          .application = where.application,
-          .cluster = where.cluster,
-          .mappings = [&session] { return fetch_mappings(session); }};
+ImportTarget make_import_target(Session& session, const AddressFilter& scope) {
+  return {.environment = scope.environment,
+          .application = scope.application,
+          .cluster = scope.cluster,
+          .load_mappings = [&session] { return fetch_mappings(session); }};
 }
 
 }  // namespace cc::cli

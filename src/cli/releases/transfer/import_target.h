@@ -8,9 +8,9 @@
 namespace cc::cli {
 
 // Returns a usage error unless the text is an environment, an application or a cluster.
-Result<Where> parse_import_where(std::string_view text);
+Result<AddressFilter> parse_import_scope(std::string_view text);
 
 // The target asks the server for its mappings when they are needed, so `session` must outlive it.
-ImportTarget import_target_of(Session& session, const Where& where);
+ImportTarget make_import_target(Session& session, const AddressFilter& scope);
 
 }  // namespace cc::cli

@@ -12,19 +12,19 @@
 
 namespace cc::cli {
 
-struct Evidence {
+struct VerificationData {
   std::vector<verification::Finding> findings{};
-  verification::Limits limits{};
+  verification::Limitations limitations{};
   boost::json::array requests{};
-  std::size_t contents = 0, keys = 0;  // that the old server has for the requests
+  std::size_t content_count = 0, key_count = 0;  // that the old server has for the requests
 };
 
-struct Verification {
+struct VerificationReport {
   boost::json::object json;
   std::string text;    // for people
-  bool equal = false;  // each request was compared, and nothing differs
+  bool passed = false;  // each request was compared, and nothing differs
 };
 
-Verification report_of(Evidence evidence);
+VerificationReport build_verification_report(VerificationData data);
 
 }  // namespace cc::cli

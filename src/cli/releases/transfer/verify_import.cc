@@ -26,65 +26,65 @@
 namespace cc::cli {
 namespace {
 
-Result<> read_secrets_of_clients(const std::string& file, verification::Scope& scope) {
-  constexpr std::string_view kAccessKeyBegin = "ck_";
+Result<> read_client_secrets(const std::string& file, verification::VerificationScope& scope) {
+  constexpr std::string_view kAccessKeyPrefix = "ck_";
   if (file.empty()) return {};
   TRY(const std::string text, read_file(file));
   for (const std::string_view line : split(text, '\n')) {
     if (trim(line).empty()) continue;
     const std::size_t equals = line.find('=');
-    if (equals == std::string_view::npos) return wrong_usage(translated("{}: write NAME=SECRET on each line", file));
+    if (equals == std::string_view::npos) return usage_error(tr("{}: write NAME=SECRET on each line", file));
     std::string_view name = trim(line.substr(0, equals));
     const std::string_view secret = trim(line.substr(equals + 1));
     if (const std::size_t slash = name.find('/'); slash != std::string_view::npos) {
       if (name.substr(0, slash) != scope.options.target.environment) continue;
       name.remove_prefix(slash + 1);
     }
-    (secret.starts_with(kAccessKeyBegin) ? scope.new_keys : scope.old_secrets).emplace(name, secret);
+    (secret.starts_with(kAccessKeyPrefix) ? scope.target_access_keys : scope.source_secrets).emplace(name, secret);
   }
   return {};
 }
 
 importers::Headers apollo_signature(const std::string& application, const std::string& secret,
                                     const std::string& target) {
-  const std::string timestamp = std::to_string(SystemClock().wall().time_since_epoch().count());
+  const std::string timestamp = std::to_string(SystemClock().wall_time().time_since_epoch().count());
   const std::string signature = identity::sign_target(secret, timestamp, target);
   return {{"Authorization", fmt::format("Apollo {}:{}", application, signature)}, {"Timestamp", timestamp}};
 }
 
-Result<> list_configs_here(Session& session, const std::string& product, verification::Scope& scope) {
+Result<> load_target_configs(Session& session, const std::string& product, verification::VerificationScope& scope) {
   const std::string& environment = scope.options.target.environment;
-  TRY(const auto configs, session.list(contract::kListConfigs, {{environment}}));
-  for (const contract::Config& each : configs) {
-    TRY(const ConfigKey key, parse_key(each.key));
-    scope.here[key].secret = each.secret;
+  TRY(const auto configs, session.list_all(contract::kListConfigs, {{environment}}));
+  for (const contract::ConfigInfo& config : configs) {
+    TRY(const ConfigAddress address, parse_config_address(config.address));
+    scope.target_configs[address].secret = config.secret;
   }
-  TRY(const auto migrated, session.list(contract::kListMigratedConfigs, {.environment = environment}));
-  for (const MigratedConfig& each : migrated) {
-    TRY(const ConfigKey key, parse_key(each.key));
-    if (scope.here.contains(key)) scope.here[key].imported = is_same_source(each.source, product);
+  TRY(const auto migrated, session.list_all(contract::kListMigratedConfigs, {.environment = environment}));
+  for (const MigratedConfig& config : migrated) {
+    TRY(const ConfigAddress address, parse_config_address(config.address));
+    if (scope.target_configs.contains(address)) scope.target_configs[address].imported = is_same_source(config.source, product);
   }
   TRY(const auto gray, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
-  for (const GrayRelease& each : gray.items) {
-    TRY(const ConfigKey key, parse_key(each.key));
-    scope.here[key].gray_rules.push_back(each.rule);
+  for (const GrayRelease& release : gray.items) {
+    TRY(const ConfigAddress address, parse_config_address(release.address));
+    scope.target_configs[address].gray_rules.push_back(release.rule);
   }
   return {};
 }
 
 // One connection for each thread, to the server that the session uses.
-Result<std::vector<verification::NewServer>> connections_of(Session& session) {
-  TRY(const std::string url, session.server());
+Result<std::vector<verification::TargetConnection>> open_connections(Session& session) {
+  TRY(const std::string url, session.current_server_url());
   TRY(const TlsFiles tls, session.tls_files());
   TRY(const std::string token, session.token());
   const auto session_mutex = std::make_shared<std::mutex>();
-  std::vector<verification::NewServer> all(importers::kConnections);
-  for (verification::NewServer& each : all) {
-    TRY(http::Client made,
-        http::Client::make({.url = url, .ca_file = tls.ca, .cert_file = tls.certificate, .key_file = tls.key}));
-    const auto client = std::make_shared<http::Client>(std::move(made));
-    each.as_client = [client](const http::ClientRequest& request) { return client->send(request); };
-    each.as_user = [&session, session_mutex, client, token](http::ClientRequest request) {
+  std::vector<verification::TargetConnection> connections(importers::kMaxConcurrentRequests);
+  for (verification::TargetConnection& connection : connections) {
+    TRY(http::Client created,
+        http::Client::create({.url = url, .ca_file = tls.ca_file, .cert_file = tls.cert_file, .key_file = tls.key_file}));
+    const auto client = std::make_shared<http::Client>(std::move(created));
+    connection.send_as_client = [client](const http::ClientRequest& request) { return client->send(request); };
+    connection.send_as_user = [&session, session_mutex, client, token](http::ClientRequest request) {
       if (token.empty()) {  // only the session finds the login at another node of the cluster
         const std::scoped_lock lock(*session_mutex);
         return session.send(std::move(request));
@@ -93,119 +93,119 @@ Result<std::vector<verification::NewServer>> connections_of(Session& session) {
       return client->send(request);
     };
   }
-  return all;
+  return connections;
 }
 
 // An import has chosen it, perhaps by its name. A plan names its ID.
-std::string nacos_namespace_of(const ThirdPartySource& source) {
-  const std::string& chosen = source.found.nacos_namespace;
+std::string resolve_nacos_namespace(const ThirdPartySource& source) {
+  const std::string& chosen = source.imported.nacos_namespace;
   const std::string& id = chosen.empty() ? source.options.environment : chosen;
-  return id.empty() || equal_ignoring_case(id, kNacosPublicNamespace) ? std::string(kNacosPublicNamespace) : id;
+  return id.empty() || equals_ignore_case(id, kNacosPublicNamespace) ? std::string(kNacosPublicNamespace) : id;
 }
 
-Result<verification::Survey> survey_of(const verification::Scope& scope, const ThirdPartySource& source,
-                                       const verification::Send& to_new_server) {
-  const Waiting waiting(translated("listing what applications read"));
+Result<verification::ProbePlan> plan_verification(const verification::VerificationScope& scope, const ThirdPartySource& source,
+                                       const verification::RequestSender& to_new_server) {
+  const WaitIndicator waiting(tr("listing what applications read"));
   switch (source.kind) {
-    case importers::Kind::apollo:
-      return verification::apollo_questions(scope);
-    case importers::Kind::nacos:
-      return verification::nacos_questions(scope, nacos_namespace_of(source), to_new_server);
-    case importers::Kind::consul:
-      return verification::consul_questions(scope, source.found, source.excluded > 0);
-    case importers::Kind::spring:
+    case importers::SourceKind::apollo:
+      return verification::plan_apollo_probes(scope);
+    case importers::SourceKind::nacos:
+      return verification::plan_nacos_probes(scope, resolve_nacos_namespace(source), to_new_server);
+    case importers::SourceKind::consul:
+      return verification::plan_consul_probes(scope, source.imported, source.excluded_count > 0);
+    case importers::SourceKind::spring:
       break;
   }
-  TRY(verification::Survey survey, verification::spring_questions(scope, source.found));
-  if (source.excluded > 0) {
-    verification::Strings& patterns = survey.limits[verification::Limit::excluded];
+  TRY(verification::ProbePlan plan, verification::plan_spring_probes(scope, source.imported));
+  if (source.excluded_count > 0) {
+    verification::StringSet& patterns = plan.limitations[verification::Limitation::excluded];
     patterns.insert(source.exclude.begin(), source.exclude.end());
-    for (const std::string& each : source.include)
-      patterns.insert("!" + each);
+    for (const std::string& pattern : source.include)
+      patterns.insert("!" + pattern);
   }
-  return survey;
+  return plan;
 }
 
-Result<> verify_environment(Session& session, const SourceOption& option, const ThirdPartySource& source,
-                            const verification::Strings& left_behind, Evidence& evidence) {
-  verification::Scope scope{
+Result<> verify_environment(Session& session, const ImportSourceOptions& options, const ThirdPartySource& source,
+                            const verification::StringSet& skipped_namespaces, VerificationData& data) {
+  verification::VerificationScope scope{
       .options = source.options,
-      .server = option.server,
+      .server_url = options.verify_server_url,
       .export_files = source.export_files,
-      .selects = [&](const std::string& there, const std::string& here) { return source.selects(there, here); },
-      .left_behind = left_behind,
-      .read_all = option.read_all};
-  TRYV(read_secrets_of_clients(option.secrets_file, scope));
-  if (!scope.old_secrets.empty() && (source.kind == importers::Kind::consul || source.kind == importers::Kind::spring))
-    return wrong_usage(
-        translated("{}: this product's credentials cannot be migrated. Specify new access keys", option.secrets_file));
-  TRYV(list_configs_here(session, option.kind, scope));
-  TRY(const std::vector<verification::NewServer> connections, connections_of(session));
-  TRY(verification::Survey survey, survey_of(scope, source, connections.front().as_client));
-  Progress progress(translated("comparing"), survey.questions.size());
-  TRY(verification::Answers answers,
-      verification::ask(scope, survey, connections, apollo_signature, [&] { progress.advance(); }));
-  for (auto* const findings : {&survey.findings, &answers.findings}) {
-    for (verification::Finding& each : *findings) {
-      each.environment = source.options.target.environment;
-      evidence.findings.push_back(std::move(each));
+      .filter = [&](const std::string& source_name, const std::string& target_name) { return source.is_selected(source_name, target_name); },
+      .skipped_namespaces = skipped_namespaces,
+      .read_all = options.verify_all_reads};
+  TRYV(read_client_secrets(options.secrets_file, scope));
+  if (!scope.source_secrets.empty() && (source.kind == importers::SourceKind::consul || source.kind == importers::SourceKind::spring))
+    return usage_error(
+        tr("{}: this product's credentials cannot be migrated. Specify new access keys", options.secrets_file));
+  TRYV(load_target_configs(session, options.product, scope));
+  TRY(const std::vector<verification::TargetConnection> connections, open_connections(session));
+  TRY(verification::ProbePlan plan, plan_verification(scope, source, connections.front().send_as_client));
+  ProgressBar progress(tr("comparing"), plan.probes.size());
+  TRY(verification::ProbeResults results,
+      verification::run_probes(scope, plan, connections, apollo_signature, [&] { progress.advance(); }));
+  for (auto* const findings : {&plan.findings, &results.findings}) {
+    for (verification::Finding& finding : *findings) {
+      finding.environment = source.options.target.environment;
+      data.findings.push_back(std::move(finding));
     }
   }
-  for (auto& [limit, names] : survey.limits)
-    evidence.limits[limit].merge(names);
-  for (const verification::Question& each : survey.questions)
-    evidence.requests.push_back({{"request", each.name}, {"path", each.new_target}});
-  evidence.contents += answers.contents;
-  evidence.keys += answers.keys;
+  for (auto& [limit, names] : plan.limitations)
+    data.limitations[limit].merge(names);
+  for (const verification::Probe& query : plan.probes)
+    data.requests.push_back({{"request", query.name}, {"path", query.target_path}});
+  data.content_count += results.content_count;
+  data.key_count += results.key_count;
   return {};
 }
 
-Result<Verification> verification_of(Evidence evidence) {
-  if (evidence.contents == 0 && evidence.findings.empty())
-    return fail(Code::not_found, translated("the source has nothing to compare: check its address and the options"));
-  evidence.limits.try_emplace(verification::Limit::only_reads);
-  return report_of(std::move(evidence));
+Result<VerificationReport> finish_verification(VerificationData data) {
+  if (data.content_count == 0 && data.findings.empty())
+    return fail(Code::not_found, tr("the source has nothing to compare: check its address and the options"));
+  data.limitations.try_emplace(verification::Limitation::reads_only);
+  return build_verification_report(std::move(data));
 }
 
 }  // namespace
 
-Result<> check_verifiable(const SourceOption& option, const std::string& from) {
-  if (option.kind.empty())
-    return wrong_usage(translated("specify which product this server runs: --from apollo, consul, nacos or spring"));
-  const bool needs_server = option.kind == "apollo" || option.kind == "spring";
-  if (!option.server.empty() && (!needs_server || !is_server_url(option.server)))
-    return wrong_usage(translated("--source-server takes the URL of a Spring server or an Apollo config service"));
-  if (needs_server && option.server.empty() && !is_server_url(from)) {
-    return wrong_usage(
-        translated("files do not show what applications read: add the URL of their server with --source-server"));
+Result<> validate_verify_options(const ImportSourceOptions& options, const std::string& location) {
+  if (options.product.empty())
+    return usage_error(tr("specify which product this server runs: --from apollo, consul, nacos or spring"));
+  const bool needs_server = options.product == "apollo" || options.product == "spring";
+  if (!options.verify_server_url.empty() && (!needs_server || !is_server_url(options.verify_server_url)))
+    return usage_error(tr("--source-server takes the URL of a Spring server or an Apollo config service"));
+  if (needs_server && options.verify_server_url.empty() && !is_server_url(location)) {
+    return usage_error(
+        tr("files do not show what applications read: add the URL of their server with --source-server"));
   }
   return {};
 }
 
-Result<Verification> verify_import(Session& session, const SourceOption& option, const ThirdPartySource& source) {
-  Evidence evidence;
-  TRYV(verify_environment(session, option, source, {}, evidence));
-  return verification_of(std::move(evidence));
+Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options, const ThirdPartySource& source) {
+  VerificationData data;
+  TRYV(verify_environment(session, options, source, {}, data));
+  return finish_verification(std::move(data));
 }
 
-Result<Verification> verify_move(Session& session, const std::vector<MovedSource>& sources,
-                                 const std::vector<std::string>& left_behind) {
-  const verification::Strings left(left_behind.begin(), left_behind.end());
-  Evidence evidence;
-  for (const MovedSource& each : sources)
-    TRYV(verify_environment(session, each.option, each.source, left, evidence));
-  if (auto others = evidence.limits.extract(verification::Limit::other_namespaces)) {
-    for (const MovedSource& each : sources)
-      others.mapped().erase(nacos_namespace_of(each.source));
+Result<VerificationReport> verify_migration(Session& session, const std::vector<MigrationSource>& sources,
+                                 const std::vector<std::string>& skipped_namespaces) {
+  const verification::StringSet skipped(skipped_namespaces.begin(), skipped_namespaces.end());
+  VerificationData data;
+  for (const MigrationSource& entry : sources)
+    TRYV(verify_environment(session, entry.options, entry.source, skipped, data));
+  if (auto others = data.limitations.extract(verification::Limitation::other_namespaces)) {
+    for (const MigrationSource& entry : sources)
+      others.mapped().erase(resolve_nacos_namespace(entry.source));
     for (const std::string& id : others.mapped()) {
-      if (left.contains(id)) {
-        evidence.limits[verification::Limit::other_namespaces].insert(id);
+      if (skipped.contains(id)) {
+        data.limitations[verification::Limitation::other_namespaces].insert(id);
       } else {
-        evidence.findings.push_back({.request = id, .kind = verification::Finding::Kind::namespace_not_moved});
+        data.findings.push_back({.request = id, .kind = verification::Finding::Kind::namespace_not_migrated});
       }
     }
   }
-  return verification_of(std::move(evidence));
+  return finish_verification(std::move(data));
 }
 
 }  // namespace cc::cli

@@ -12,17 +12,17 @@
 namespace cc::cli {
 
 // One environment of a move. For a running Apollo or Nacos, `source.found` can be empty.
-struct MovedSource {
-  SourceOption option;
+struct MigrationSource {
+  ImportSourceOptions options;
   ThirdPartySource source;
 };
 
 // Returns a usage error if the options do not name the server that applications use. Reads nothing.
-Result<> check_verifiable(const SourceOption& option, const std::string& from);
+Result<> validate_verify_options(const ImportSourceOptions& options, const std::string& location);
 // Changes no config on either server. Fails if one cannot be reached, or if there is nothing to compare.
-Result<Verification> verify_import(Session& session, const SourceOption& option, const ThirdPartySource& source);
-// The same for a whole server. A namespace of Nacos with configs must be one of `sources`, or in `left_behind`.
-Result<Verification> verify_move(Session& session, const std::vector<MovedSource>& sources,
-                                 const std::vector<std::string>& left_behind = {});
+Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options, const ThirdPartySource& source);
+// The same for a whole server. A namespace of Nacos with configs must be one of `sources`, or in `skipped_namespaces`.
+Result<VerificationReport> verify_migration(Session& session, const std::vector<MigrationSource>& sources,
+                                 const std::vector<std::string>& skipped_namespaces = {});
 
 }  // namespace cc::cli

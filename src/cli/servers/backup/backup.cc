@@ -35,309 +35,309 @@ const SystemClock kSystemClock;
 
 struct BackupOptions {
   std::shared_ptr<NodeOptions> node = std::make_shared<NodeOptions>();
-  std::string file, where, to;
-  bool unsealed = false;
+  std::string file, scope, destination;
+  bool unencrypted = false;
   std::string level = "rows";
   bool without_archive = false;
   int count = 5;
 };
 
 // "backed up 12 configs at revision 1042 to /backups/20261128T031500Z-r1042.ccbackup (1.2 MiB)"
-std::string backed_up_text(const backup::Created& made, bool encrypted) {
-  const auto& contents = made.manifest.contents;
-  const auto& history = made.manifest.history;
+std::string format_created_backup(const backup::CreateResult& created, bool encrypted) {
+  const auto& contents = created.manifest.summary;
+  const auto& history = created.manifest.archive;
   const Revision revision = contents.position.revision;
-  const std::string where = made.file.where(), size = format_size(made.bytes);
+  const std::string location = created.file.location(), size = format_size(created.bytes);
   const std::string text =
-      history && history->included()
-          ? translated_plural(contents.configs,
+      history && history->has_dump()
+          ? tr_plural(contents.configs,
                               "backed up {} config at revision {}, and the archive up to revision {}, to {} ({})",
                               "backed up {} configs at revision {}, and the archive up to revision {}, to {} ({})",
-                              contents.configs, revision, history->revision, where, size)
-          : translated_plural(contents.configs, "backed up {} config at revision {} to {} ({})",
-                              "backed up {} configs at revision {} to {} ({})", contents.configs, revision, where,
+                              contents.configs, revision, history->revision, location, size)
+          : tr_plural(contents.configs, "backed up {} config at revision {} to {} ({})",
+                              "backed up {} configs at revision {} to {} ({})", contents.configs, revision, location,
                               size);
-  return text + (encrypted ? "\n" : translated("; not encrypted: anyone with the file can read it\n"));
+  return text + (encrypted ? "\n" : tr("; not encrypted: anyone with the file can read it\n"));
 }
 
 Result<> create_backup(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
+  TRY(const node::Settings settings, load_node_settings(*options.node));
   TRYV(node::flush_running_node(settings.data_dir));
-  StateProgress progress(translated("backing up")), uploading(translated("storing"));
+  BackupProgressBar progress(tr("backing up")), uploading(tr("storing"));
   if (settings.backup.priority == "idle") set_idle_priority();  // requests of clients have priority
-  auto made =
+  auto created =
       options.file.empty()
-          ? node::back_up_to_storage(settings, !options.unsealed, kSystemClock, progress.teller(), uploading.teller())
-          : node::back_up(settings, options.file, !options.unsealed, kSystemClock, progress.teller());
-  if (!made) return fail(std::move(made).error());
-  const auto& history = made->manifest.history;
+          ? node::create_backup_in_storage(settings, !options.unencrypted, kSystemClock, progress.callback(), uploading.callback())
+          : node::create_backup(settings, options.file, !options.unencrypted, kSystemClock, progress.callback());
+  if (!created) return fail(std::move(created).error());
+  const auto& history = created->manifest.archive;
   if (history && !history->error.empty())
-    session.notice = translated("warning: cannot get the position of the archive: {}", history->error);
-  boost::json::object output = json_of(made->manifest);
-  output["file"] = made->file.where();
-  output["bytes"] = made->bytes;
-  if (const Path key = node::key_kept_here_alone(settings); !options.unsealed && !key.empty()) {
+    session.notices = tr("warning: cannot get the position of the archive: {}", history->error);
+  boost::json::object output = backup_to_json(created->manifest);
+  output["file"] = created->file.location();
+  output["bytes"] = created->bytes;
+  if (const Path key = node::generated_key_path(settings); !options.unencrypted && !key.empty()) {
     output["key_file"] = key.string();
-    if (!session.notice.empty()) session.notice += '\n';
-    session.notice += translated(
+    if (!session.notices.empty()) session.notices += '\n';
+    session.notices += tr(
         "warning: the encryption key of this backup is only in {} on this machine: keep a copy of that file elsewhere",
         key.string());
   }
-  return session.print(output, [&] { return backed_up_text(*made, !options.unsealed); });
+  return session.print(output, [&] { return format_created_backup(*created, !options.unencrypted); });
 }
 
 // A backup from the command line, and its decryption key.
-struct Named {
-  backup::File file;
+struct BackupRef {
+  backup::FileRef file;
   std::string key;
 };
-Result<Named> named(const node::Settings& settings, const BackupOptions& options) {
-  Named out;
+Result<BackupRef> resolve_backup(const node::Settings& settings, const BackupOptions& options) {
+  BackupRef out;
   TRY(out.file, node::find_backup(settings, options.file, kSystemClock));
-  TRY(out.key, node::key_of_backup(settings, out.file));
+  TRY(out.key, node::find_backup_key(settings, out.file));
   return out;
 }
 
 Result<> show_backup(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  TRY(const Named one, named(settings, options));
-  TRY(const backup::Manifest manifest, backup::manifest_of(one.file, one.key));
-  return session.print(json_of(manifest), [&] { return text_of(manifest); });
+  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const BackupRef ref, resolve_backup(settings, options));
+  TRY(const backup::Manifest manifest, backup::read_manifest(ref.file, ref.key));
+  return session.print(backup_to_json(manifest), [&] { return format_backup_manifest(manifest); });
 }
 
 // Whether the backup is in the storage, which also records verifications.
-bool is_kept(const node::Settings& settings, const backup::File& file) {
+bool is_in_backup_storage(const node::Settings& settings, const backup::FileRef& file) {
   const auto storage = node::open_storage(settings, kSystemClock);
   if (!storage) return false;
-  const std::string where = (*storage)->where(file.name);
+  const std::string location = (*storage)->location(file.name);
   std::error_code error;
-  return where == file.where() ||
-         (settings.backup.type == "local" && std::filesystem::equivalent(where, file.where(), error));
+  return location == file.location() ||
+         (settings.backup.type == "local" && std::filesystem::equivalent(location, file.location(), error));
 }
 
-std::string meaning_of(std::string_view level) {
-  if (level == "checksums") return translated("the backup is complete, and all checksums match");
-  if (level == "rows") return translated("all rows were read, and all content checksums match");
-  return translated("all rows were read, and a node restored from the backup started and responded");
+std::string describe_verify_level(std::string_view level) {
+  if (level == "checksums") return tr("the backup is complete, and all checksums match");
+  if (level == "rows") return tr("all rows were read, and all content checksums match");
+  return tr("all rows were read, and a node restored from the backup started and responded");
 }
 
-Result<> verify(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  TRY(const Named one, named(settings, options));
-  TRY(const TempDirectory scratch, TempDirectory::make());
-  const Path beside = scratch.path() / "tmp";
-  StateProgress progress(translated("verifying"));
-  const bool whole = options.level != "checksums" && !options.without_archive;
-  const auto level = options.level == "checksums" ? backup::Level::checksums : backup::Level::rows;
+Result<> run_backup_verify(Session& session, const BackupOptions& options) {
+  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const BackupRef ref, resolve_backup(settings, options));
+  TRY(const TempDirectory scratch, TempDirectory::create());
+  const Path temp_path = scratch.path() / "tmp";
+  BackupProgressBar progress(tr("verifying"));
+  const bool with_history = options.level != "checksums" && !options.without_archive;
+  const auto level = options.level == "checksums" ? backup::VerifyLevel::checksums : backup::VerifyLevel::rows;
   TRY(const backup::Manifest manifest,
-      whole ? node::verify_backup(settings, one.file, one.key, beside, kSystemClock, progress.teller())
-            : backup::verify(one.file, one.key, level, beside, progress.teller()));
+      with_history ? node::verify_backup(settings, ref.file, ref.key, temp_path, kSystemClock, progress.callback())
+            : backup::verify(ref.file, ref.key, level, temp_path, progress.callback()));
   if (options.level == "restored") {
-    StateProgress restoring(translated("restoring"));
-    TRYV(node::trial_restore(settings, one.file, beside, kSystemClock, restoring.teller()));
+    BackupProgressBar restoring(tr("restoring"));
+    TRYV(node::trial_restore(settings, ref.file, temp_path, kSystemClock, restoring.callback()));
   }
-  const bool has_history = manifest.history && manifest.history->included();
-  const bool counts = level == backup::Level::rows && (whole || !has_history);
-  if (counts && is_kept(settings, one.file)) {
-    TRYV(options.level == "rows" ? backup::note_verified(one.file, kSystemClock.wall())
-                                 : backup::note_restored(one.file, kSystemClock.wall()));
+  const bool has_history = manifest.archive && manifest.archive->has_dump();
+  const bool counts_as_verified = level == backup::VerifyLevel::rows && (with_history || !has_history);
+  if (counts_as_verified && is_in_backup_storage(settings, ref.file)) {
+    TRYV(options.level == "rows" ? backup::mark_verified(ref.file, kSystemClock.wall_time())
+                                 : backup::mark_restored(ref.file, kSystemClock.wall_time()));
   }
-  if (has_history && !whole)
-    session.notice = translated("warning: the history was not restored, so the backup does not count as verified");
-  boost::json::object output = json_of(manifest);
+  if (has_history && !with_history)
+    session.notices = tr("warning: the history was not restored, so the backup does not count as verified");
+  boost::json::object output = backup_to_json(manifest);
   output["verified"] = options.level;
-  if (has_history) output["history_restored"] = whole;
+  if (has_history) output["history_restored"] = with_history;
   return session.print(output, [&] {
     const std::string history =
-        has_history && whole ? translated("; the history was restored into temporary tables") : "";
-    return translated("{} is good: {}\n\n{}", options.file, meaning_of(options.level) + history, text_of(manifest));
+        has_history && with_history ? tr("; the history was restored into temporary tables") : "";
+    return tr("{} is good: {}\n\n{}", options.file, describe_verify_level(options.level) + history, format_backup_manifest(manifest));
   });
 }
 
-// Renames the file when it is complete. If the key is available, verifies it like `verify --level checksums`.
-Result<> download(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  TRY(const Named one, named(settings, options));
-  Path to = options.to.empty() ? Path(one.file.name) : Path(options.to);
+// Renames the file when it is complete. If the key is available, verifies it like `run_backup_verify --level checksums`.
+Result<> run_backup_download(Session& session, const BackupOptions& options) {
+  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const BackupRef ref, resolve_backup(settings, options));
+  Path destination = options.destination.empty() ? Path(ref.file.name) : Path(options.destination);
   std::error_code error;
-  if (std::filesystem::is_directory(to, error)) to /= one.file.name;
-  StateProgress progress(translated("downloading"));
-  TRY(const std::uint64_t bytes, backup::download(one.file, to, progress.teller()));
-  return session.print({{"file", to.string()}, {"bytes", bytes}}, [&] {
-    return translated("downloaded {} to {} ({}); to verify it: config-center backup verify {}\n", one.file.where(),
-                      to.string(), format_size(bytes), to.string());
+  if (std::filesystem::is_directory(destination, error)) destination /= ref.file.name;
+  BackupProgressBar progress(tr("downloading"));
+  TRY(const std::uint64_t bytes, backup::download(ref.file, destination, progress.callback()));
+  return session.print({{"file", destination.string()}, {"bytes", bytes}}, [&] {
+    return tr("downloaded {} to {} ({}); to verify it: config-center backup verify {}\n", ref.file.location(),
+                      destination.string(), format_size(bytes), destination.string());
   });
 }
 
-Result<> compare(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  TRY(const backup::File file, node::find_backup(settings, options.file, kSystemClock));
+Result<> run_backup_compare(Session& session, const BackupOptions& options) {
+  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const backup::FileRef file, node::find_backup(settings, options.file, kSystemClock));
   TRYV(node::flush_running_node(settings.data_dir));
-  TRY(const auto since, node::changed_since_backup(settings, file, kSystemClock));
-  return session.print(backup::to_json(since), [&] { return text_of(since); });
+  TRY(const auto since, node::read_changes_since_backup(settings, file, kSystemClock));
+  return session.print(backup::to_json(since), [&] { return format_changes_since(since); });
 }
 
-Table table_of_backups() {
-  return Table(columns({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
+Table make_backup_table() {
+  return Table(translate_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
 }
 
-Result<> list_backups_of_server(Session& session) {
+Result<> list_remote_backups(Session& session) {
   TRY(const auto report, session.call(contract::kListBackups));
   boost::json::array items;
-  Table table = table_of_backups();
-  const auto text = [](const std::optional<Wall>& time) { return time ? format_time(*time) : std::string(); };
-  for (const contract::KnownBackup& each : report.backups) {
-    const std::string file = report.where + each.name;
+  Table table = make_backup_table();
+  const auto text = [](const std::optional<Timestamp>& time) { return time ? format_time(*time) : std::string(); };
+  for (const contract::BackupInfo& entry : report.backups) {
+    const std::string file = report.location + entry.name;
     // The members of a list that is made on the node, as far as the server sends them.
     boost::json::object item{{"file", file},
-                             {"size", each.bytes},
-                             {"verified", text(each.verified)},
-                             {"restored", text(each.restored)},
-                             {"trouble", each.error}};
-    if (each.revision) {
-      item["name"] = Path(each.name).stem().string();
-      item["time"] = text(each.time);
-      item["timeline"] = each.timeline;
-      item["revision"] = *each.revision;
+                             {"size", entry.size_bytes},
+                             {"verified", text(entry.verified_at)},
+                             {"restored", text(entry.restore_tested_at)},
+                             {"trouble", entry.error}};
+    if (entry.revision) {
+      item["name"] = Path(entry.name).stem().string();
+      item["time"] = text(entry.created_at);
+      item["timeline"] = entry.timeline;
+      item["revision"] = *entry.revision;
     }
     items.push_back(std::move(item));
-    table.add(cells(file, each.time, each.timeline, each.revision, format_size(each.bytes), each.verified,
-                    each.restored, each.error));
+    table.add_row(make_row(file, entry.created_at, entry.timeline, entry.revision, format_size(entry.size_bytes), entry.verified_at,
+                    entry.restore_tested_at, entry.error));
   }
-  TRY(const std::string server, session.server());
-  return session.print_table(items, table, translated("{} has no backups in {}", server, report.where));
+  TRY(const std::string server, session.current_server_url());
+  return session.print_table(items, table, tr("{} has no backups in {}", server, report.location));
 }
 
 // Whether the user has said where the settings or the data of a node are.
-bool names_a_node(const NodeOptions& options) {
+bool has_node_location(const NodeOptions& options) {
   const auto is_set = [](const char* name) {
     const char* const value = std::getenv(name);
     return value != nullptr && *value != '\0';
   };
-  return !options.config.empty() || options.flags.contains("data_dir") || is_set("CONFIG_PATH") || is_set("DATA_DIR");
+  return !options.config_path.empty() || options.overrides.contains("data_dir") || is_set("CONFIG_PATH") || is_set("DATA_DIR");
 }
 
 Result<> list_backups(Session& session, const BackupOptions& options) {
-  if (!session.server_option.empty()) return list_backups_of_server(session);
-  TRY(const node::Settings settings, node_settings(*options.node));
+  if (!session.server_option.empty()) return list_remote_backups(session);
+  TRY(const node::Settings settings, load_node_settings(*options.node));
   TRY(const auto storage, node::open_storage(settings, kSystemClock));
   // On the machine of a node, a missing folder means that there are no backups yet. Elsewhere it means nothing.
-  std::error_code absent;
-  if (settings.backup.type == "local" && !std::filesystem::exists(storage->where(""), absent)) {
-    const auto state = node::state_of(settings);
-    if (!state && names_a_node(*options.node)) return fail(state.error());
-    if (!state) return list_backups_of_server(session);
+  std::error_code error;
+  if (settings.backup.type == "local" && !std::filesystem::exists(storage->location(""), error)) {
+    const auto state = node::find_state_file(settings);
+    if (!state && has_node_location(*options.node)) return fail(state.error());
+    if (!state) return list_remote_backups(session);
   }
-  TRY(const std::string key, node::sealing_key(settings));
-  TRY(auto all, backup::list(storage, key, kSystemClock.wall()));
-  node::put_own_first(all, settings);
+  TRY(const std::string key, node::load_encryption_key(settings));
+  TRY(auto backups, backup::list_backups(storage, key, kSystemClock.wall_time()));
+  node::partition_by_local_timeline(backups, settings);
   boost::json::array items;
-  Table table = table_of_backups();
-  for (const backup::StoredBackup& each : all) {
-    items.push_back(json_of(each));
-    const auto& made = each.manifest;
-    table.add(cells(each.file.where(), made ? cell(made->time) : "", made ? made->contents.timeline.id : "",
-                    made ? cell(made->contents.position.revision) : "", format_size(each.bytes), each.verified,
-                    each.restored, each.error));
+  Table table = make_backup_table();
+  for (const backup::StoredBackup& entry : backups) {
+    items.push_back(backup_to_json(entry));
+    const auto& manifest = entry.manifest;
+    table.add_row(make_row(entry.file.location(), manifest ? to_cell(manifest->time) : "", manifest ? manifest->summary.timeline.id : "",
+                    manifest ? to_cell(manifest->summary.position.revision) : "", format_size(entry.bytes), entry.verified_at,
+                    entry.restored_at, entry.error));
   }
-  return session.print_table(items, table, translated("no backups; to create one: config-center backup create"));
+  return session.print_table(items, table, tr("no backups; to create one: config-center backup create"));
 }
 
-Result<> prune(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  TRY(const std::string key, node::sealing_key(settings));
-  TRY(const Path state, node::state_of(settings));
+Result<> run_backup_prune(Session& session, const BackupOptions& options) {
+  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const std::string key, node::load_encryption_key(settings));
+  TRY(const Path state, node::find_state_file(settings));
   TRY(const auto storage, node::open_storage(settings, kSystemClock));
-  TRY(const auto all, node::own_backups(storage, key, state, kSystemClock.wall()));
-  if (!session.dry_run) TRYV(backup::tidy(*storage));
-  const auto old = backup::to_remove(all, node::retention_of(settings), node::age_by(state));
+  TRY(const auto backups, node::list_timeline_backups(storage, key, state, kSystemClock.wall_time()));
+  if (!session.dry_run) TRYV(backup::remove_orphans(*storage));
+  const auto expired = backup::select_expired(backups, node::backup_retention(settings), node::make_backup_age_function(state));
   boost::json::array names;
   std::string text;
-  for (const backup::StoredBackup& each : old) {
-    names.emplace_back(each.file.where());
-    text += fmt::format("  {}\n", each.file.where());
+  for (const backup::StoredBackup& entry : expired) {
+    names.emplace_back(entry.file.location());
+    text += fmt::format("  {}\n", entry.file.location());
   }
-  const std::string what = translated_plural(old.size(), "remove {} backup out of {}", "remove {} backups out of {}",
-                                             old.size(), all.size());
-  if (session.dry_run || old.empty()) {
+  const std::string action = tr_plural(expired.size(), "remove {} backup out of {}", "remove {} backups out of {}",
+                                             expired.size(), backups.size());
+  if (session.dry_run || expired.empty()) {
     return session.print({{"dry_run", session.dry_run}, {"removed", names}}, [&] {
-      return old.empty() ? translated("nothing to delete: backup.retention keeps all backups\n")
-                         : translated("would {}:\n{}", what, text);
+      return expired.empty() ? tr("nothing to delete: backup.retention keeps all backups\n")
+                         : tr("would {}:\n{}", action, text);
     });
   }
-  if (!session.yes) fmt::print(stderr, "{}", text);
-  TRYV(session.confirm(what));
-  for (const backup::StoredBackup& each : old)
-    TRYV(backup::remove(each));
+  if (!session.assume_yes) fmt::print(stderr, "{}", text);
+  TRYV(session.confirm(action));
+  for (const backup::StoredBackup& entry : expired)
+    TRYV(backup::remove(entry));
   return session.print({{"dry_run", false}, {"removed", names}}, [&] {
-    return translated_plural(old.size(), "removed {} backup:\n{}", "removed {} backups:\n{}", old.size(), text);
+    return tr_plural(expired.size(), "removed {} backup:\n{}", "removed {} backups:\n{}", expired.size(), text);
   });
 }
 
-Result<> backup_schedule(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  TRY(const backup::Cron cron, backup::Cron::parse(settings.backup.cron));
+Result<> show_backup_schedule(Session& session, const BackupOptions& options) {
+  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const backup::CronSchedule cron, backup::CronSchedule::parse(settings.backup.cron));
   boost::json::array runs;
   std::string text;
-  Wall at = kSystemClock.wall();
+  Timestamp next_at = kSystemClock.wall_time();
   for (int i = 0; i < options.count; ++i) {
-    TRY(at, cron.next(at));
-    runs.emplace_back(format_time(at));
-    text += fmt::format("  {}\n", time_text(at));
+    TRY(next_at, cron.next(next_at));
+    runs.emplace_back(format_time(next_at));
+    text += fmt::format("  {}\n", format_display_time(next_at));
   }
   return session.print({{"cron", settings.backup.cron}, {"enabled", settings.backup.enabled}, {"next", runs}}, [&] {
     return fmt::format("{}{}\n{}", settings.backup.cron,
                        settings.backup.enabled
                            ? ""
-                           : translated(" (scheduled backups are disabled: backup.schedule.enabled is false)"),
+                           : tr(" (scheduled backups are disabled: backup.schedule.enabled is false)"),
                        text);
   });
 }
 
 // In the format of `export`, so that `apply` can read it. Without revisions, so that the import replaces newer
 // configs.
-Tree tree_of(const std::vector<ReleasePtr>& configs, std::size_t prefix) {
-  Tree tree;
+ConfigTree build_config_tree(const std::vector<ReleasePtr>& configs, std::size_t prefix_length) {
+  ConfigTree tree;
   tree.entries.reserve(configs.size());
   for (const ReleasePtr& config : configs) {
-    std::string name = config->key_text.substr(prefix);
-    tree.listing.configs.emplace(name, ManifestEntry{.format = config->format,
+    std::string name = config->address_text.substr(prefix_length);
+    tree.manifest.configs.emplace(name, ManifestEntry{.format = config->format,
                                                      .secret = config->secret,
                                                      .declared_type = config->declared_type,
                                                      .encrypted_data_key = config->encrypted_data_key});
-    tree.entries.push_back({std::move(name), config->content.unguarded()});
+    tree.entries.push_back({std::move(name), config->content.unchecked_bytes()});
   }
   return tree;
 }
 
 Result<> export_from_backup(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  TRY(const Named backup, named(settings, options));
-  TRY(const Where where, parse_where(options.where));
-  if (where.environment.empty()) {
-    return wrong_usage(
-        translated("specify what to export: ENVIRONMENT, optionally followed by /APPLICATION, /CLUSTER and /NAME"));
+  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const BackupRef backup, resolve_backup(settings, options));
+  TRY(const AddressFilter filter, parse_address_filter(options.scope));
+  if (filter.environment.empty()) {
+    return usage_error(
+        tr("specify what to export: ENVIRONMENT, optionally followed by /APPLICATION, /CLUSTER and /NAME"));
   }
-  TRY(const TempDirectory scratch, TempDirectory::make());
-  StateProgress progress(translated("reading"));
-  const bool one = !where.name_prefix.empty();
-  const std::string prefix = one ? options.where : options.where + "/";
-  TRY(auto configs, backup::configs_in(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.teller()));
-  if (one) {
-    std::erase_if(configs, [&](const ReleasePtr& config) { return config->key_text != options.where; });
-    if (configs.empty()) return fail(Code::not_found, translated("the backup contains no config {}", options.where));
-    TRYV(write_file_or_output(options.to, configs.front()->content.unguarded(), configs.front()->secret ? 0600 : 0666));
+  TRY(const TempDirectory scratch, TempDirectory::create());
+  BackupProgressBar progress(tr("reading"));
+  const bool single_config = !filter.name_prefix.empty();
+  const std::string prefix = single_config ? options.scope : options.scope + "/";
+  TRY(auto configs, backup::read_configs(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.callback()));
+  if (single_config) {
+    std::erase_if(configs, [&](const ReleasePtr& config) { return config->address_text != options.scope; });
+    if (configs.empty()) return fail(Code::not_found, tr("the backup contains no config {}", options.scope));
+    TRYV(write_file_or_stdout(options.destination, configs.front()->content.unchecked_bytes(), configs.front()->secret ? 0600 : 0666));
   } else {
-    TRYV(write_tree(options.to, tree_of(configs, prefix.size())));
+    TRYV(write_tree(options.destination, build_config_tree(configs, prefix.size())));
   }
-  if (options.to == "-") return {};
-  return session.print({{"to", options.to}, {"configs", configs.size()}}, [&] {
-    return translated_plural(configs.size(), "exported {} config from {} to {}\n",
-                             "exported {} configs from {} to {}\n", configs.size(), options.file, options.to);
+  if (options.destination == "-") return {};
+  return session.print({{"to", options.destination}, {"configs", configs.size()}}, [&] {
+    return tr_plural(configs.size(), "exported {} config from {} to {}\n",
+                             "exported {} configs from {} to {}\n", configs.size(), options.file, options.destination);
   });
 }
 
-void add_file(CLI::App& command, const std::shared_ptr<BackupOptions>& options) {
+void add_backup_argument(CLI::App& command, const std::shared_ptr<BackupOptions>& options) {
   command.add_option("file", options->file, "Backup: a file, or a name from `backup list`")
       ->required()
       ->type_name("FILE|NAME");
@@ -346,11 +346,11 @@ void add_file(CLI::App& command, const std::shared_ptr<BackupOptions>& options) 
 
 }  // namespace
 
-void add_backup(CLI::App& root, Session& session) {
+void add_backup_command(CLI::App& root, Session& session) {
   CLI::App* group =
       add_command(root, "backup", "Create, verify and restore backups of a node's state and of the archive")
           ->require_subcommand(1);
-  group->footer(examples({
+  group->footer(format_examples({
       "config-center backup create /backups --config /etc/config-center/config.yaml",
       "config-center backup verify /backups/20261128T031500Z-r1042.ccbackup --config /etc/config-center/config.yaml",
   }));
@@ -363,68 +363,68 @@ void add_backup(CLI::App& root, Session& session) {
                    "File to create, or a folder for a file named by time and revision; default: backup.storage")
       ->type_name("FILE|DIR");
   add_node_options(*command, options->node);
-  add_setting(*command, options->node, "--archive", "backup.archive",
+  add_setting_option(*command, options->node, "--archive", "backup.archive",
               "History in the archive: referenced or included; default: from the settings", "HOW");
-  command->add_flag("--unencrypted", options->unsealed,
+  command->add_flag("--unencrypted", options->unencrypted,
                     "Do not encrypt the backup with security.encryption_key: the .tar.zst can be read by anyone");
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center backup create /backups --config /etc/config-center/config.yaml",
       "config-center backup create --data-dir ./data",
       "config-center backup create --config /etc/config-center/config.yaml --archive included",
       "config-center backup create today.tar.zst --data-dir ./data --unencrypted",
   }));
-  on_run(*command, session, [&session, options] { return create_backup(session, *options); });
+  set_handler(*command, session, [&session, options] { return create_backup(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command =
       add_command(*group, "list", "List the backups in backup.storage; asks the server if this machine has no node");
   add_node_options(*command, options->node);
   command->footer(
-      examples({"config-center backup list", "config-center backup list --config /etc/config-center/config.yaml",
+      format_examples({"config-center backup list", "config-center backup list --config /etc/config-center/config.yaml",
                 "config-center backup list --data-dir ./data -o json"}));
-  on_run(*command, session, [&session, options] { return list_backups(session, *options); });
+  set_handler(*command, session, [&session, options] { return list_backups(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "download", "Copy a backup from backup.storage to a file");
-  add_file(*command, options);
+  add_backup_argument(*command, options);
   command
-      ->add_option("to", options->to, "File to create, or a folder; default: the backup's name, in the current folder")
+      ->add_option("to", options->destination, "File to create, or a folder; default: the backup's name, in the current folder")
       ->type_name("FILE|DIR");
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center backup download 20261128T031500Z-r1042 --config /etc/config-center/config.yaml",
       "config-center backup download 20261128T031500Z-r1042 today.ccbackup --data-dir ./data",
   }));
-  on_run(*command, session, [&session, options] { return download(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_backup_download(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "prune", "Delete the backups that backup.retention does not keep");
   add_node_options(*command, options->node);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center backup prune --config /etc/config-center/config.yaml --dry-run",
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center backup prune --config /etc/config-center/config.yaml --dry-run",
                             "config-center backup prune --data-dir ./data --yes"}));
-  on_run(*command, session, [&session, options] { return prune(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_backup_prune(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "schedule", "Show when the next scheduled backups will run");
   add_node_options(*command, options->node);
   command->add_option("--count", options->count, "Number of runs to show")
-      ->check(between(1, 1000))
+      ->check(in_range(1, 1000))
       ->capture_default_str()
       ->type_name("N");
-  command->footer(examples({"config-center backup schedule --config /etc/config-center/config.yaml",
+  command->footer(format_examples({"config-center backup schedule --config /etc/config-center/config.yaml",
                             "config-center backup schedule --count 10"}));
-  on_run(*command, session, [&session, options] { return backup_schedule(session, *options); });
+  set_handler(*command, session, [&session, options] { return show_backup_schedule(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "show", "Show the manifest of a backup");
-  add_file(*command, options);
-  command->footer(examples({"config-center backup show today.ccbackup --data-dir ./data"}));
-  on_run(*command, session, [&session, options] { return show_backup(session, *options); });
+  add_backup_argument(*command, options);
+  command->footer(format_examples({"config-center backup show today.ccbackup --data-dir ./data"}));
+  set_handler(*command, session, [&session, options] { return show_backup(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "verify", "Verify that a backup is complete and can be restored");
-  add_file(*command, options);
+  add_backup_argument(*command, options);
   command
       ->add_option("--level", options->level,
                    "checksums: reads the whole file; rows: also reads all rows of the state, and restores any included "
@@ -436,36 +436,36 @@ void add_backup(CLI::App& root, Session& session) {
   command->add_flag(
       "--without-archive", options->without_archive,
       "Do not restore the included history: needs no database, and the backup does not count as verified");
-  command->footer(examples({"config-center backup verify today.ccbackup --data-dir ./data",
+  command->footer(format_examples({"config-center backup verify today.ccbackup --data-dir ./data",
                             "config-center backup verify today.ccbackup --level checksums",
                             "config-center backup verify today.ccbackup --without-archive --data-dir ./data",
                             "config-center backup verify today.ccbackup --level restored --data-dir ./data"}));
-  on_run(*command, session, [&session, options] { return verify(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_backup_verify(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "export", "Export configs from a backup, to publish them again with `apply`");
-  add_file(*command, options);
-  command->add_option("where", options->where, "environment[/application[/cluster[/name]]]")
+  add_backup_argument(*command, options);
+  command->add_option("where", options->scope, "environment[/application[/cluster[/name]]]")
       ->required()
       ->type_name("WHERE");
   command
-      ->add_option("to", options->to,
+      ->add_option("to", options->destination,
                    "Folder, .zip file, or - for a zip on standard output; for a single config: its content")
       ->required()
       ->type_name("DIR|FILE");
   command->footer(
-      examples({"config-center backup export today.ccbackup dev/shop ./shop --data-dir ./data",
+      format_examples({"config-center backup export today.ccbackup dev/shop ./shop --data-dir ./data",
                 "config-center backup export today.ccbackup dev/shop/default/application.yaml - --data-dir ./data"}));
-  on_run(*command, session, [&session, options] { return export_from_backup(session, *options); });
+  set_handler(*command, session, [&session, options] { return export_from_backup(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "compare", "Show the changes since a backup, which a restore would lose");
-  add_file(*command, options);
-  command->footer(examples({"config-center backup compare today.ccbackup --data-dir ./data",
+  add_backup_argument(*command, options);
+  command->footer(format_examples({"config-center backup compare today.ccbackup --data-dir ./data",
                             "config-center backup compare today.ccbackup --data-dir ./data -o json > since.json"}));
-  on_run(*command, session, [&session, options] { return compare(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_backup_compare(session, *options); });
 
-  add_restore(*group, session);
+  add_restore_command(*group, session);
 }
 
 }  // namespace cc::cli

@@ -14,114 +14,114 @@
 
 namespace cc::cli {
 
-boost::json::object json_of(const backup::Manifest& manifest) {
+boost::json::object backup_to_json(const backup::Manifest& manifest) {
   boost::json::object out = boost::json::parse(manifest.encode()).as_object();
   out["name"] = manifest.name();
   return out;
 }
 
-boost::json::object json_of(const backup::StoredBackup& kept) {
+boost::json::object backup_to_json(const backup::StoredBackup& stored) {
   boost::json::object out;
-  if (kept.manifest) out = json_of(*kept.manifest);
-  out["file"] = kept.file.where();
-  out["size"] = kept.bytes;
-  out["verified"] = kept.verified ? format_time(*kept.verified) : "";
-  out["restored"] = kept.restored ? format_time(*kept.restored) : "";
-  out["trouble"] = kept.error;
+  if (stored.manifest) out = backup_to_json(*stored.manifest);
+  out["file"] = stored.file.location();
+  out["size"] = stored.bytes;
+  out["verified"] = stored.verified_at ? format_time(*stored.verified_at) : "";
+  out["restored"] = stored.restored_at ? format_time(*stored.restored_at) : "";
+  out["trouble"] = stored.error;
   return out;
 }
 
-std::string place_of(const backup::History& history) {
-  return translated("{} (port {}), database {}", history.hosts, history.port, history.database);
+std::string format_archive_location(const backup::ArchiveSummary& history) {
+  return tr("{} (port {}), database {}", history.hosts, history.port, history.database);
 }
 
-std::string text_of(const backup::Manifest& manifest) {
-  const auto& contents = manifest.contents;
-  Table table(columns({"WHAT", "STATE"}));
-  const auto row = [&](std::string what, std::string is) { table.add({std::move(what), std::move(is)}); };
-  row(translated("made"),
-      translated("{} by config-center {}, on node {}", time_text(manifest.time), manifest.product, manifest.node_id));
-  row(translated("cluster"), contents.position.cluster_id);
-  row(translated("timeline"), contents.timeline.id);
-  row(translated("revision"), std::to_string(contents.position.revision));
-  row(translated("configs"), std::to_string(contents.configs));
-  row(translated("releases"), std::to_string(contents.releases));
-  row(translated("environments"), std::to_string(contents.environments));
-  row(translated("applications"), std::to_string(contents.applications));
-  row(translated("drafts"), std::to_string(contents.drafts));
-  row(translated("users"), std::to_string(contents.users));
-  row(translated("audit records"), std::to_string(contents.audit_records));
-  row(translated("state"), translated("{}, schema {}", format_size(manifest.state_bytes), contents.schema));
-  if (const auto& history = manifest.history) {
-    row(translated("archive"), place_of(*history));
+std::string format_backup_manifest(const backup::Manifest& manifest) {
+  const auto& contents = manifest.summary;
+  Table table(translate_headers({"WHAT", "STATE"}));
+  const auto row = [&](std::string label, std::string value) { table.add_row({std::move(label), std::move(value)}); };
+  row(tr("made"),
+      tr("{} by config-center {}, on node {}", format_display_time(manifest.time), manifest.product_version, manifest.node_id));
+  row(tr("cluster"), contents.position.cluster_id);
+  row(tr("timeline"), contents.timeline.id);
+  row(tr("revision"), std::to_string(contents.position.revision));
+  row(tr("configs"), std::to_string(contents.configs));
+  row(tr("releases"), std::to_string(contents.releases));
+  row(tr("environments"), std::to_string(contents.environments));
+  row(tr("applications"), std::to_string(contents.applications));
+  row(tr("drafts"), std::to_string(contents.drafts));
+  row(tr("users"), std::to_string(contents.users));
+  row(tr("audit records"), std::to_string(contents.audit_records));
+  row(tr("state"), tr("{}, schema {}", format_size(manifest.state_bytes), contents.schema_version));
+  if (const auto& history = manifest.archive) {
+    row(tr("archive"), format_archive_location(*history));
     if (!history->error.empty()) {
-      row(translated("archived"), translated("unknown: {}", history->error));
+      row(tr("archived"), tr("unknown: {}", history->error));
     } else {
-      row(translated("archived"), translated("up to revision {}, release {}, audit record {}", history->revision,
-                                             history->last_release, history->last_audit));
+      row(tr("archived"), tr("up to revision {}, release {}, audit record {}", history->revision,
+                                             history->last_release_id, history->last_audit_id));
     }
-    row(translated("history"), history->included() ? translated("included, {}", format_size(history->dump_bytes))
-                                                   : translated("referenced: only in the archive"));
+    row(tr("history"), history->has_dump() ? tr("included, {}", format_size(history->dump_bytes))
+                                                   : tr("referenced: only in the archive"));
   }
-  return table.to_text();
+  return table.render();
 }
 
-std::string text_of(const state::ChangesSince& since) {
-  if (since.configs.empty() && since.others.empty() && since.forgotten.revision == 0)
-    return translated("no changes since revision {}\n", since.from);
+std::string format_changes_since(const state::ChangesSinceBackup& changes) {
+  if (changes.configs.empty() && changes.other_changes.empty() && changes.purge_watermark.revision == 0)
+    return tr("no changes since revision {}\n", changes.backup_revision);
   std::string out =
-      translated("since revision {} (now {}): {}, {}\n\n", since.from, since.revision,
-                 translated_plural(since.changed_configs(), "{} config", "{} configs", since.changed_configs()),
-                 translated_plural(since.others.size(), "{} other change", "{} other changes", since.others.size()));
-  Table table(columns({"WHAT", "CHANGED", "BY", "AT"}));
-  for (const auto& config : since.configs) {
-    if (config.only_gray) continue;  // the changes of its gray releases are among the others
-    table.add({config.key, config.deleted ? translated("deleted") : translated("now release {}", config.version),
-               config.author, time_text(config.time)});
+      tr("since revision {} (now {}): {}, {}\n\n", changes.backup_revision, changes.revision,
+                 tr_plural(changes.changed_config_count(), "{} config", "{} configs", changes.changed_config_count()),
+                 tr_plural(changes.other_changes.size(), "{} other change", "{} other changes", changes.other_changes.size()));
+  Table table(translate_headers({"WHAT", "CHANGED", "BY", "AT"}));
+  for (const auto& config : changes.configs) {
+    if (config.gray_only) continue;  // the changes of its gray releases are among the others
+    table.add_row({config.address, config.deleted ? tr("deleted") : tr("now release {}", config.release_number),
+               config.author, format_display_time(config.time)});
   }
-  for (const auto& other : since.others)
-    table.add({other.target, other.action, other.actor, time_text(other.time)});
-  out += table.to_text();
-  if (since.forgotten.revision != 0) {
-    out += translated(
+  for (const auto& other : changes.other_changes)
+    table.add_row({other.target, other.action, other.actor, format_display_time(other.time)});
+  out += table.render();
+  if (changes.purge_watermark.revision != 0) {
+    out += tr(
         "warning: this list omits configs that were deleted up to {} (history.age). A restore brings them back if the "
         "backup has them, and publishes all configs again\n",
-        time_text(since.forgotten.time));
+        format_display_time(changes.purge_watermark.time));
   }
-  return out + changed_teams_warning(since);
+  return out + changed_teams_warning(changes);
 }
 
-std::string changed_teams_warning(const state::ChangesSince& since) {
+std::string changed_teams_warning(const state::ChangesSinceBackup& changes) {
   std::set<std::string> changed;
-  for (const auto& other : since.others) {
+  for (const auto& other : changes.other_changes) {
     if (other.action == AuditAction::application_update) changed.insert(other.target);
   }
-  if (changed.empty() || since.access.team_members.empty()) return {};
-  return translated(
+  if (changed.empty() || changes.access.team_members.empty()) return {};
+  return tr(
       "warning: anything that left its team since the backup will have no team and no team rules after a restore. "
       "Check these applications afterward: {}\n",
       fmt::to_string(fmt::join(changed, ", ")));
 }
 
-std::string kept_access_note() {
-  return translated(
+std::string revocations_preserved_notice() {
+  return tr(
       "These changes since the backup are kept: revoked access keys, deleted and disabled users, removed roles, new "
       "passwords, and new encryption keys.\n");
 }
 
-std::string unknown_access_warning() {
-  return translated(
+std::string revocations_lost_warning() {
+  return tr(
       "warning: the changes since the backup are unknown. Access keys that were revoked since then become valid again. "
       "Deleted and disabled users, removed roles, old passwords and deleted subscriptions come back. Newer encryption "
       "keys are lost: encrypted values and secret releases in the archive that use them cannot be read.\n");
 }
 
-backup::Progress StateProgress::teller() {
-  return [this](std::uint64_t done, std::uint64_t all) {
-    if (!bar_) bar_ = std::make_unique<Progress>(label_, all);
-    bar_->advance(done - last_shown_);
-    last_shown_ = done;
-    if (done == all) bar_.reset();
+backup::ProgressCallback BackupProgressBar::callback() {
+  return [this](std::uint64_t done, std::uint64_t total) {
+    if (!bar_) bar_ = std::make_unique<ProgressBar>(label_, total);
+    bar_->advance(done - last_done_);
+    last_done_ = done;
+    if (done == total) bar_.reset();
   };
 }
 

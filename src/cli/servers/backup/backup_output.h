@@ -14,29 +14,29 @@
 
 namespace cc::cli {
 
-boost::json::object json_of(const backup::Manifest& manifest);
-std::string text_of(const backup::Manifest& manifest);
+boost::json::object backup_to_json(const backup::Manifest& manifest);
+std::string format_backup_manifest(const backup::Manifest& manifest);
 // The location of the archive.
-std::string place_of(const backup::History& history);
-boost::json::object json_of(const backup::StoredBackup& kept);
+std::string format_archive_location(const backup::ArchiveSummary& history);
+boost::json::object backup_to_json(const backup::StoredBackup& stored);
 // The changes since a backup.
-std::string text_of(const state::ChangesSince& since);
+std::string format_changes_since(const state::ChangesSinceBackup& changes);
 // What a restore does to access that has ended since the backup: with a comparison, and without one.
-std::string kept_access_note();
+std::string revocations_preserved_notice();
 // Names the applications that may lose their team by a restore. Empty if there are none.
-std::string changed_teams_warning(const state::ChangesSince& since);
-std::string unknown_access_warning();
+std::string changed_teams_warning(const state::ChangesSinceBackup& changes);
+std::string revocations_lost_warning();
 
 // The progress of an operation on a state, in percent once its size is known.
-class StateProgress {
+class BackupProgressBar {
  public:
-  explicit StateProgress(std::string label) : label_(std::move(label)) {}
-  backup::Progress teller();  // must not outlive this
+  explicit BackupProgressBar(std::string label) : label_(std::move(label)) {}
+  backup::ProgressCallback callback();  // must not outlive this
 
  private:
   std::string label_;
-  std::unique_ptr<Progress> bar_;
-  std::uint64_t last_shown_ = 0;
+  std::unique_ptr<ProgressBar> bar_;
+  std::uint64_t last_done_ = 0;
 };
 
 }  // namespace cc::cli

@@ -14,27 +14,27 @@ namespace {
 
 namespace json = boost::json;
 
-Result<> archive_status(Session& session) {
+Result<> show_archive_status(Session& session) {
   TRY(const auto found, session.call(contract::kReadArchive));
-  return session.print(found.json, [&] { return projection_text(found); });
+  return session.print(found.json, [&] { return format_projection_status(found); });
 }
 
 // Verifies the partitions one after the other.
-Result<> verify(Session& session) {
-  contract::ArchivePosition done;
+Result<> run_archive_verify(Session& session) {
+  contract::ArchivePosition position;
   std::uint64_t releases = 0, audits = 0;
   json::array differences;
-  std::optional<Progress> progress;
+  std::optional<ProgressBar> progress;
   for (;;) {
-    TRY(const auto part, session.call(contract::kVerifyArchive, {done}));
+    TRY(const auto part, session.call(contract::kVerifyArchive, {position}));
     releases += part.compared.releases;
     audits += part.compared.audit_records;
-    for (const std::string& difference : part.differences)
+    for (const std::string& difference : part.mismatches)
       differences.emplace_back(difference);
-    if (!progress) progress.emplace(translated("comparing"), part.archive.release + part.archive.audit);
-    progress->advance(part.until.release + part.until.audit - done.release - done.audit);
-    done = part.until;
-    if (part.all) break;
+    if (!progress) progress.emplace(tr("comparing"), part.archive_position.release_id + part.archive_position.audit_id);
+    progress->advance(part.verified_until.release_id + part.verified_until.audit_id - position.release_id - position.audit_id);
+    position = part.verified_until;
+    if (part.complete) break;
   }
   progress.reset();
   const bool equal = differences.empty();
@@ -44,25 +44,25 @@ Result<> verify(Session& session) {
         for (const json::value& difference : differences)
           out += fmt::format("{}\n", std::string_view(difference.as_string()));
         return out +
-               translated("compared {} and {}: ", translated_plural(releases, "{} release", "{} releases", releases),
-                          translated_plural(audits, "{} audit record", "{} audit records", audits)) +
+               tr("compared {} and {}: ", tr_plural(releases, "{} release", "{} releases", releases),
+                          tr_plural(audits, "{} audit record", "{} audit records", audits)) +
                (equal
-                    ? translated("no differences from the archive\n")
-                    : translated_plural(differences.size(), "{} difference\n", "{} differences\n", differences.size()));
+                    ? tr("no differences from the archive\n")
+                    : tr_plural(differences.size(), "{} difference\n", "{} differences\n", differences.size()));
       }));
   if (equal) return {};
   return fail(
       Code::corruption,
-      translated("the archive differs from this node's data; to rewrite it: config-center cluster archive rebuild"));
+      tr("the archive differs from this node's data; to rewrite it: config-center cluster archive rebuild"));
 }
 
-Result<> rebuild(Session& session) {
-  const std::string what = translated("rewrite the nodes' data to the archive");
-  if (session.dry_run) return session.print_dry_run(what);
-  TRYV(session.confirm(what));
+Result<> run_archive_rebuild(Session& session) {
+  const std::string action = tr("rewrite the nodes' data to the archive");
+  if (session.dry_run) return session.print_dry_run(action);
+  TRYV(session.confirm(action));
   TRYV(session.call(contract::kRebuildArchive));
   return session.print({{"rebuilding", true}}, [] {
-    return translated(
+    return tr(
         "the leader is rewriting the data; older data in the archive stays unchanged. To follow its progress: "
         "config-center cluster archive status\n");
   });
@@ -70,25 +70,25 @@ Result<> rebuild(Session& session) {
 
 }  // namespace
 
-void add_archive(CLI::App& parent, Session& session) {
+void add_archive_command(CLI::App& parent, Session& session) {
   CLI::App* group = add_command(parent, "archive", "Show, verify and rebuild the archive in PostgreSQL");
   group->require_subcommand(1);
-  group->footer(examples({"config-center cluster archive status", "config-center cluster archive verify"}));
+  group->footer(format_examples({"config-center cluster archive status", "config-center cluster archive verify"}));
 
   CLI::App* show = add_command(*group, "status", "Show the archive's progress and servers");
-  show->footer(examples({"config-center cluster archive status", "config-center cluster archive status -o json"}));
-  on_run(*show, session, [&session] { return archive_status(session); });
+  show->footer(format_examples({"config-center cluster archive status", "config-center cluster archive status -o json"}));
+  set_handler(*show, session, [&session] { return show_archive_status(session); });
 
   CLI::App* check = add_command(*group, "verify", "Compare the node's data with the archive");
-  check->footer(examples({"config-center cluster archive verify", "config-center cluster archive verify -o json"}));
-  on_run(*check, session, [&session] { return verify(session); });
+  check->footer(format_examples({"config-center cluster archive verify", "config-center cluster archive verify -o json"}));
+  set_handler(*check, session, [&session] { return run_archive_verify(session); });
 
-  CLI::App* again =
+  CLI::App* rebuild =
       add_command(*group, "rebuild", "Rewrite the nodes' data to the archive; older archived data is kept");
-  add_yes(*again, session);
-  add_dry_run(*again, session);
-  again->footer(examples({"config-center cluster archive rebuild", "config-center cluster archive rebuild --yes"}));
-  on_run(*again, session, [&session] { return rebuild(session); });
+  add_yes_flag(*rebuild, session);
+  add_dry_run_flag(*rebuild, session);
+  rebuild->footer(format_examples({"config-center cluster archive rebuild", "config-center cluster archive rebuild --yes"}));
+  set_handler(*rebuild, session, [&session] { return run_archive_rebuild(session); });
 }
 
 }  // namespace cc::cli

@@ -18,19 +18,19 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::chrono::milliseconds kLookAtMembersAgain{200};
+constexpr std::chrono::milliseconds kClusterRetryInterval{200};
 constexpr std::chrono::minutes kSignedTokenLifetime{10};  // the clocks may differ
 
-Result<std::string> secret_for_tokens(const NodeOptions& options) {
-  TRY(node::Settings settings, node_settings(options));
-  if (settings.security.jwt_secret.empty() && !settings.raft.secret.empty()) TRYV(node::complete_secrets(settings));
+Result<std::string> load_jwt_secret(const NodeOptions& options) {
+  TRY(node::Settings settings, load_node_settings(options));
+  if (settings.security.jwt_secret.empty() && !settings.raft.secret.empty()) TRYV(node::generate_missing_secrets(settings));
   if (settings.security.jwt_secret.empty())
-    return wrong_usage(translated("security.jwt_secret is not set: specify a node's settings file with --config"));
+    return usage_error(tr("security.jwt_secret is not set: specify a node's settings file with --config"));
   return settings.security.jwt_secret;
 }
 
 // False if DNS does not answer: then it is unknown.
-bool host_does_not_exist(const std::string& url) {
+bool is_unknown_host(const std::string& url) {
   const auto server = http::parse_server_url(url);
   if (!server) return false;
   addrinfo* found = nullptr;
@@ -39,64 +39,64 @@ bool host_does_not_exist(const std::string& url) {
   return error == EAI_NONAME;
 }
 
-std::string signed_token(const std::string& secret) {
-  const Wall now = SystemClock().wall();
-  return identity::issue_token({.user = std::string(identity::kHolderOfSecret),
+std::string issue_cluster_token(const std::string& secret) {
+  const Timestamp now = SystemClock().wall_time();
+  return identity::issue_token({.user = std::string(identity::kSecretHolderSubject),
                                 .token_id = random_id(),
-                                .issued = now,
-                                .expires = now + kSignedTokenLifetime},
+                                .issued_at = now,
+                                .expires_at = now + kSignedTokenLifetime},
                                secret);
 }
 
 }  // namespace
 
 void add_cluster_client_options(CLI::App& command, ClusterClientOptions& options) {
-  command.add_option("--wait", options.wait, "How long to wait for a leader and for the nodes")
+  command.add_option("--wait", options.wait_timeout, "How long to wait for a leader and for the nodes")
       ->capture_default_str()
       ->type_name("DURATION");
   command.add_flag("--if-exists", options.if_exists, "Succeed if the server's hostname does not resolve yet");
-  command.add_flag("--as-cluster", options.as_cluster,
+  command.add_flag("--as-cluster", options.use_cluster_secret,
                    "Use security.jwt_secret from a node's settings instead of logging in");
-  command.add_option("--config", options.node.config, "The node's settings file (YAML; or CONFIG_PATH)")
+  command.add_option("--config", options.node.config_path, "The node's settings file (YAML; or CONFIG_PATH)")
       ->type_name("FILE");
 }
 
 Result<ClusterClient> ClusterClient::make(Session& session, const ClusterClientOptions& options) {
-  auto timeout = parse_duration(options.wait);
-  if (!timeout) return wrong_usage(std::move(timeout).error());
+  auto timeout = parse_duration(options.wait_timeout);
+  if (!timeout) return usage_error(std::move(timeout).error());
   ClusterClient cluster(session, std::chrono::steady_clock::now() + *timeout);
-  TRY(cluster.urls_, session.servers());
-  cluster.is_absent_ = options.if_exists && std::ranges::all_of(cluster.urls_, host_does_not_exist);
-  if (options.as_cluster && !cluster.is_absent_) {  // the secret can be missing, too
-    TRY(cluster.secret_, secret_for_tokens(options.node));
+  TRY(cluster.urls_, session.server_urls());
+  cluster.is_cluster_missing_ = options.if_exists && std::ranges::all_of(cluster.urls_, is_unknown_host);
+  if (options.use_cluster_secret && !cluster.is_cluster_missing_) {  // the secret can be missing, too
+    TRY(cluster.secret_, load_jwt_secret(options.node));
   }
   return cluster;
 }
 
 Result<http::ClientResponse> ClusterClient::send(const http::ClientRequest& request) {
   session_.server_option = urls_[failures_ % urls_.size()];
-  TRY(const std::string bearer, secret_.empty() ? session_.token() : Result<std::string>(signed_token(secret_)));
-  auto response = session_.send_as(bearer, request);
-  if (response && response->status >= 400) response = fail(session_.error_of_answer(*response));
+  TRY(const std::string bearer, secret_.empty() ? session_.token() : Result<std::string>(issue_cluster_token(secret_)));
+  auto response = session_.send_with_token(bearer, request);
+  if (response && response->status >= 400) response = fail(session_.to_error(*response));
   if (!response) ++failures_;
   return response;
 }
 
-Result<> ClusterClient::wait_after(Error error) const {
-  const bool passes = error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted;
-  if (!passes || std::chrono::steady_clock::now() >= deadline_) return fail(std::move(error));
-  std::this_thread::sleep_for(kLookAtMembersAgain);
+Result<> ClusterClient::wait_before_retry(Error error) const {
+  const bool is_transient = error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted;
+  if (!is_transient || std::chrono::steady_clock::now() >= deadline_) return fail(std::move(error));
+  std::this_thread::sleep_for(kClusterRetryInterval);
   return {};
 }
 
-Result<> check_major_version(const std::string& running) {
-  if (split(running, '.').front() == split(CC_VERSION, '.').front()) return {};
-  return fail(errors::ClusterMajorVersionDiffers{.running = running, .version = CC_VERSION});
+Result<> check_major_version(const std::string& server_version) {
+  if (split(server_version, '.').front() == split(CC_VERSION, '.').front()) return {};
+  return fail(errors::ClusterMajorVersionDiffers{.running = server_version, .version = CC_VERSION});
 }
 
-Result<> print_no_cluster(Session& session) {
+Result<> print_cluster_missing(Session& session) {
   return session.print({{"exists", false}},
-                       [] { return translated("the server's hostname does not resolve; nothing to do\n"); });
+                       [] { return tr("the server's hostname does not resolve; nothing to do\n"); });
 }
 
 }  // namespace cc::cli

@@ -12,9 +12,9 @@
 namespace cc::cli {
 
 struct ClusterClientOptions {
-  std::string wait;
+  std::string wait_timeout;
   NodeOptions node{};
-  bool as_cluster = false, if_exists = false;
+  bool use_cluster_secret = false, if_exists = false;
 };
 // Adds --wait, --if-exists, --as-cluster and --config. `options` must outlive the command.
 void add_cluster_client_options(CLI::App& command, ClusterClientOptions& options);
@@ -25,31 +25,31 @@ class ClusterClient {
   static Result<ClusterClient> make(Session& session, const ClusterClientOptions& options);
 
   // Whether --if-exists was given, and no server's hostname resolves.
-  bool is_absent() const { return is_absent_; }
+  bool is_cluster_missing() const { return is_cluster_missing_; }
 
   // Sends the request on a new connection, so that it can reach another node behind a load balancer. A status of 400 or
   // more is an error. After an error, the next request goes to the next server.
   Result<http::ClientResponse> send(const http::ClientRequest& request);
 
   // Pauses before the next attempt. Returns the error if another attempt cannot help, or the time is over.
-  Result<> wait_after(Error error) const;
+  Result<> wait_before_retry(Error error) const;
 
  private:
-  ClusterClient(Session& session, Mono deadline) : session_(session), deadline_(deadline) {}
+  ClusterClient(Session& session, SteadyTime deadline) : session_(session), deadline_(deadline) {}
 
   Session& session_;
-  Mono deadline_;
+  SteadyTime deadline_;
   std::vector<std::string> urls_;
-  bool is_absent_ = false;
+  bool is_cluster_missing_ = false;
   std::size_t failures_ = 0;
   std::string secret_;  // empty: the login is used
 };
 
 // Prints the result of a command whose cluster is absent.
-Result<> print_no_cluster(Session& session);
+Result<> print_cluster_missing(Session& session);
 
 // Returns conflict if the cluster runs another major version than this program. The chart runs its Jobs from the new
 // image before it replaces a pod, so this stops a rolling upgrade that could not finish.
-Result<> check_major_version(const std::string& running);
+Result<> check_major_version(const std::string& server_version);
 
 }  // namespace cc::cli

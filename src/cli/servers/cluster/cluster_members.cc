@@ -15,117 +15,117 @@
 namespace cc::cli {
 namespace {
 
-struct MembersOptions {
-  ClusterClientOptions client{.wait = "5m"};
+struct SetMembersOptions {
+  ClusterClientOptions client{.wait_timeout = "5m"};
   std::string voters, observers, only;
   bool prepare = false, finish = false;
 };
 
 // The current members, with what the leader knows of them.
-Result<contract::Group> read_members(ClusterClient& cluster) {
+Result<contract::ClusterStatus> read_members(ClusterClient& cluster) {
   TRY(const auto response,
-      cluster.send(client::consistent(client::request_of(contract::kReadCluster, {}), {.consistency = "strong"})));
-  TRY(const auto status, client::response_of(contract::kReadCluster, response));
+      cluster.send(client::with_consistency(client::make_request(contract::kReadCluster, {}), {.consistency = "strong"})));
+  TRY(const auto status, client::parse_response(contract::kReadCluster, response));
   TRYV(check_major_version(status.version));
-  if (!status.missing_nodes.empty()) return fail(Code::unavailable, translated("the leader is not responding"));
-  return status.group;
+  if (!status.missing_nodes.empty()) return fail(Code::unavailable, tr("the leader is not responding"));
+  return status.cluster;
 }
 
-std::string step_text(const MemberStep& step) {
+std::string describe_member_step(const MembershipStep& step) {
   const std::string& node = step.member.node.text();
   switch (step.kind) {
-    case MemberStep::Kind::add:
-      return step.member.observer ? translated("add node {} at {} as an observer", node, step.member.address)
-                                  : translated("add node {} at {} as a voter", node, step.member.address);
-    case MemberStep::Kind::promote:
-      return translated("make node {} a voter", node);
-    case MemberStep::Kind::demote:
-      return translated("make node {} an observer, which does not vote", node);
-    case MemberStep::Kind::remove:
-      return translated("permanently remove node {} from the cluster", node);
-    case MemberStep::Kind::transfer:
-      return translated("transfer leadership to node {}", node);
-    case MemberStep::Kind::wait:
-    case MemberStep::Kind::done:
+    case MembershipStep::Kind::add:
+      return step.member.observer ? tr("add node {} at {} as an observer", node, step.member.address)
+                                  : tr("add node {} at {} as a voter", node, step.member.address);
+    case MembershipStep::Kind::promote:
+      return tr("make node {} a voter", node);
+    case MembershipStep::Kind::demote:
+      return tr("make node {} an observer, which does not vote", node);
+    case MembershipStep::Kind::remove:
+      return tr("permanently remove node {} from the cluster", node);
+    case MembershipStep::Kind::transfer:
+      return tr("transfer leadership to node {}", node);
+    case MembershipStep::Kind::wait:
+    case MembershipStep::Kind::done:
       break;
   }
-  return step.why;
+  return step.wait_reason;
 }
 
 // requires: the step is a change
-http::ClientRequest request_for(const MemberStep& step) {
+http::ClientRequest build_step_request(const MembershipStep& step) {
   const NodeId& node = step.member.node;
-  if (step.kind == MemberStep::Kind::add) return client::request_of(contract::kAddNode, step.member);
-  if (step.kind == MemberStep::Kind::remove) return client::request_of(contract::kRemoveNode, {node});
-  if (step.kind == MemberStep::Kind::transfer) return client::request_of(contract::kTransferLeadership, {node});
-  return client::request_of(contract::kChangeNode,
-                            {node, step.kind == MemberStep::Kind::promote ? "voter" : "observer"});
+  if (step.kind == MembershipStep::Kind::add) return client::make_request(contract::kAddNode, step.member);
+  if (step.kind == MembershipStep::Kind::remove) return client::make_request(contract::kRemoveNode, {node});
+  if (step.kind == MembershipStep::Kind::transfer) return client::make_request(contract::kTransferLeadership, {node});
+  return client::make_request(contract::kChangeNode,
+                            {node, step.kind == MembershipStep::Kind::promote ? "voter" : "observer"});
 }
 
 // Returns whether the members are as wanted. `steps` gets the change that was made.
-Result<bool> take_step(ClusterClient& cluster, const WantedMembers& wanted, std::vector<std::string>& steps) {
-  TRY(const contract::Group group, read_members(cluster));
-  const MemberStep step = next_step(group, wanted);
-  if (step.kind == MemberStep::Kind::done) return true;
-  if (step.kind == MemberStep::Kind::wait) return fail(Code::unavailable, step.why);
-  if (const auto changed = cluster.send(request_for(step)); !changed) {
+Result<bool> execute_next_step(ClusterClient& cluster, const DesiredMembership& desired, std::vector<std::string>& steps) {
+  TRY(const contract::ClusterStatus state, read_members(cluster));
+  const MembershipStep step = plan_next_step(state, desired);
+  if (step.kind == MembershipStep::Kind::done) return true;
+  if (step.kind == MembershipStep::Kind::wait) return fail(Code::unavailable, step.wait_reason);
+  if (const auto changed = cluster.send(build_step_request(step)); !changed) {
     // The members may have changed since they were read: an earlier attempt took effect late, or a node has joined.
     const bool is_outdated = changed.error().code == Code::not_found || changed.error().code == Code::already_exists;
     Error error = changed.error();
     if (is_outdated) error.code = Code::unavailable;
     return fail(std::move(error));
   }
-  steps.push_back(step_text(step));
+  steps.push_back(describe_member_step(step));
   // A removed node cannot be asked again.
-  return step.kind == MemberStep::Kind::remove && step.member.node == group.node_id &&
-         next_step(group_after(group, step), wanted).kind == MemberStep::Kind::done;
+  return step.kind == MembershipStep::Kind::remove && step.member.node == state.node_id &&
+         plan_next_step(simulate_step(state, step), desired).kind == MembershipStep::Kind::done;
 }
 
-Result<> print_plan(Session& session, ClusterClient& cluster, const WantedMembers& wanted) {
-  TRY(contract::Group group, read_members(cluster));
+Result<> print_plan(Session& session, ClusterClient& cluster, const DesiredMembership& desired) {
+  TRY(contract::ClusterStatus state, read_members(cluster));
   boost::json::array steps;
   std::string text;
-  MemberStep step = next_step(group, wanted);
-  for (; step.kind != MemberStep::Kind::done && step.kind != MemberStep::Kind::wait; step = next_step(group, wanted)) {
-    steps.emplace_back(step_text(step));
-    text += translated("would {}\n", step_text(step));
-    group = group_after(std::move(group), step);
+  MembershipStep step = plan_next_step(state, desired);
+  for (; step.kind != MembershipStep::Kind::done && step.kind != MembershipStep::Kind::wait; step = plan_next_step(state, desired)) {
+    steps.emplace_back(describe_member_step(step));
+    text += tr("would {}\n", describe_member_step(step));
+    state = simulate_step(std::move(state), step);
   }
-  if (!step.why.empty()) text += translated("would wait: {}\n", step.why);
-  return session.print({{"dry_run", true}, {"steps", steps}, {"waits_for", step.why}},
-                       [&] { return text + translated("nothing was changed") + "\n"; });
+  if (!step.wait_reason.empty()) text += tr("would wait: {}\n", step.wait_reason);
+  return session.print({{"dry_run", true}, {"steps", steps}, {"waits_for", step.wait_reason}},
+                       [&] { return text + tr("nothing was changed") + "\n"; });
 }
 
-Result<> set_members(Session& session, const MembersOptions& options) {
-  WantedMembers wanted{
-      .only = options.only.empty() ? "*" : options.only, .prepare = options.prepare, .finish = options.finish};
-  TRY(wanted.listed, parse_members(options.voters, options.observers));
+Result<> set_members(Session& session, const SetMembersOptions& options) {
+  DesiredMembership desired{
+      .removable_pattern = options.only.empty() ? "*" : options.only, .is_prepare_phase = options.prepare, .is_finish_phase = options.finish};
+  TRY(desired.members, parse_members(options.voters, options.observers));
   if (trim(options.voters).empty() && options.only.empty())
-    return wrong_usage(translated("specify the voters with --voters, or limit the command to other nodes with --only"));
+    return usage_error(tr("specify the voters with --voters, or limit the command to other nodes with --only"));
   TRY(ClusterClient cluster, ClusterClient::make(session, options.client));
-  if (cluster.is_absent()) return print_no_cluster(session);
-  if (session.dry_run) return print_plan(session, cluster, wanted);
-  TRYV(session.confirm(translated("add the listed nodes to the cluster, and remove others")));
+  if (cluster.is_cluster_missing()) return print_cluster_missing(session);
+  if (session.dry_run) return print_plan(session, cluster, desired);
+  TRYV(session.confirm(tr("add the listed nodes to the cluster, and remove others")));
   std::vector<std::string> steps;
   for (Result<bool> done = false; !done || !*done;) {
-    if (!done) TRYV(cluster.wait_after(done.error()));
+    if (!done) TRYV(cluster.wait_before_retry(done.error()));
     const std::size_t before = steps.size();
-    done = take_step(cluster, wanted, steps);
-    if (steps.size() > before && session.output == Output::table)
-      TRYV(write_output(translated("done: {}\n", steps.back())));
+    done = execute_next_step(cluster, desired, steps);
+    if (steps.size() > before && session.output_format == OutputFormat::table)
+      TRYV(write_stdout(tr("done: {}\n", steps.back())));
   }
   return session.print({{"steps", boost::json::value_from(steps)}}, [&] {
-    return wanted.prepare ? translated("the nodes can be started and stopped now\n")
-                          : translated("the members are as listed\n");
+    return desired.is_prepare_phase ? tr("the nodes can be started and stopped now\n")
+                          : tr("the members are as listed\n");
   });
 }
 
 }  // namespace
 
-void add_cluster_members(CLI::App& group, Session& session) {
-  auto options = std::make_shared<MembersOptions>();
+void add_set_members_command(CLI::App& parent, Session& session) {
+  auto options = std::make_shared<SetMembersOptions>();
   CLI::App* command =
-      add_command(group, "set-members", "Reconcile the membership with a list, one safe step at a time");
+      add_command(parent, "set-members", "Reconcile the membership with a list, one safe step at a time");
   command->add_option("--voters", options->voters, "NODE@ADDRESS of all voters, comma-separated")->type_name("LIST");
   command->add_option("--observers", options->observers, "NODE@ADDRESS of all observers, comma-separated")
       ->type_name("LIST");
@@ -136,13 +136,13 @@ void add_cluster_members(CLI::App& group, Session& session) {
   command->add_flag("--finish", options->finish, "Use afterward: remove departing nodes only once they have stopped")
       ->excludes("--prepare");
   add_cluster_client_options(*command, options->client);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({
       "config-center cluster set-members --voters 1@10.0.0.1:7848,2@10.0.0.2:7848,4@10.0.0.4:7848 --dry-run",
       "config-center cluster set-members --voters cc-0@cc-0.cc:7848 --only 'cc-[0-9]' --prepare --as-cluster --yes",
   }));
-  on_run(*command, session, [&session, options] { return set_members(session, *options); });
+  set_handler(*command, session, [&session, options] { return set_members(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -13,8 +13,8 @@ namespace {
 
 namespace json = boost::json;
 
-std::string what_recovery_means() {
-  return translated(
+std::string recovery_instructions() {
+  return tr(
       "If a majority of voters is permanently lost, one of the remaining nodes can become a single-node cluster.\n"
       "  * Data that only the lost nodes had is lost. Choose the node with the newest log: run --dry-run on each "
       "remaining\n"
@@ -24,64 +24,64 @@ std::string what_recovery_means() {
       "    and add the nodes again with: config-center cluster add\n");
 }
 
-json::object json_of_end(const node::Settings& settings, const consensus::Log::LastEntry& end) {
+json::object last_entry_to_json(const node::Settings& settings, const consensus::Log::EntryId& last_entry) {
   return {{"node", to_json(settings.raft.node_id)},
           {"address", settings.raft.address},
           {"data_dir", settings.data_dir.string()},
-          {"last", end.index},
-          {"last_term", end.term}};
+          {"last", last_entry.index},
+          {"last_term", last_entry.term}};
 }
 
-Result<> look(Session& session, const node::Settings& settings, const std::string& what) {
-  TRY(const auto end, node::end_of_log(settings));
-  TRY(const std::string code, node::recovery_code(settings));
-  json::object out = json_of_end(settings, end);
+Result<> preview_recovery(Session& session, const node::Settings& settings, const std::string& action) {
+  TRY(const auto last_entry, node::read_last_log_entry(settings));
+  TRY(const std::string code, node::read_recovery_code(settings));
+  json::object out = last_entry_to_json(settings, last_entry);
   out["recovery_code"] = code;
   out["dry_run"] = true;
-  out["would"] = what;
+  out["would"] = action;
   return session.print(out, [&] {
-    return translated("the log of node {} ends with entry {} of term {}\nwould {}; nothing was changed\n",
-                      settings.raft.node_id, end.index, end.term, what) +
-           translated("to do it at the next start instead, set raft.recover to {}\n", code);
+    return tr("the log of node {} ends with entry {} of term {}\nwould {}; nothing was changed\n",
+                      settings.raft.node_id, last_entry.index, last_entry.term, action) +
+           tr("to do it at the next start instead, set raft.recover to {}\n", code);
   });
 }
 
-Result<> recover(Session& session, const NodeOptions& options) {
-  TRY(const node::Settings settings, node_settings(options));
-  const std::string what =
-      translated("make node {} a new cluster, with the data in {}", settings.raft.node_id, settings.data_dir.string());
-  fmt::print(stderr, "{}", what_recovery_means());
-  if (session.dry_run) return look(session, settings, what);
-  TRYV(session.confirm(what));
-  TRY(const auto end, node::recover_group(settings));
-  return session.print(json_of_end(settings, end), [&] {
-    return translated(
+Result<> run_recover(Session& session, const NodeOptions& options) {
+  TRY(const node::Settings settings, load_node_settings(options));
+  const std::string action =
+      tr("make node {} a new cluster, with the data in {}", settings.raft.node_id, settings.data_dir.string());
+  fmt::print(stderr, "{}", recovery_instructions());
+  if (session.dry_run) return preview_recovery(session, settings, action);
+  TRYV(session.confirm(action));
+  TRY(const auto last_entry, node::force_new_cluster(settings));
+  return session.print(last_entry_to_json(settings, last_entry), [&] {
+    return tr(
         "node {} is a new cluster, with the address {}; its log ended with entry {} of term {}. Start it with "
         "this raft.address and without raft.peers, delete the data of the other nodes, and add them: config-center "
         "cluster add NODE@HOST:PORT\n",
-        settings.raft.node_id, settings.raft.address, end.index, end.term);
+        settings.raft.node_id, settings.raft.address, last_entry.index, last_entry.term);
   });
 }
 
 }  // namespace
 
-void add_cluster_recover(CLI::App& group, Session& session) {
+void add_cluster_recover_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<NodeOptions>();
   CLI::App* command =
-      add_command(group, "recover", "Start a new cluster from a stopped node after the majority is permanently lost");
+      add_command(parent, "recover", "Start a new cluster from a stopped node after the majority is permanently lost");
   add_node_options(*command, options);
-  add_setting(*command, options, "--node-id", "raft.node_id", "raft.node_id of the node; default: from its settings",
+  add_setting_option(*command, options, "--node-id", "raft.node_id", "raft.node_id of the node; default: from its settings",
               "NODE");
-  add_setting(*command, options, "--address", "raft.address",
+  add_setting_option(*command, options, "--address", "raft.address",
               "New raft.address of the node; default: from its settings", "ADDRESS");
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({
+  add_yes_flag(*command, session);
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({
       "config-center cluster recover --config /etc/config-center/config.yaml --dry-run",
       "config-center cluster recover --config /etc/config-center/config.yaml",
       "config-center cluster recover --data-dir /var/lib/config-center --node-id 2 --address 10.0.0.2:7848",
   }));
-  on_run(*command, session, [&session, options] { return recover(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_recover(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -23,112 +23,112 @@ namespace {
 namespace json = boost::json;
 using namespace std::chrono_literals;
 
-constexpr auto kPause = 200ms;
+constexpr auto kChecksumPollInterval = 200ms;
 constexpr auto kSameEntryTimeout = 10s;  // until all nodes have applied the same log entry
 
 struct ClusterStatusOptions {
-  ClusterClientOptions client{.wait = "0s"};
+  ClusterClientOptions client{.wait_timeout = "0s"};
   std::string voters;
   bool checksum = false;
 };
 
-using ClusterStatus = client::Received<contract::NodeStatus>;
+using ClusterStatus = client::ParsedResponse<contract::NodeStatus>;
 
-std::string yes_or_no(std::optional<bool> flag) {
-  return !flag ? translated("unknown") : *flag ? translated("yes") : translated("no");
+std::string format_yes_no(std::optional<bool> flag) {
+  return !flag ? tr("unknown") : *flag ? tr("yes") : tr("no");
 }
 
 // Empty if the clock of the node is right.
-std::string clock_text(const contract::Member& member) {
-  if (!member.clock_ahead) return "";
-  const std::chrono::milliseconds difference = *member.clock_ahead;
-  std::chrono::milliseconds size = std::chrono::round<std::chrono::seconds>(std::chrono::abs(difference));
+std::string format_clock_skew(const contract::MemberInfo& member) {
+  if (!member.clock_skew) return "";
+  const std::chrono::milliseconds skew = *member.clock_skew;
+  std::chrono::milliseconds size = std::chrono::round<std::chrono::seconds>(std::chrono::abs(skew));
   if (size > 2min) size = std::chrono::round<std::chrono::minutes>(size);
   const std::string node = member.node.text(), time = format_duration(size);
-  return difference.count() < 0
-             ? translated("clock     node {} is {} behind the others: synchronize its clock\n", node, time)
-             : translated("clock     node {} is {} ahead of the others: synchronize its clock\n", node, time);
+  return skew.count() < 0
+             ? tr("clock     node {} is {} behind the others: synchronize its clock\n", node, time)
+             : tr("clock     node {} is {} ahead of the others: synchronize its clock\n", node, time);
 }
 
 // By site; without that column if there is only the default site.
-std::string members_text(const contract::Group& group) {
-  std::vector<contract::Member> members = group.members;
-  std::ranges::sort(members, {}, [](const contract::Member& each) { return std::tie(each.site, each.node); });
+std::string format_members_table(const contract::ClusterStatus& cluster) {
+  std::vector<contract::MemberInfo> members = cluster.members;
+  std::ranges::sort(members, {}, [](const contract::MemberInfo& member) { return std::tie(member.site, member.node); });
   const bool has_sites = !members.empty() && !members.back().site.empty();
   const auto with_site = [&](std::string site, std::vector<std::string> row) {
     if (has_sites) row.insert(row.begin(), std::move(site));
     return row;
   };
-  Table table(with_site(columns({"SITE"}).front(),
-                        columns({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
-  for (const contract::Member& each : members) {
-    table.add(with_site(each.site.empty() ? "-" : each.site,
-                        {each.node.text(), each.address, translated_word("node", each.membership),
-                         yes_or_no(each.leads), yes_or_no(each.reachable), each.behind ? cell(each.behind) : "-"}));
+  Table table(with_site(translate_headers({"SITE"}).front(),
+                        translate_headers({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
+  for (const contract::MemberInfo& member : members) {
+    table.add_row(with_site(member.site.empty() ? "-" : member.site,
+                        {member.node.text(), member.address, translate_term("node", member.membership),
+                         format_yes_no(member.is_leader), format_yes_no(member.reachable), member.lag_entries ? to_cell(member.lag_entries) : "-"}));
   }
-  return table.to_text();
+  return table.render();
 }
 
-std::string counts_text(const contract::NodeCounts& of_node) {
+std::string format_node_counts(const contract::ObjectCounts& node_counts) {
   std::vector<std::string> counts;
-  const json::value by_name = contract::to_json(of_node);
+  const json::value by_name = contract::to_json(node_counts);
   for (const auto& [name, count] : by_name.as_object())
-    counts.push_back(fmt::format("{} {}", json::serialize(count), translated_word("count", std::string(name))));
-  return translated("holds     {}\n", list_text(counts));
+    counts.push_back(fmt::format("{} {}", json::serialize(count), translate_term("count", std::string(name))));
+  return tr("holds     {}\n", format_list(counts));
 }
 
-std::string status_text(const contract::NodeStatus& node) {
-  const contract::Group& group = node.group;
-  const std::string leader = group.leader_id.empty() ? translated("none; changes are not possible")
-                                                     : translated("node {}", group.leader_id.text());
-  std::string out = translated(
+std::string format_node_status(const contract::NodeStatus& node) {
+  const contract::ClusterStatus& cluster = node.cluster;
+  const std::string leader = cluster.leader_id.empty() ? tr("none; changes are not possible")
+                                                     : tr("node {}", cluster.leader_id.text());
+  std::string out = tr(
       "cluster   {}\nnode      {} ({}), version {}\nleader    {}, term {}\nrevision  {}\n"
       "log       entries {} to {}, the last of term {}, committed {}, applied {}\n",
-      node.cluster_id, group.node_id.text(), translated_word("node", group.role), node.version, leader, group.term,
-      node.revision, node.first, node.last, node.last_term, node.commit, node.applied);
-  if (group.stale) {
-    out += translated("stale     no contact with a leader, or behind it: this node's data may be out of date\n");
+      node.cluster_id, cluster.node_id.text(), translate_term("node", cluster.role), node.version, leader, cluster.term,
+      node.revision, node.first_index, node.last_index, node.last_term, node.commit_index, node.applied_index);
+  if (cluster.stale) {
+    out += tr("stale     no contact with a leader, or behind it: this node's data may be out of date\n");
   }
-  if (!group.error.empty()) out += translated("trouble   {}\n", group.error);
-  for (const contract::Member& member : group.members) {
-    if (reports_trouble(member)) out += translated("trouble   {}\n", why_not_in_step(member));
-    out += clock_text(member);
+  if (!cluster.error.empty()) out += tr("trouble   {}\n", cluster.error);
+  for (const contract::MemberInfo& member : cluster.members) {
+    if (is_degraded(member)) out += tr("trouble   {}\n", describe_sync_problem(member));
+    out += format_clock_skew(member);
   }
-  if (node.counts) out += counts_text(*node.counts);
-  if (const auto& sum = node.checksum) {
-    out += translated("checksum  {} at revision {}, entry {}\n", sum->sha256, sum->revision, sum->applied);
+  if (node.counts) out += format_node_counts(*node.counts);
+  if (const auto& checksum = node.checksum) {
+    out += tr("checksum  {} at revision {}, entry {}\n", checksum->sha256, checksum->revision, checksum->applied_index);
   }
-  return out + "\n" + members_text(group);
+  return out + "\n" + format_members_table(cluster);
 }
 
 Result<> print_cluster_status(Session& session, const ClusterStatus& node) {
   std::vector<std::string> unknown;
   unknown.reserve(node.missing_nodes.size());
-  for (const NodeId& each : node.missing_nodes)
-    unknown.push_back(each.text());
+  for (const NodeId& id : node.missing_nodes)
+    unknown.push_back(id.text());
   if (!unknown.empty())
-    session.add_notice(translated("incomplete: no response from a leader, so the state of these nodes is unknown: {}",
-                                  list_text(unknown)));
-  return session.print(node.json, [&] { return status_text(node); });
+    session.add_notice(tr("incomplete: no response from a leader, so the state of these nodes is unknown: {}",
+                                  format_list(unknown)));
+  return session.print(node.json, [&] { return format_node_status(node); });
 }
 
 // --- health ---
 
 // A node that was added but does not run yet has no vote, and is no fault.
-std::vector<contract::Member> voters_to_check(contract::Group group, const std::vector<contract::NewMember>& listed) {
-  std::erase_if(group.members, [&](const contract::Member& member) {
-    const bool is_meant = listed.empty() || std::ranges::count(listed, member.node, &contract::NewMember::node) > 0;
+std::vector<contract::MemberInfo> voters_to_check(contract::ClusterStatus cluster, const std::vector<contract::AddMemberRequest>& listed) {
+  std::erase_if(cluster.members, [&](const contract::MemberInfo& member) {
+    const bool is_selected = listed.empty() || std::ranges::count(listed, member.node, &contract::AddMemberRequest::node) > 0;
     const bool counts = member.membership == "voter" || (member.membership == "joining" && member.reachable == true);
-    return !is_meant || !counts;
+    return !is_selected || !counts;
   });
-  return std::move(group.members);
+  return std::move(cluster.members);
 }
 
 // Names each member for which `is_faulty`: one that is stalled can stall the others.
-Result<> check_members(const std::vector<contract::Member>& members, bool (*is_faulty)(const contract::Member&)) {
+Result<> check_members(const std::vector<contract::MemberInfo>& members, bool (*is_faulty)(const contract::MemberInfo&)) {
   std::string faults;
-  for (const contract::Member& member : members) {
-    if (is_faulty(member)) faults += (faults.empty() ? "" : "\n") + why_not_in_step(member);
+  for (const contract::MemberInfo& member : members) {
+    if (is_faulty(member)) faults += (faults.empty() ? "" : "\n") + describe_sync_problem(member);
   }
   if (faults.empty()) return {};
   return fail(Code::unavailable, faults);
@@ -137,28 +137,28 @@ Result<> check_members(const std::vector<contract::Member>& members, bool (*is_f
 Result<> report_cluster_health(Session& session, const ClusterStatusOptions& options) {
   TRY(const auto listed, parse_members(options.voters, ""));
   TRY(ClusterClient cluster, ClusterClient::make(session, options.client));
-  if (cluster.is_absent()) return print_no_cluster(session);
+  if (cluster.is_cluster_missing()) return print_cluster_missing(session);
   const auto read = [&](const http::ClientRequest& request) -> Result<ClusterStatus> {
     // The session tries all servers with one login, even without --wait.
-    TRY(const auto response, options.client.as_cluster ? cluster.send(request) : session.call(request));
-    return client::response_of(contract::kReadCluster, response);
+    TRY(const auto response, options.client.use_cluster_secret ? cluster.send(request) : session.call(request));
+    return client::parse_response(contract::kReadCluster, response);
   };
   std::optional<ClusterStatus> status;
   const auto check = [&]() -> Result<> {
-    const http::ClientRequest request = client::request_of(contract::kReadCluster, {});
+    const http::ClientRequest request = client::make_request(contract::kReadCluster, {});
     // The node's own view comes first: a stalled node cannot answer a strong read, whose error does not name the cause.
     status.reset();
     TRY(status, read(request));
     TRYV(check_major_version(status->version));
-    TRYV(check_members(voters_to_check(status->group, listed), reports_trouble));
-    TRY(status, read(client::consistent(request, {.consistency = "strong"})));
-    if (!status->missing_nodes.empty()) return fail(Code::unavailable, translated("the leader is not responding"));
-    if (!status->group.error.empty()) return fail(Code::unavailable, status->group.error);
-    return check_members(voters_to_check(status->group, listed),
-                         [](const contract::Member& each) { return !is_in_step(each); });
+    TRYV(check_members(voters_to_check(status->cluster, listed), is_degraded));
+    TRY(status, read(client::with_consistency(request, {.consistency = "strong"})));
+    if (!status->missing_nodes.empty()) return fail(Code::unavailable, tr("the leader is not responding"));
+    if (!status->cluster.error.empty()) return fail(Code::unavailable, status->cluster.error);
+    return check_members(voters_to_check(status->cluster, listed),
+                         [](const contract::MemberInfo& member) { return !is_in_sync(member); });
   };
   Result<> health = check();
-  while (!health && cluster.wait_after(health.error()))
+  while (!health && cluster.wait_before_retry(health.error()))
     health = check();
   if (status) {
     status->json.as_object()["healthy"] = health.has_value();
@@ -169,120 +169,120 @@ Result<> report_cluster_health(Session& session, const ClusterStatusOptions& opt
 
 // --- comparing nodes ---
 
-struct Sum {
+struct ChecksumResult {
   std::string server;
   std::string cluster_id{};
   NodeId node{};
-  contract::NodeChecksum checksum{};
-  std::optional<Error> not_reached{};
+  contract::StateChecksum checksum{};
+  std::optional<Error> error{};
 };
 
-Result<Sum> sum_of(Session& session, const std::string& server) {
-  TRY(const http::ClientResponse answer,
-      session.send_to(server, client::request_of(contract::kReadCluster, {.checksum = true})));
-  if (answer.status >= 400) return fail(session.error_of_answer(answer).with_context(server));
-  TRY(const auto node, client::response_of(contract::kReadCluster, answer));
+Result<ChecksumResult> fetch_checksum(Session& session, const std::string& server) {
+  TRY(const http::ClientResponse response,
+      session.send_to(server, client::make_request(contract::kReadCluster, {.include_checksum = true})));
+  if (response.status >= 400) return fail(session.to_error(response).with_context(server));
+  TRY(const auto node, client::parse_response(contract::kReadCluster, response));
   if (!node.checksum) return fail(Code::internal, "the response has no checksum");
-  return Sum{.server = server, .cluster_id = node.cluster_id, .node = node.group.node_id, .checksum = *node.checksum};
+  return ChecksumResult{.server = server, .cluster_id = node.cluster_id, .node = node.cluster.node_id, .checksum = *node.checksum};
 }
 
-bool is_out_of_reach(const Error& error) {
+bool is_connectivity_error(const Error& error) {
   return error.code == Code::unavailable || error.code == Code::timeout;
 }
 
 // Returns checksums of all reachable nodes at the same log entry, because only these can be compared. The nodes are
 // queried until they are at the same entry; unreachable ones only once. Revisions do not tell that: a node with a wrong
 // state has other ones. Returns unavailable if no node is reachable.
-Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std::string>& servers) {
-  const auto give_up = std::chrono::steady_clock::now() + kSameEntryTimeout;
-  std::vector<Sum> sums;
-  sums.reserve(servers.size());
+Result<std::vector<ChecksumResult>> fetch_aligned_checksums(Session& session, const std::vector<std::string>& servers) {
+  const auto deadline = std::chrono::steady_clock::now() + kSameEntryTimeout;
+  std::vector<ChecksumResult> results;
+  results.reserve(servers.size());
   for (const std::string& server : servers)
-    sums.push_back({.server = server});
+    results.push_back({.server = server});
   for (;;) {
-    std::vector<const Sum*> reached;
-    for (Sum& sum : sums) {
-      if (sum.not_reached) continue;
-      auto asked = sum_of(session, sum.server);
-      if (!asked) {
-        if (!is_out_of_reach(asked.error())) return fail(std::move(asked).error());
-        sum.not_reached = asked.error();
+    std::vector<const ChecksumResult*> reached;
+    for (ChecksumResult& result : results) {
+      if (result.error) continue;
+      auto fetched = fetch_checksum(session, result.server);
+      if (!fetched) {
+        if (!is_connectivity_error(fetched.error())) return fail(std::move(fetched).error());
+        result.error = fetched.error();
         continue;
       }
-      sum = *std::move(asked);
-      const auto same = [&](const Sum* other) {
-        return other->cluster_id == sum.cluster_id && other->node == sum.node;
+      result = *std::move(fetched);
+      const auto same = [&](const ChecksumResult* other) {
+        return other->cluster_id == result.cluster_id && other->node == result.node;
       };
-      if (const auto twice = std::ranges::find_if(reached, same); twice != reached.end()) {
-        return wrong_usage(translated("{} and {} are both node {}: specify each node only once", (*twice)->server,
-                                      sum.server, sum.node.text()));
+      if (const auto duplicate = std::ranges::find_if(reached, same); duplicate != reached.end()) {
+        return usage_error(tr("{} and {} are both node {}: specify each node only once", (*duplicate)->server,
+                                      result.server, result.node.text()));
       }
-      reached.push_back(&sum);
+      reached.push_back(&result);
     }
     if (reached.empty())
-      return fail(Code::unavailable, translated("cannot reach any node: {}",
-                                                translated_error(sums.front().not_reached.value_or(Error{}))));
-    const auto same = [&](const Sum* sum) { return sum->checksum.applied == reached.front()->checksum.applied; };
-    if (std::ranges::all_of(reached, same)) return sums;
-    if (std::chrono::steady_clock::now() >= give_up) {
-      return fail(Code::unavailable, translated("the nodes cannot be compared, because they were at different log "
+      return fail(Code::unavailable, tr("cannot reach any node: {}",
+                                                localize_error(results.front().error.value_or(Error{}))));
+    const auto same = [&](const ChecksumResult* result) { return result->checksum.applied_index == reached.front()->checksum.applied_index; };
+    if (std::ranges::all_of(reached, same)) return results;
+    if (std::chrono::steady_clock::now() >= deadline) {
+      return fail(Code::unavailable, tr("the nodes cannot be compared, because they were at different log "
                                                 "entries: try again while there are no changes"));
     }
-    std::this_thread::sleep_for(kPause);
+    std::this_thread::sleep_for(kChecksumPollInterval);
   }
 }
 
-Result<> compare(Session& session, const std::vector<std::string>& servers) {
-  TRY(const std::vector<Sum> sums, comparable_sums(session, servers));
-  const auto is_reached = [](const Sum& sum) { return !sum.not_reached; };
-  const Sum& first = *std::ranges::find_if(sums, is_reached);
+Result<> compare_checksums(Session& session, const std::vector<std::string>& servers) {
+  TRY(const std::vector<ChecksumResult> results, fetch_aligned_checksums(session, servers));
+  const auto is_reached = [](const ChecksumResult& result) { return !result.error; };
+  const ChecksumResult& first = *std::ranges::find_if(results, is_reached);
   const bool different = std::ranges::any_of(
-      sums, [&](const Sum& sum) { return is_reached(sum) && sum.checksum.sha256 != first.checksum.sha256; });
-  const auto reached = static_cast<std::size_t>(std::ranges::count_if(sums, is_reached));
-  const bool identical = !different && reached == sums.size();
+      results, [&](const ChecksumResult& result) { return is_reached(result) && result.checksum.sha256 != first.checksum.sha256; });
+  const auto reached = static_cast<std::size_t>(std::ranges::count_if(results, is_reached));
+  const bool identical = !different && reached == results.size();
   json::array nodes;
-  Table table(columns({"NODE", "SERVER", "REVISION", "ENTRY", "CHECKSUM"}));
+  Table table(translate_headers({"NODE", "SERVER", "REVISION", "ENTRY", "CHECKSUM"}));
   std::string missing;
-  for (const Sum& sum : sums) {
-    if (!sum.not_reached) {
-      nodes.push_back({{"node", to_json(sum.node)},
-                       {"server", sum.server},
-                       {"revision", sum.checksum.revision},
-                       {"applied", sum.checksum.applied},
-                       {"sha256", sum.checksum.sha256}});
-      table.add(cells(sum.node.text(), sum.server, sum.checksum.revision, sum.checksum.applied, sum.checksum.sha256));
+  for (const ChecksumResult& result : results) {
+    if (!result.error) {
+      nodes.push_back({{"node", to_json(result.node)},
+                       {"server", result.server},
+                       {"revision", result.checksum.revision},
+                       {"applied", result.checksum.applied_index},
+                       {"sha256", result.checksum.sha256}});
+      table.add_row(make_row(result.node.text(), result.server, result.checksum.revision, result.checksum.applied_index, result.checksum.sha256));
     } else {
-      nodes.push_back({{"server", sum.server}, {"not_reached", sum.not_reached->message}});
-      table.add({"-", sum.server, "-", "-", translated("unreachable")});
-      missing += "\n  " + translated_error(*sum.not_reached);
+      nodes.push_back({{"server", result.server}, {"not_reached", result.error->message}});
+      table.add_row({"-", result.server, "-", "-", tr("unreachable")});
+      missing += "\n  " + localize_error(*result.error);
     }
   }
   TRYV(
-      session.print({{"identical", identical}, {"complete", reached == sums.size()}, {"nodes", std::move(nodes)}}, [&] {
-        return table.to_text() + "\n" +
-               (missing.empty() ? "" : translated("{} of {} nodes compared: ", reached, sums.size())) +
-               (identical   ? translated("identical at revision {}\n", first.checksum.revision)
-                : different ? translated("different at log entry {}\n", first.checksum.applied)
-                            : translated("the result is incomplete\n"));
+      session.print({{"identical", identical}, {"complete", reached == results.size()}, {"nodes", std::move(nodes)}}, [&] {
+        return table.render() + "\n" +
+               (missing.empty() ? "" : tr("{} of {} nodes compared: ", reached, results.size())) +
+               (identical   ? tr("identical at revision {}\n", first.checksum.revision)
+                : different ? tr("different at log entry {}\n", first.checksum.applied_index)
+                            : tr("the result is incomplete\n"));
       }));
   if (different) {
     return fail(
         Code::corruption,
-        translated(
+        tr(
             "the nodes have different states for the same log entry: please report this. To repair a node with a wrong "
             "state, stop it, delete its data folder, and start it again: it then copies the data from the leader"));
   }
   if (missing.empty()) return {};
   return fail(Code::unavailable,
-              translated("cannot reach {} of {} nodes:{}", sums.size() - reached, sums.size(), missing));
+              tr("cannot reach {} of {} nodes:{}", results.size() - reached, results.size(), missing));
 }
 
 }  // namespace
 
-void add_cluster_status(CLI::App& group, Session& session) {
+void add_cluster_status_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<ClusterStatusOptions>();
   CLI::App* command =
-      add_command(group, "status", "Show the nodes; fail unless there is a leader and all voters have caught up");
+      add_command(parent, "status", "Show the nodes; fail unless there is a leader and all voters have caught up");
   command->add_option("--voters", options->voters, "Check only the voters in this list of NODE@ADDRESS")
       ->type_name("LIST");
   add_cluster_client_options(*command, options->client);
@@ -291,14 +291,14 @@ void add_cluster_status(CLI::App& group, Session& session) {
                  "Check the data instead: print its checksum; with several servers, compare the nodes")
       ->excludes("--voters", "--wait", "--if-exists", "--as-cluster", "--config");
   command->footer(
-      examples({"config-center cluster status",
+      format_examples({"config-center cluster status",
                 "config-center cluster status --wait 1m --as-cluster --config /etc/config-center/config.yaml",
                 "config-center cluster status --checksum --server http://10.0.0.1:8848,http://10.0.0.2:8848"}));
-  on_run(*command, session, [&session, options]() -> Result<> {
+  set_handler(*command, session, [&session, options]() -> Result<> {
     if (!options->checksum) return report_cluster_health(session, *options);
-    TRY(const std::vector<std::string> servers, session.servers());
-    if (servers.size() > 1) return compare(session, servers);
-    TRY(const ClusterStatus status, session.call(contract::kReadCluster, {.checksum = true}));
+    TRY(const std::vector<std::string> servers, session.server_urls());
+    if (servers.size() > 1) return compare_checksums(session, servers);
+    TRY(const ClusterStatus status, session.call(contract::kReadCluster, {.include_checksum = true}));
     return print_cluster_status(session, status);
   });
 }

@@ -6,16 +6,16 @@
 #include "contract/cluster/projections.h"
 
 namespace cc::cli {
-void add_edge(CLI::App& parent, Session& session) {
+void add_edge_command(CLI::App& parent, Session& session) {
   CLI::App* group =
       add_command(parent, "edge", "Show the status of the copy of published configs in Redis")->require_subcommand(1);
-  group->footer(examples({"config-center cluster edge status"}));
+  group->footer(format_examples({"config-center cluster edge status"}));
   CLI::App* status = add_command(*group, "status", "Show the Redis copy's progress, servers and errors");
-  status->footer(examples({"config-center cluster edge status", "config-center cluster edge status -o json",
+  status->footer(format_examples({"config-center cluster edge status", "config-center cluster edge status -o json",
                            "config-center cluster edge status --server http://10.0.0.2:8848"}));
-  on_run(*status, session, [&session]() -> Result<> {
+  set_handler(*status, session, [&session]() -> Result<> {
     TRY(const auto edge, session.call(contract::kReadEdge));
-    return session.print(edge.json, [&] { return projection_text(edge); });
+    return session.print(edge.json, [&] { return format_projection_status(edge); });
   });
 }
 

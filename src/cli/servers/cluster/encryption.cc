@@ -14,72 +14,72 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::chrono::seconds kWaitForRetirement{60};
+constexpr std::chrono::seconds kKeyRetirementTimeout{60};
 
-std::string encryption_text(const contract::EncryptionStatus& status) {
-  if (status.keys == 0) return translated("there are no encryption keys yet: the leader is creating them\n");
+std::string format_encryption_status(const contract::EncryptionStatus& status) {
+  if (status.key_count == 0) return tr("there are no encryption keys yet: the leader is creating them\n");
   std::string text;
-  for (const contract::KeyUse& use : status.uses) {
+  for (const contract::EncryptionKeyUsage& use : status.key_usage) {
     text +=
-        translated("key {} ({}): {} content items, {} encrypted values, {} credentials, {} in the archive\n", use.id,
-                   translated_word("key", use.state), use.contents, use.values, use.credentials, use.archived);
+        tr("key {} ({}): {} content items, {} encrypted values, {} credentials, {} in the archive\n", use.id,
+                   translate_term("key", use.state), use.content_count, use.value_count, use.credential_count, use.archived_count);
   }
-  if (!status.archive_error.empty()) text += translated("the archive was not counted: {}\n", status.archive_error);
+  if (!status.archive_error.empty()) text += tr("the archive was not counted: {}\n", status.archive_error);
   for (const contract::ObserverKeys& observer : status.observers) {
     const std::string node = observer.node.text();
-    if (observer.has_key_of_voters) {
-      text += translated("observer {} has the voters' encryption key and can decrypt everything\n", node);
+    if (observer.has_voter_key) {
+      text += tr("observer {} has the voters' encryption key and can decrypt everything\n", node);
     } else if (observer.environments.empty()) {
-      text += translated("observer {} cannot decrypt any environment\n", node);
+      text += tr("observer {} cannot decrypt any environment\n", node);
     } else {
       text +=
-          translated("observer {} can decrypt: {}\n", node, fmt::format("{}", fmt::join(observer.environments, ", ")));
+          tr("observer {} can decrypt: {}\n", node, fmt::format("{}", fmt::join(observer.environments, ", ")));
     }
   }
-  if (!status.current) {
-    return text + translated(
+  if (!status.uses_current_key) {
+    return text + tr(
                       "another encryption key can also decrypt them; to stop that: config-center cluster encryption "
                       "rotate\n");
   }
-  if (!status.retired) {
+  if (!status.old_keys_retired) {
     return text +
-           translated(
+           tr(
                "old keys are not retired yet; see config-center cluster encryption status and the leader's log\n");
   }
-  return text + translated(
+  return text + tr(
                     "nothing needs an old key; security.previous_encryption_key can be removed. Older backups still "
                     "need it\n");
 }
 
 }  // namespace
 
-void add_encryption(CLI::App& parent, Session& session) {
+void add_encryption_command(CLI::App& parent, Session& session) {
   CLI::App* group =
       add_command(parent, "encryption", "Show encryption status and rotate the encryption key")->require_subcommand(1);
   CLI::App* status =
       add_command(*group, "status", "Count what each encryption key encrypts, and show what observers can decrypt");
-  status->footer(examples({"config-center cluster encryption status"}));
-  on_run(*status, session, [&session]() -> Result<> {
-    TRY(const auto answer, session.call(contract::kReadEncryption));
-    return session.print(answer.json, [&] { return encryption_text(answer); });
+  status->footer(format_examples({"config-center cluster encryption status"}));
+  set_handler(*status, session, [&session]() -> Result<> {
+    TRY(const auto response, session.call(contract::kReadEncryption));
+    return session.print(response.json, [&] { return format_encryption_status(response); });
   });
   CLI::App* rotate = add_command(*group, "rotate",
                                  "Encrypt everything with a new key, and delete the old ones. To change "
                                  "security.encryption_key, first restart all voters with the new value, and with the "
                                  "old one in security.previous_encryption_key");
-  add_yes(*rotate, session);
-  rotate->footer(examples({"config-center cluster encryption rotate"}));
-  on_run(*rotate, session, [&session]() -> Result<> {
+  add_yes_flag(*rotate, session);
+  rotate->footer(format_examples({"config-center cluster encryption rotate"}));
+  set_handler(*rotate, session, [&session]() -> Result<> {
     TRYV(session.confirm(
-        translated("encrypt everything with a new key; copies of SEALED(…) values outside config-center, such as in "
+        tr("encrypt everything with a new key; copies of SEALED(…) values outside config-center, such as in "
                    "Git, become invalid")));
-    TRY(auto answer, session.call(contract::kRotateEncryption));
-    const auto end = std::chrono::steady_clock::now() + kWaitForRetirement;
-    while (!answer.retired && std::chrono::steady_clock::now() < end) {
+    TRY(auto response, session.call(contract::kRotateEncryption));
+    const auto deadline = std::chrono::steady_clock::now() + kKeyRetirementTimeout;
+    while (!response.old_keys_retired && std::chrono::steady_clock::now() < deadline) {
       std::this_thread::sleep_for(std::chrono::milliseconds(500));
-      TRY(answer, session.call(contract::kReadEncryption));
+      TRY(response, session.call(contract::kReadEncryption));
     }
-    return session.print(answer.json, [&] { return encryption_text(answer); });
+    return session.print(response.json, [&] { return format_encryption_status(response); });
   });
 }
 

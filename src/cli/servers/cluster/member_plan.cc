@@ -17,160 +17,160 @@ namespace {
 
 constexpr std::uint64_t kMaxEntriesBehind = 1024;
 
-bool has_vote(const contract::Member& member) {
+bool has_vote(const contract::MemberInfo& member) {
   return member.membership == "voter";
 }
 
-const contract::NewMember* listed_as(const WantedMembers& wanted, const contract::Member& member) {
-  const auto found = std::ranges::find(wanted.listed, member.node, &contract::NewMember::node);
-  return found == wanted.listed.end() ? nullptr : &*found;
+const contract::AddMemberRequest* find_desired_member(const DesiredMembership& desired, const contract::MemberInfo& member) {
+  const auto found = std::ranges::find(desired.members, member.node, &contract::AddMemberRequest::node);
+  return found == desired.members.end() ? nullptr : &*found;
 }
 
 // What the member must give up: nothing (done), its vote (demote), or its membership (remove).
-MemberStep::Kind loss_of(const contract::Member& member, const WantedMembers& wanted) {
-  const contract::NewMember* const listed = listed_as(wanted, member);
-  if (listed != nullptr ? !listed->observer : !node::matches_node(wanted.only, member.node))
-    return MemberStep::Kind::done;
-  const bool serves_on = wanted.prepare || (wanted.finish && member.reachable.value_or(false));
-  if (listed == nullptr && !serves_on) return MemberStep::Kind::remove;
-  return member.membership == "observer" ? MemberStep::Kind::done : MemberStep::Kind::demote;
+MembershipStep::Kind required_downgrade(const contract::MemberInfo& member, const DesiredMembership& desired) {
+  const contract::AddMemberRequest* const listed = find_desired_member(desired, member);
+  if (listed != nullptr ? !listed->observer : !node::matches_node_pattern(desired.removable_pattern, member.node))
+    return MembershipStep::Kind::done;
+  const bool keeps_serving = desired.is_prepare_phase || (desired.is_finish_phase && member.reachable.value_or(false));
+  if (listed == nullptr && !keeps_serving) return MembershipStep::Kind::remove;
+  return member.membership == "observer" ? MembershipStep::Kind::done : MembershipStep::Kind::demote;
 }
 
 // The end of a sentence about the member; empty if its oldest work is unknown.
-std::string oldest_work_text(const contract::Member& member) {
+std::string format_oldest_work(const contract::MemberInfo& member) {
   if (!member.oldest_work) return "";
   const std::string age = format_duration(std::chrono::ceil<std::chrono::seconds>(member.oldest_work->age));
-  if (member.oldest_work->kind == "write") return translated(": a disk write has been pending for {}", age);
-  if (member.oldest_work->kind == "apply") return translated(": it has been applying changes for {}", age);
-  return translated(": a change has been waiting for a majority for {}", age);
+  if (member.oldest_work->kind == "write") return tr(": a disk write has been pending for {}", age);
+  if (member.oldest_work->kind == "apply") return tr(": it has been applying changes for {}", age);
+  return tr(": a change has been waiting for a majority for {}", age);
 }
 
-MemberStep wait_because(std::string why) {
-  return {.kind = MemberStep::Kind::wait, .why = std::move(why)};
+MembershipStep make_wait_step(std::string reason) {
+  return {.kind = MembershipStep::Kind::wait, .wait_reason = std::move(reason)};
 }
 
 // `step` takes the vote of `voter`. Returns it if that is safe, and otherwise what must happen before.
-MemberStep before_vote_is_lost(const contract::Group& group, const WantedMembers& wanted, const contract::Member& voter,
-                               MemberStep step) {
+MembershipStep guard_voter_removal(const contract::ClusterStatus& cluster, const DesiredMembership& desired, const contract::MemberInfo& voter,
+                               MembershipStep step) {
   std::size_t staying = 0;
-  std::vector<const contract::Member*> in_step;
-  for (const contract::Member& member : group.members) {
-    if (loss_of(member, wanted) != MemberStep::Kind::done) continue;
+  std::vector<const contract::MemberInfo*> in_sync;
+  for (const contract::MemberInfo& member : cluster.members) {
+    if (required_downgrade(member, desired) != MembershipStep::Kind::done) continue;
     // A voter that works is kept until those that replace it vote.
-    if (member.membership == "joining" && listed_as(wanted, member) != nullptr && voter.reachable.value_or(true))
-      return wait_because(why_not_in_step(member));
+    if (member.membership == "joining" && find_desired_member(desired, member) != nullptr && voter.reachable.value_or(true))
+      return make_wait_step(describe_sync_problem(member));
     if (!has_vote(member)) continue;
     ++staying;
-    if (is_in_step(member)) in_step.push_back(&member);
+    if (is_in_sync(member)) in_sync.push_back(&member);
   }
-  if (2 * in_step.size() <= staying) {
-    return wait_because(
-        translated("node {} must keep its vote: of the {} remaining voters, only {} are responding and have caught up, "
+  if (2 * in_sync.size() <= staying) {
+    return make_wait_step(
+        tr("node {} must keep its vote: of the {} remaining voters, only {} are responding and have caught up, "
                    "which is not a majority",
-                   voter.node.text(), staying, in_step.size()));
+                   voter.node.text(), staying, in_sync.size()));
   }
-  if (!voter.leads) return step;
-  const contract::Member* const successor = std::ranges::min(in_step, {}, &contract::Member::behind);
-  return {.kind = MemberStep::Kind::transfer, .member = {.node = successor->node}};
+  if (!voter.is_leader) return step;
+  const contract::MemberInfo* const successor = std::ranges::min(in_sync, {}, &contract::MemberInfo::lag_entries);
+  return {.kind = MembershipStep::Kind::transfer, .member = {.node = successor->node}};
 }
 
 }  // namespace
 
-Result<contract::NewMember> parse_member(const std::string& text) {
+Result<contract::AddMemberRequest> parse_member(const std::string& text) {
   const std::size_t at = text.find('@');
   const auto node = NodeId::parse(std::string_view(text).substr(0, at), "the node");
   const auto address = parse_host_and_port(at == std::string::npos ? "" : std::string_view(text).substr(at + 1));
   if (!node || !address || address->port == 0) {
-    return wrong_usage(
-        translated("\"{}\" is not NODE@HOST:PORT: specify raft.node_id and raft.address of the new node, for example "
+    return usage_error(
+        tr("\"{}\" is not NODE@HOST:PORT: specify raft.node_id and raft.address of the new node, for example "
                    "node-d@10.0.0.4:7848",
                    text));
   }
-  return contract::NewMember{.node = *node, .address = text.substr(at + 1)};
+  return contract::AddMemberRequest{.node = *node, .address = text.substr(at + 1)};
 }
 
-Result<std::vector<contract::NewMember>> parse_members(std::string_view voters, std::string_view observers) {
-  std::vector<contract::NewMember> all;
+Result<std::vector<contract::AddMemberRequest>> parse_members(std::string_view voters, std::string_view observers) {
+  std::vector<contract::AddMemberRequest> members;
   for (const bool observer : {false, true}) {
     const std::string_view list = trim(observer ? observers : voters);
     if (list.empty()) continue;
     for (const std::string_view text : split(list, ',')) {
-      TRY(contract::NewMember member, parse_member(std::string(trim(text))));
-      if (std::ranges::count(all, member.node, &contract::NewMember::node) > 0)
-        return wrong_usage(translated("node {} is listed twice", member.node.text()));
+      TRY(contract::AddMemberRequest member, parse_member(std::string(trim(text))));
+      if (std::ranges::count(members, member.node, &contract::AddMemberRequest::node) > 0)
+        return usage_error(tr("node {} is listed twice", member.node.text()));
       member.observer = observer;
-      all.push_back(std::move(member));
+      members.push_back(std::move(member));
     }
   }
-  return all;
+  return members;
 }
 
-bool reports_trouble(const contract::Member& member) {
-  return member.slow || member.stalled || member.left_behind;
+bool is_degraded(const contract::MemberInfo& member) {
+  return member.slow || member.stalled || member.persistently_stale;
 }
 
-bool is_in_step(const contract::Member& member) {
-  return member.membership != "joining" && member.reachable.value_or(false) && member.match > 0u &&
-         member.behind <= kMaxEntriesBehind && !reports_trouble(member);
+bool is_in_sync(const contract::MemberInfo& member) {
+  return member.membership != "joining" && member.reachable.value_or(false) && member.match_index > 0u &&
+         member.lag_entries <= kMaxEntriesBehind && !is_degraded(member);
 }
 
-std::string why_not_in_step(const contract::Member& member) {
-  if (member.stalled) return translated("node {} is stalled", member.node.text()) + oldest_work_text(member);
+std::string describe_sync_problem(const contract::MemberInfo& member) {
+  if (member.stalled) return tr("node {} is stalled", member.node.text()) + format_oldest_work(member);
   if (member.slow)
-    return translated("node {} is much slower than the others", member.node.text()) + oldest_work_text(member);
-  if (member.left_behind) return translated("node {} has fallen behind: its data is stale", member.node.text());
+    return tr("node {} is much slower than the others", member.node.text()) + format_oldest_work(member);
+  if (member.persistently_stale) return tr("node {} has fallen behind: its data is stale", member.node.text());
   return member.reachable.value_or(false)
-             ? translated("node {} has not caught up", member.node.text())
-             : translated("node {} at {} is not responding to the leader", member.node.text(), member.address);
+             ? tr("node {} has not caught up", member.node.text())
+             : tr("node {} at {} is not responding to the leader", member.node.text(), member.address);
 }
 
-MemberStep next_step(const contract::Group& group, const WantedMembers& wanted) {
-  using Kind = MemberStep::Kind;
+MembershipStep plan_next_step(const contract::ClusterStatus& cluster, const DesiredMembership& desired) {
+  using Kind = MembershipStep::Kind;
   // New nodes vote only when they have caught up, so adding is always safe.
-  for (const contract::NewMember& listed : wanted.listed) {
-    const auto member = std::ranges::find(group.members, listed.node, &contract::Member::node);
-    if (member != group.members.end()) {
+  for (const contract::AddMemberRequest& listed : desired.members) {
+    const auto member = std::ranges::find(cluster.members, listed.node, &contract::MemberInfo::node);
+    if (member != cluster.members.end()) {
       if (!listed.observer && member->membership == "observer") return {.kind = Kind::promote, .member = listed};
       continue;
     }
-    const auto replaced = std::ranges::find(group.members, listed.address, &contract::Member::address);
-    if (replaced == group.members.end() || loss_of(*replaced, wanted) != Kind::remove)
+    const auto replaced = std::ranges::find(cluster.members, listed.address, &contract::MemberInfo::address);
+    if (replaced == cluster.members.end() || required_downgrade(*replaced, desired) != Kind::remove)
       return {.kind = Kind::add, .member = listed};
   }
-  std::vector<contract::Member> losing = group.members;
-  std::erase_if(losing, [&](const contract::Member& member) { return loss_of(member, wanted) == Kind::done; });
-  if (!losing.empty()) {
+  std::vector<contract::MemberInfo> departing = cluster.members;
+  std::erase_if(departing, [&](const contract::MemberInfo& member) { return required_downgrade(member, desired) == Kind::done; });
+  if (!departing.empty()) {
     // Silent nodes go first, since they add nothing to a majority. The node that answers this command goes last.
-    const contract::Member next = std::ranges::min(losing, {}, [&](const contract::Member& each) {
-      return std::tuple(each.reachable, each.node == group.node_id, has_vote(each), each.leads);
+    const contract::MemberInfo next = std::ranges::min(departing, {}, [&](const contract::MemberInfo& candidate) {
+      return std::tuple(candidate.reachable, candidate.node == cluster.node_id, has_vote(candidate), candidate.is_leader);
     });
-    MemberStep step{.kind = loss_of(next, wanted), .member = {.node = next.node}};
-    return has_vote(next) ? before_vote_is_lost(group, wanted, next, std::move(step)) : step;
+    MembershipStep step{.kind = required_downgrade(next, desired), .member = {.node = next.node}};
+    return has_vote(next) ? guard_voter_removal(cluster, desired, next, std::move(step)) : step;
   }
-  for (const contract::Member& member : group.members) {
-    const bool is_listed = listed_as(wanted, member) != nullptr;
-    if (is_listed && !wanted.prepare && !is_in_step(member)) return wait_because(why_not_in_step(member));
-    if (!is_listed && wanted.finish && node::matches_node(wanted.only, member.node))
-      return wait_because(
-          translated("node {} will be removed once it stops, but it is still running", member.node.text()));
+  for (const contract::MemberInfo& member : cluster.members) {
+    const bool is_listed = find_desired_member(desired, member) != nullptr;
+    if (is_listed && !desired.is_prepare_phase && !is_in_sync(member)) return make_wait_step(describe_sync_problem(member));
+    if (!is_listed && desired.is_finish_phase && node::matches_node_pattern(desired.removable_pattern, member.node))
+      return make_wait_step(
+          tr("node {} will be removed once it stops, but it is still running", member.node.text()));
   }
   return {};
 }
 
-contract::Group group_after(contract::Group group, const MemberStep& step) {
-  using Kind = MemberStep::Kind;
+contract::ClusterStatus simulate_step(contract::ClusterStatus cluster, const MembershipStep& step) {
+  using Kind = MembershipStep::Kind;
   const NodeId& node = step.member.node;
   if (step.kind == Kind::add)
-    group.members.push_back({.node = node, .membership = "observer", .reachable = true, .match = 1, .behind = 0});
-  if (step.kind == Kind::remove) std::erase_if(group.members, [&](const auto& each) { return each.node == node; });
+    cluster.members.push_back({.node = node, .membership = "observer", .reachable = true, .match_index = 1, .lag_entries = 0});
+  if (step.kind == Kind::remove) std::erase_if(cluster.members, [&](const auto& candidate) { return candidate.node == node; });
   const bool gets_vote = step.kind == Kind::promote || (step.kind == Kind::add && !step.member.observer);
-  for (contract::Member& member : group.members) {
-    if (step.kind == Kind::transfer) member.leads = member.node == node;
+  for (contract::MemberInfo& member : cluster.members) {
+    if (step.kind == Kind::transfer) member.is_leader = member.node == node;
     if (member.node != node) continue;
     if (gets_vote) member.membership = "voter";
     if (step.kind == Kind::demote) member.membership = "observer";
   }
-  return group;
+  return cluster;
 }
 
 }  // namespace cc::cli

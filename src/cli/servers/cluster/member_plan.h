@@ -12,38 +12,38 @@
 namespace cc::cli {
 
 // node-d@10.0.0.4:7848; a usage error for other text.
-Result<contract::NewMember> parse_member(const std::string& text);
+Result<contract::AddMemberRequest> parse_member(const std::string& text);
 // Parses two comma-separated lists of them, which may be empty. Returns a usage error if a node is listed twice.
-Result<std::vector<contract::NewMember>> parse_members(std::string_view voters, std::string_view observers);
+Result<std::vector<contract::AddMemberRequest>> parse_members(std::string_view voters, std::string_view observers);
 
-struct WantedMembers {
-  std::vector<contract::NewMember> listed;
-  std::string only = "*";  // patterns: members that are not listed are left alone unless they match
+struct DesiredMembership {
+  std::vector<contract::AddMemberRequest> members;
+  std::string removable_pattern = "*";  // patterns: members that are not listed are left alone unless they match
   // The nodes are started and stopped afterwards: new ones are not waited for, and the others only lose their votes.
-  bool prepare = false;
+  bool is_prepare_phase = false;
   // Those that leave are being stopped. A removed node cannot answer the changes that it has forwarded, so they stay
   // members, without a vote, until they are silent.
-  bool finish = false;
+  bool is_finish_phase = false;
 };
 
-struct MemberStep {
+struct MembershipStep {
   enum class Kind { done, wait, add, promote, demote, remove, transfer };
   Kind kind = Kind::done;
-  contract::NewMember member{};  // the address and `observer` only for add
-  std::string why{};             // wait: a translated sentence
+  contract::AddMemberRequest member{};  // the address and `observer` only for add
+  std::string wait_reason{};             // wait: a translated sentence
 };
 
-// `group`: up to date, and with what the leader knows of the members.
-MemberStep next_step(const contract::Group& group, const WantedMembers& wanted);
+// `cluster`: up to date, and with what the leader knows of the members.
+MembershipStep plan_next_step(const contract::ClusterStatus& cluster, const DesiredMembership& desired);
 
 // The group after the step, if new nodes catch up at once.
-contract::Group group_after(contract::Group group, const MemberStep& step);
+contract::ClusterStatus simulate_step(contract::ClusterStatus cluster, const MembershipStep& step);
 
 // Whether the member says that it is slow, stalled or left behind. That is also known without a leader.
-bool reports_trouble(const contract::Member& member);
+bool is_degraded(const contract::MemberInfo& member);
 // Whether the leader hears from the member, it reports no trouble, and it lacks no more than it would under load.
-bool is_in_step(const contract::Member& member);
-// requires: !is_in_step(member). A translated sentence.
-std::string why_not_in_step(const contract::Member& member);
+bool is_in_sync(const contract::MemberInfo& member);
+// requires: !is_in_sync(member). A translated sentence.
+std::string describe_sync_problem(const contract::MemberInfo& member);
 
 }  // namespace cc::cli

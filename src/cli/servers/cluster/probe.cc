@@ -20,67 +20,67 @@ namespace cc::cli {
 namespace {
 
 // A node or a load balancer. It has two connections, because it waits for a probe while it writes it.
-struct ProbedServer {
+struct ProbeTarget {
   std::string url;
   ProbeClient writer, reader;
-  std::string address{};  // ours, as the nodes see it
+  std::string client_ip{};  // ours, as the nodes see it
   bool was_woken = false;
 };
 
-// Lets all servers wait for a new probe, writes it through `writer` after `pause`, and reads it through all.
-Result<> probe_through(std::vector<ProbedServer>& servers, ProbedServer& writer, std::chrono::milliseconds pause,
+// Lets all servers wait for a new probe, writes it through `writer` after `delay`, and reads it through all.
+Result<> run_probe_round(std::vector<ProbeTarget>& servers, ProbeTarget& writer, std::chrono::milliseconds delay,
                        std::chrono::milliseconds timeout) {
   const std::string id = random_id();
-  std::vector<std::future<Result<ProbeClient::Reading>>> readings;
-  readings.reserve(servers.size());
-  for (ProbedServer& server : servers)
-    readings.push_back(std::async(std::launch::async, [&] { return server.reader.read(id, pause + timeout); }));
-  std::this_thread::sleep_for(pause);
+  std::vector<std::future<Result<ProbeClient::ReadResult>>> results;
+  results.reserve(servers.size());
+  for (ProbeTarget& server : servers)
+    results.push_back(std::async(std::launch::async, [&] { return server.reader.read(id, delay + timeout); }));
+  std::this_thread::sleep_for(delay);
   if (const Result<> written = writer.writer.write(id); !written) {
-    for (ProbedServer& server : servers)
+    for (ProbeTarget& server : servers)
       server.reader.interrupt();
     return fail(errors::ProbeNotWritten{.url = writer.url, .cause = written.error()});
   }
   for (std::size_t i = 0; i < servers.size(); ++i) {
-    ProbedServer& server = servers[i];
-    const auto reading = readings[i].get();
-    if (!reading) return fail(errors::ProbeNotRead{.url = server.url, .cause = reading.error()});
-    if (!reading->found) return fail(errors::ProbeNotFoundElsewhere{.writer = writer.url, .reader = server.url});
-    server.address = reading->address;
-    server.was_woken = server.was_woken || reading->woken;
+    ProbeTarget& server = servers[i];
+    const auto result = results[i].get();
+    if (!result) return fail(errors::ProbeNotRead{.url = server.url, .cause = result.error()});
+    if (!result->found) return fail(errors::ProbeNotFoundElsewhere{.writer = writer.url, .reader = server.url});
+    server.client_ip = result->client_ip;
+    server.was_woken = server.was_woken || result->arrived_during_wait;
   }
   return {};
 }
 
 // A request that arrives after the probe proves no wake-up. So the probe is repeated with longer pauses.
-Result<> probe_all(std::vector<ProbedServer>& servers, std::chrono::milliseconds timeout) {
-  constexpr std::chrono::milliseconds kFirstPause{50}, kLongestPause{7000};
-  for (ProbedServer& writer : servers)
-    TRYV(probe_through(servers, writer, kFirstPause, timeout));
-  for (auto pause = 2 * kFirstPause;; pause *= 2) {
-    const auto missing = std::ranges::find(servers, false, &ProbedServer::was_woken);
+Result<> probe_all(std::vector<ProbeTarget>& servers, std::chrono::milliseconds timeout) {
+  constexpr std::chrono::milliseconds kInitialDelay{50}, kMaxDelay{7000};
+  for (ProbeTarget& writer : servers)
+    TRYV(run_probe_round(servers, writer, kInitialDelay, timeout));
+  for (auto delay = 2 * kInitialDelay;; delay *= 2) {
+    const auto missing = std::ranges::find(servers, false, &ProbeTarget::was_woken);
     if (missing == servers.end()) return {};
-    if (pause > kLongestPause) return fail(errors::ProbeNotWoken{.url = missing->url});
-    TRYV(probe_through(servers, servers.front(), pause, timeout));
+    if (delay > kMaxDelay) return fail(errors::ProbeNotWoken{.url = missing->url});
+    TRYV(run_probe_round(servers, servers.front(), delay, timeout));
   }
 }
 
 // Waits until the archive and the edge copy have all changes that the server has now.
-Result<> await_copies(ProbedServer& server, std::chrono::milliseconds timeout) {
-  const auto until = std::chrono::steady_clock::now() + timeout;
+Result<> wait_for_projections(ProbeTarget& server, std::chrono::milliseconds timeout) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
   const std::string id = random_id();
-  std::optional<Revision> wanted;
+  std::optional<Revision> target_revision;
   for (;;) {
-    TRY(const ProbeClient::Reading reading, server.reader.read(id));
-    if (!wanted) wanted = reading.revision;
-    const auto problem_of = [&](const std::optional<ProbeClient::Copy>& copy) -> std::string {
-      if (!copy) return "";
-      if (!copy->error.empty() || copy->revision >= *wanted) return copy->error;
-      return fmt::format("it has revision {} of {}", copy->revision, *wanted);
+    TRY(const ProbeClient::ReadResult result, server.reader.read(id));
+    if (!target_revision) target_revision = result.revision;
+    const auto describe_lag = [&](const std::optional<ProbeClient::ProjectionState>& projection) -> std::string {
+      if (!projection) return "";
+      if (!projection->error.empty() || projection->revision >= *target_revision) return projection->error;
+      return fmt::format("it has revision {} of {}", projection->revision, *target_revision);
     };
-    const std::string archive = problem_of(reading.archive), edge = problem_of(reading.edge);
+    const std::string archive = describe_lag(result.archive), edge = describe_lag(result.edge);
     if (archive.empty() && edge.empty()) return {};
-    if (std::chrono::steady_clock::now() >= until) {
+    if (std::chrono::steady_clock::now() >= deadline) {
       if (archive.empty()) return fail(errors::ProbeCacheBehind{.url = server.url, .cause = edge});
       return fail(errors::ProbeArchiveBehind{.url = server.url, .cause = archive});
     }
@@ -88,12 +88,12 @@ Result<> await_copies(ProbedServer& server, std::chrono::milliseconds timeout) {
   }
 }
 
-Result<std::vector<ProbedServer>> servers_to_probe(Session& session, const std::string& jwt_secret) {
-  TRY(const std::vector<std::string> urls, session.servers());
+Result<std::vector<ProbeTarget>> make_probe_targets(Session& session, const std::string& jwt_secret) {
+  TRY(const std::vector<std::string> urls, session.server_urls());
   TRY(const TlsFiles tls, session.tls_files());
-  std::vector<ProbedServer> servers;
+  std::vector<ProbeTarget> servers;
   for (const std::string& url : urls) {
-    const http::ClientOptions options{.url = url, .ca_file = tls.ca, .cert_file = tls.certificate, .key_file = tls.key};
+    const http::ClientOptions options{.url = url, .ca_file = tls.ca_file, .cert_file = tls.cert_file, .key_file = tls.key_file};
     TRY(ProbeClient writer, ProbeClient::make(options, jwt_secret));
     TRY(ProbeClient reader, ProbeClient::make(options, jwt_secret));
     servers.push_back({.url = url, .writer = std::move(writer), .reader = std::move(reader)});
@@ -102,43 +102,43 @@ Result<std::vector<ProbedServer>> servers_to_probe(Session& session, const std::
 }
 
 Result<int> run_probes(Session& session, const NodeOptions& options) {
-  TRY(const node::Settings settings, node_settings(options));
+  TRY(const node::Settings settings, load_node_settings(options));
   const bool has_only_raft_secret = settings.is_observer() && settings.security.jwt_secret.empty();
   const std::string& secret = has_only_raft_secret ? settings.raft.secret : settings.security.jwt_secret;
   if (secret.empty())
-    return wrong_usage(translated("security.jwt_secret is not set: specify a node's settings file with --config"));
-  TRY(std::vector<ProbedServer> servers, servers_to_probe(session, secret));
-  Result<> done = probe_all(servers, settings.server.timeout);
-  for (ProbedServer& server : servers)
-    if (done) done = await_copies(server, settings.server.timeout);
-  if (!done) {
-    TRYV(session.print({{"passed", false}, {"message", done.error().message}},
-                       [&] { return translated_error(done.error()) + "\n"; }));
+    return usage_error(tr("security.jwt_secret is not set: specify a node's settings file with --config"));
+  TRY(std::vector<ProbeTarget> servers, make_probe_targets(session, secret));
+  Result<> result = probe_all(servers, settings.server.timeout);
+  for (ProbeTarget& server : servers)
+    if (result) result = wait_for_projections(server, settings.server.timeout);
+  if (!result) {
+    TRYV(session.print({{"passed", false}, {"message", result.error().message}},
+                       [&] { return localize_error(result.error()) + "\n"; }));
     return 1;
   }
   boost::json::array items;
-  Table table(columns({"SERVER", "CLIENT ADDRESS"}));
-  for (const ProbedServer& server : servers) {
-    items.push_back({{"server", server.url}, {"client_address", server.address}});
-    table.add({server.url, server.address});
+  Table table(translate_headers({"SERVER", "CLIENT ADDRESS"}));
+  for (const ProbeTarget& server : servers) {
+    items.push_back({{"server", server.url}, {"client_address", server.client_ip}});
+    table.add_row({server.url, server.client_ip});
   }
   TRYV(session.print({{"passed", true}, {"servers", items}}, [&] {
-    return table.to_text() + translated("writes, reads and wake-ups work through each server\n");
+    return table.render() + tr("writes, reads and wake-ups work through each server\n");
   }));
   return 0;
 }
 
 }  // namespace
 
-void add_probe(CLI::App& group, Session& session) {
+void add_probe_command(CLI::App& parent, Session& session) {
   CLI::App* command =
-      add_command(group, "probe", "Test a write, a read and a wake-up through each server; changes no data");
+      add_command(parent, "probe", "Test a write, a read and a wake-up through each server; changes no data");
   auto options = std::make_shared<NodeOptions>();
   add_node_options(*command, options);
   command->footer(
-      examples({"config-center cluster probe --config /etc/config-center/config.yaml",
+      format_examples({"config-center cluster probe --config /etc/config-center/config.yaml",
                 "config-center cluster probe --config node1.yaml --server https://10.0.0.10,https://10.0.0.21:8848"}));
-  on_run(*command, session,
+  set_handler(*command, session,
          std::function<Result<int>()>([&session, options] { return run_probes(session, *options); }));
 }
 

@@ -18,23 +18,23 @@ class ProbeClient {
   // `jwt_secret`: the setting security.jwt_secret of the voters, or raft.secret.
   static Result<ProbeClient> make(http::ClientOptions options, std::string jwt_secret);
 
-  // Returns when the probe is committed. `id`: a new random_id(). Fails when a publish would fail.
-  Result<> write(const std::string& id);
+  // Returns when the probe is committed. `probe_id`: a new random_id(). Fails when a publish would fail.
+  Result<> write(const std::string& probe_id);
 
   // The archive or the edge copy, as the node sees it.
-  struct Copy {
+  struct ProjectionState {
     Revision revision = 0;
     std::string error;  // empty while it is being written
   };
-  struct Reading {
+  struct ReadResult {
     bool found = false;   // a node knows its latest 256 probes since it started
-    bool woken = false;   // the probe arrived while the request waited
-    std::string address;  // of this client, as the node sees it
+    bool arrived_during_wait = false;   // the probe arrived while the request waited
+    std::string client_ip;  // of this client, as the node sees it
     Revision revision = 0;
-    std::optional<Copy> archive, edge;
+    std::optional<ProjectionState> archive, edge;
   };
-  // Waits at most `wait` for the probe. Like the read of a config, it needs no leader.
-  Result<Reading> read(const std::string& id, std::chrono::milliseconds wait = {});
+  // Waits at most `timeout` for the probe. Like the read of a config, it needs no leader.
+  Result<ReadResult> read(const std::string& probe_id, std::chrono::milliseconds timeout = {});
 
   void interrupt() { client_.interrupt(); }  // see http::Client
 

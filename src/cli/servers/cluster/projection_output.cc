@@ -6,21 +6,21 @@
 
 namespace cc::cli {
 
-std::string projection_text(const ProjectionStatus& status) {
+std::string format_projection_status(const ProjectionStatus& status) {
   const double lag = std::chrono::duration<double>(status.lag).count();
   std::string out = status.lag_revisions == 0
-                        ? translated("revision  {}, which is the latest\n", status.revision)
-                        : translated("revision  {}, {} behind, {:.1f} s\n", status.revision, status.lag_revisions, lag);
-  out += status.writing ? translated("written   by this node, the leader\n") : translated("written   by the leader\n");
-  if (!status.error.empty()) out += translated("trouble   {}\n", status.error);
-  out += translated("so far    {} batches, {} errors, {} connections; {} rollbacks detected\n", status.batches,
-                    status.errors, status.connects, status.went_back);
-  Table endpoints(columns({"SERVER", "ROLE", "REVISION", "TROUBLE"}));
-  for (const ProjectionStatus::Endpoint& each : status.endpoints) {
-    endpoints.add({each.address, each.role.empty() ? "-" : translated_word("node", each.role),
-                   each.revision == 0 ? "-" : cell(each.revision), each.error});
+                        ? tr("revision  {}, which is the latest\n", status.revision)
+                        : tr("revision  {}, {} behind, {:.1f} s\n", status.revision, status.lag_revisions, lag);
+  out += status.is_writer ? tr("written   by this node, the leader\n") : tr("written   by the leader\n");
+  if (!status.error.empty()) out += tr("trouble   {}\n", status.error);
+  out += tr("so far    {} batches, {} errors, {} connections; {} rollbacks detected\n", status.batches,
+                    status.errors, status.connects, status.rewinds);
+  Table endpoints(translate_headers({"SERVER", "ROLE", "REVISION", "TROUBLE"}));
+  for (const ProjectionStatus::Endpoint& endpoint : status.endpoints) {
+    endpoints.add_row({endpoint.address, endpoint.role.empty() ? "-" : translate_term("node", endpoint.role),
+                   endpoint.revision == 0 ? "-" : to_cell(endpoint.revision), endpoint.error});
   }
-  return out + "\n" + endpoints.to_text();
+  return out + "\n" + endpoints.render();
 }
 
 }  // namespace cc::cli

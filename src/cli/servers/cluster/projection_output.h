@@ -7,6 +7,6 @@
 
 namespace cc::cli {
 
-std::string projection_text(const ProjectionStatus& status);
+std::string format_projection_status(const ProjectionStatus& status);
 
 }  // namespace cc::cli

@@ -25,124 +25,124 @@ struct ReceivedConfig {
   std::string etag{};
   Revision revision = 0;
   std::string refusal{};   // why the instance does not use it; empty: it does
-  std::string sentence{};  // about it, for the terminal
+  std::string message{};  // about it, for the terminal
 };
 
-struct WatchingInstance {
-  ExampleInstance defined;
+struct SimulatedInstance {
+  ExampleInstance spec;
   http::Client server;
   Revision revision = 0;
   std::map<std::string, ReceivedConfig> configs{};  // by key
 };
 
-ReceivedConfig check_config(const ExampleInstance& instance, const std::string& key,
+ReceivedConfig evaluate_config(const ExampleInstance& instance, const std::string& address,
                             const http::ClientResponse& config) {
   ReceivedConfig received{.etag = std::string(config.header("ETag")),
                           .revision = parse_uint(config.header("X-Config-Revision"), "revision").value_or(0)};
-  for (const auto& [text, reason] : instance.refuses)
+  for (const auto& [text, reason] : instance.refusal_rules)
     if (config.body.contains(text)) received.refusal = reason;
   const std::string_view gray = config.header("X-Config-Gray");
   if (!received.refusal.empty()) {
-    received.sentence = translated("{} refuses the new content of {}: {}", instance.name, key, received.refusal);
+    received.message = tr("{} refuses the new content of {}: {}", instance.name, address, received.refusal);
   } else if (gray.empty()) {
-    received.sentence = translated("{} has release {} of {}", instance.name, config.header("X-Config-Version"), key);
+    received.message = tr("{} has release {} of {}", instance.name, config.header("X-Config-Version"), address);
   } else {
-    received.sentence = translated("{} has the gray release {} of {}", instance.name, gray, key);
+    received.message = tr("{} has the gray release {} of {}", instance.name, gray, address);
   }
   return received;
 }
 
 // Waits for changes, reads the changed configs, and reports on all: a node keeps reports only in memory.
-Result<> follow_changes(WatchingInstance& instance, const Narrator& tell) {
-  constexpr std::chrono::seconds kWait{60};
-  http::ClientRequest watch = client::request_of(
-      contract::kWatch, {.wait = fmt::format("{}s", kWait.count()),
-                         .items = {{.prefix = instance.defined.environment + "/", .revision = instance.revision}}});
-  watch.wait = kWait;
+Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event) {
+  constexpr std::chrono::seconds kLongPollTimeout{60};
+  http::ClientRequest watch = client::make_request(
+      contract::kWatch, {.wait_timeout = fmt::format("{}s", kLongPollTimeout.count()),
+                         .items = {{.prefix = instance.spec.environment + "/", .revision = instance.revision}}});
+  watch.long_poll_timeout = kLongPollTimeout;
   TRY(const http::ClientResponse response, instance.server.send(watch));
-  TRY(const auto changed, client::response_of(contract::kWatch, response));
-  for (const contract::Change& change : changed.changes) {
+  TRY(const auto changed, client::parse_response(contract::kWatch, response));
+  for (const contract::WatchEvent& change : changed.changes) {
     if (change.deleted) {
-      instance.configs.erase(change.key);
+      instance.configs.erase(change.address);
     } else {
-      instance.configs.try_emplace(change.key);
+      instance.configs.try_emplace(change.address);
     }
   }
 
-  for (auto& [key, received] : instance.configs) {
+  for (auto& [address, received] : instance.configs) {
     http::ClientRequest read;
-    read.target = "/v1/configs/" + percent_encode(key, true);
+    read.target = "/v1/configs/" + percent_encode(address, true);
     if (!received.etag.empty()) read.headers.emplace_back("If-None-Match", received.etag);
     TRY(const http::ClientResponse config, instance.server.send(read));
     if (config.status == 200) {
-      const ReceivedConfig before = std::exchange(received, check_config(instance.defined, key, config));
-      if (received.sentence != before.sentence) tell(received.sentence);
+      const ReceivedConfig before = std::exchange(received, evaluate_config(instance.spec, address, config));
+      if (received.message != before.message) on_event(received.message);
     } else if (config.status != 304) {
       continue;  // the next watch tells of its deletion
     }
     TRYV(client::call(instance.server, contract::kReportInstance,
-                      {.state = received.refusal.empty() ? Report::applied : Report::refused,
+                      {.state = received.refusal.empty() ? ReportedState::applied : ReportedState::refused,
                        .reason = received.refusal,
-                       .configs = {{.key = key, .revision = received.revision}}}));
+                       .configs = {{.address = address, .revision = received.revision}}}));
   }
   instance.revision = changed.revision;
   return {};
 }
 
-struct AutomaticReviewer {
+struct SimulatedReviewer {
   std::string name;
   http::Client server;
-  std::set<std::pair<std::uint64_t, Wall>> tried{};  // number and time of update: a refused approval is not repeated
+  std::set<std::pair<std::uint64_t, Timestamp>> attempted{};  // number and time of update: a refused approval is not repeated
 };
 
-Result<> approve_requests_of_visitor(AutomaticReviewer& reviewer, const Narrator& tell) {
+Result<> approve_demo_requests(SimulatedReviewer& reviewer, const EventCallback& on_event) {
   contract::ChangeRequestQuery query;
   query.filter.status = "open";
   TRY(const auto open, client::call(reviewer.server, contract::kListChangeRequests, query));
   for (const ChangeRequest& request : open.items) {
-    if (!std::ranges::count(request.authors, kVisitor) || std::ranges::count(request.approvals, reviewer.name) ||
-        !reviewer.tried.emplace(request.number, request.updated).second)
+    if (!std::ranges::count(request.authors, kDemoUser) || std::ranges::count(request.approvals, reviewer.name) ||
+        !reviewer.attempted.emplace(request.number, request.updated_at).second)
       continue;
     TRYV(client::call(reviewer.server, contract::kReviewChangeRequest,
-                      {.request = contract::seen_at(request.number, request.revision),
+                      {.request = contract::make_change_request_ref(request.number, request.revision),
                        .verdict = "approve",
                        .text = "In the demo, I approve all your changes automatically."}));
-    tell(translated("{} has approved change request {}", reviewer.name, request.number));
+    on_event(tr("{} has approved change request {}", reviewer.name, request.number));
   }
   return {};
 }
 
-// Repeats `act`, also after an error: the visitor may revoke an access key or disable a user.
+// Repeats `step`, also after an error: the visitor may revoke an access key or disable a user.
 template <class Actor>
-std::jthread keep_acting(Actor actor, Result<> (*act)(Actor&, const Narrator&), std::chrono::seconds pause,
-                         const Narrator& tell) {
-  return std::jthread([actor = std::move(actor), act, pause, tell](const std::stop_token& stop) mutable {
-    constexpr std::chrono::seconds kAfterError{10};
+std::jthread start_actor_loop(Actor actor, Result<> (*step)(Actor&, const EventCallback&), std::chrono::seconds interval,
+                         const EventCallback& on_event) {
+  return std::jthread([actor = std::move(actor), step, interval, on_event](const std::stop_token& stop) mutable {
+    constexpr std::chrono::seconds kErrorBackoff{10};
     const std::stop_callback interrupt(stop, [&] { actor.server.interrupt(); });
     while (!stop.stop_requested())
-      interruptible_sleep(act(actor, tell) ? pause : kAfterError, stop);
+      interruptible_sleep(step(actor, on_event) ? interval : kErrorBackoff, stop);
   });
 }
 
 }  // namespace
 
-Result<std::vector<std::jthread>> start_actors(const std::string& url, const LoadedExample& example,
-                                               const Narrator& tell) {
+Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const LoadedExample& example,
+                                               const EventCallback& on_event) {
   using std::chrono::seconds;
   std::vector<std::jthread> threads;
   http::ClientOptions options;
   options.url = url;
-  options.bearer = example.reviewer_token;
-  TRY(http::Client as_reviewer, http::Client::make(options));
-  threads.push_back(keep_acting(AutomaticReviewer{example.reviewer, std::move(as_reviewer)},
-                                approve_requests_of_visitor, seconds(2), tell));
-  for (const ExampleInstance& each : example.instances) {
-    options.bearer = each.access_key;
-    options.headers = {{"X-Config-Instance", each.name}, {"User-Agent", "demo"}};
-    TRY(http::Client as_instance, http::Client::make(options));
-    WatchingInstance instance{each, std::move(as_instance)};
-    TRYV(follow_changes(instance, [](const std::string&) {}));
-    threads.push_back(keep_acting(std::move(instance), follow_changes, seconds(0), tell));
+  options.bearer_token = example.reviewer_token;
+  TRY(http::Client reviewer_client, http::Client::create(options));
+  threads.push_back(start_actor_loop(SimulatedReviewer{example.reviewer, std::move(reviewer_client)},
+                                approve_demo_requests, seconds(2), on_event));
+  for (const ExampleInstance& spec : example.instances) {
+    options.bearer_token = spec.access_key;
+    options.headers = {{"X-Config-Instance", spec.name}, {"User-Agent", "demo"}};
+    TRY(http::Client instance_client, http::Client::create(options));
+    SimulatedInstance instance{spec, std::move(instance_client)};
+    TRYV(poll_changes(instance, [](const std::string&) {}));
+    threads.push_back(start_actor_loop(std::move(instance), poll_changes, seconds(0), on_event));
   }
   return threads;
 }

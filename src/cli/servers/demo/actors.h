@@ -12,12 +12,12 @@
 namespace cc::cli::demo {
 
 // Gets a translated sentence about what an actor has done. Called from their threads.
-using Narrator = std::function<void(const std::string& sentence)>;
+using EventCallback = std::function<void(const std::string& message)>;
 
 // Starts the instances, which watch, read and report on all that their access keys permit, and the reviewer, who
-// approves the change requests of kVisitor. Returns when each instance has its configs. Destroying a thread stops its
+// approves the change requests of kDemoUser. Returns when each instance has its configs. Destroying a thread stops its
 // actor.
-Result<std::vector<std::jthread>> start_actors(const std::string& url, const LoadedExample& example,
-                                               const Narrator& tell);
+Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const LoadedExample& example,
+                                               const EventCallback& on_event);
 
 }  // namespace cc::cli::demo

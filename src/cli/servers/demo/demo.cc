@@ -30,35 +30,35 @@ namespace {
 
 // The usual port is preferred, because the examples of the documentation name it.
 Result<std::unique_ptr<TemporaryNode>> start_node(std::optional<std::uint16_t> port, const std::string& password) {
-  constexpr std::uint16_t kUsualPort = 8848;
-  auto started = TemporaryNode::start(port.value_or(kUsualPort), password);
-  if (started || port || DeferredSignals::noted() != 0) return started;
+  constexpr std::uint16_t kDefaultPort = 8848;
+  auto started = TemporaryNode::start(port.value_or(kDefaultPort), password);
+  if (started || port || DeferredSignals::pending_signal() != 0) return started;
   return TemporaryNode::start(0, password);
 }
 
-std::string welcome_text(const std::string& console, const Path& variables) {
-  return translated("PetClinic runs in dev, staging and prod. Open the console:") + "\n\n  " + console + "\n\n" +
-         translated(
+std::string welcome_text(const std::string& console, const Path& env_file) {
+  return tr("PetClinic runs in dev, staging and prod. Open the console:") + "\n\n  " + console + "\n\n" +
+         tr(
              "Things to try:\n"
              "  1. Publish a bad value, retries: -1, for petclinic-gateway in staging. One instance refuses it,\n"
              "     and the others never get it. Then publish retries: 3, and watch it roll out in steps.\n"
              "  2. Review and publish the change request that is waiting for you.\n"
              "  3. Promote or abandon the gray release of petclinic-gateway in prod.\n"
              "  4. Roll back one of the recent changes.") +
-         "\n\n" + translated("To use the command line, run this in another terminal:") +
-         fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_word(variables.string())) +
-         translated("Ctrl-C ends the demo and deletes its data. Changes that the instances receive appear below.") +
+         "\n\n" + tr("To use the command line, run this in another terminal:") +
+         fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_quote(env_file.string())) +
+         tr("Ctrl-C ends the demo and deletes its data. Changes that the instances receive appear below.") +
          "\n";
 }
 
 // Returns an error if the node ends before a signal arrives.
 Result<> wait_for_signal(const DeferredSignals& signals, const TemporaryNode& running) {
-  std::array<pollfd, 2> ends{{{.fd = signals.readable_when_noted(), .events = POLLIN, .revents = 0},
-                              {.fd = running.readable_when_ended(), .events = POLLIN, .revents = 0}}};
-  while (::poll(ends.data(), ends.size(), -1) < 0 && errno == EINTR) {
+  std::array<pollfd, 2> fds{{{.fd = signals.wakeup_fd(), .events = POLLIN, .revents = 0},
+                              {.fd = running.exit_fd(), .events = POLLIN, .revents = 0}}};
+  while (::poll(fds.data(), fds.size(), -1) < 0 && errno == EINTR) {
   }
-  if (DeferredSignals::noted() != 0) return {};
-  return fail(Code::unavailable, translated("the node exited"));
+  if (DeferredSignals::pending_signal() != 0) return {};
+  return fail(Code::unavailable, tr("the node exited"));
 }
 
 Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, const DeferredSignals& signals) {
@@ -67,47 +67,47 @@ Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, c
   TRY(const auto running, start_node(port, password));
   const std::string& url = running->url();
   TRY(const LoadedExample example, load_example(url, password));
-  const Path variables = std::filesystem::absolute(running->folder() / "env");
-  TRYV(write_file(variables,
-                  fmt::format("export CONFIG_CENTER_SERVER={} CONFIG_CENTER_TOKEN={}\n", url, example.visitor_token),
+  const Path env_file = std::filesystem::absolute(running->directory() / "env");
+  TRYV(write_file(env_file,
+                  fmt::format("export CONFIG_CENTER_SERVER={} CONFIG_CENTER_TOKEN={}\n", url, example.demo_user_token),
                   0600));
 
-  std::mutex output;
-  const Narrator tell = [&](const std::string& sentence) {
-    const std::lock_guard lock(output);
-    if (session.output == Output::table) (void)write_output("  " + escape_lines_for_terminal(sentence) + "\n");
+  std::mutex output_mutex;
+  const EventCallback on_event = [&](const std::string& message) {
+    const std::lock_guard lock(output_mutex);
+    if (session.output_format == OutputFormat::table) (void)write_stdout("  " + escape_lines_for_terminal(message) + "\n");
   };
-  TRY(const auto actors, start_actors(url, example, tell));
+  TRY(const auto actors, start_simulated_clients(url, example, on_event));
 
   // Browsers do not send a fragment to the server. console/src/api/session.ts logs in with it.
   const std::string console = fmt::format("{}/#demo={}", url, password);
   TRYV(session.print({{"console", console},
                       {"server", url},
-                      {"username", kVisitor},
+                      {"username", kDemoUser},
                       {"password", password},
-                      {"env_file", variables.string()},
-                      {"folder", variables.parent_path().string()}},
-                     [&] { return welcome_text(console, variables); }));
+                      {"env_file", env_file.string()},
+                      {"folder", env_file.parent_path().string()}},
+                     [&] { return welcome_text(console, env_file); }));
   return wait_for_signal(signals, *running);
 }
 
 }  // namespace
 }  // namespace demo
 
-void add_demo(CLI::App& root, Session& session) {
+void add_demo_command(CLI::App& root, Session& session) {
   auto port = std::make_shared<std::optional<std::uint16_t>>();
   CLI::App* command = add_command(root, "demo", "Try config-center: a temporary node with sample data");
   command->add_option("--port", *port, "Port on 127.0.0.1; 0: a free one. Default: 8848, or a free one if it is taken")
       ->type_name("PORT");
-  command->footer(examples({
+  command->footer(format_examples({
       "config-center demo                    prints the console URL; Ctrl-C deletes all its data",
       "config-center demo --port 0 -o json   for scripts: prints the address and the password when it is ready",
   }));
-  on_run(*command, session, [&session, port]() -> Result<> {
+  set_handler(*command, session, [&session, port]() -> Result<> {
     DeferredSignals signals;
-    Result<> ended = demo::run_until_signal(session, *port, signals);
-    if (DeferredSignals::noted() == 0) return ended;
-    signals.forget();  // it is the usual way to end, also during the start
+    Result<> result = demo::run_until_signal(session, *port, signals);
+    if (DeferredSignals::pending_signal() == 0) return result;
+    signals.clear();  // it is the usual way to end, also during the start
     return {};
   });
 }

@@ -17,59 +17,59 @@
 namespace cc::cli::demo {
 namespace {
 
-std::string text_at(const boost::json::value& object, std::string_view name) {
+std::string get_string(const boost::json::value& object, std::string_view name) {
   return std::string(object.at(name).as_string());
 }
 
-Result<std::string> example_file(std::string_view name) {
-  for (const auto& [each, content] : embedded::petclinic)
-    if (each == name) return std::string(content);
+Result<std::string> read_example_file(std::string_view name) {
+  for (const auto& [file_name, content] : embedded::petclinic)
+    if (file_name == name) return std::string(content);
   return fail(Code::internal, fmt::format("the example has no file {}", name));
 }
 
 // Returns whether `text` contained `from`.
 bool replace_first(std::string& text, std::string_view from, std::string_view to) {
-  const std::size_t at = text.find(from);
-  if (at != std::string::npos) text.replace(at, from.size(), to);
-  return at != std::string::npos;
+  const std::size_t pos = text.find(from);
+  if (pos != std::string::npos) text.replace(pos, from.size(), to);
+  return pos != std::string::npos;
 }
 
 // Replaces each {"file", "replace"} in `value` by its text.
-Result<> insert_files(boost::json::value& value) {
+Result<> inline_files(boost::json::value& value) {
   if (boost::json::array* items = value.if_array()) {
     for (boost::json::value& item : *items)
-      TRYV(insert_files(item));
+      TRYV(inline_files(item));
   }
   boost::json::object* members = value.if_object();
   if (members == nullptr) return {};
   if (!members->contains("file")) {
     for (auto& member : *members)
-      TRYV(insert_files(member.value()));
+      TRYV(inline_files(member.value()));
     return {};
   }
-  TRY(std::string text, example_file(text_at(value, "file")));
+  TRY(std::string text, read_example_file(get_string(value, "file")));
   if (const boost::json::value* replace = members->if_contains("replace")) {
-    for (const auto& each : replace->as_object()) {
-      if (!replace_first(text, each.key(), each.value().as_string()))
-        return fail(Code::internal, fmt::format("the example has no text {}", std::string(each.key())));
+    for (const auto& member : replace->as_object()) {
+      if (!replace_first(text, member.key(), member.value().as_string()))
+        return fail(Code::internal, fmt::format("the example has no text {}", std::string(member.key())));
     }
   }
   value = text;
   return {};
 }
 
-// `opened`: the last change request that a step has returned.
-http::ClientRequest request_of_step(const boost::json::object& step, const boost::json::value& opened) {
+// `last_change_request`: the last change request that a step has returned.
+http::ClientRequest build_example_request(const boost::json::object& step, const boost::json::value& last_change_request) {
   http::ClientRequest request;
   request.method = step.at("method").as_string();
   request.target = step.at("path").as_string();
-  if (!opened.is_null() && replace_first(request.target, "{number}", boost::json::serialize(opened.at("number"))))
-    request.headers.emplace_back("If-Match", '"' + boost::json::serialize(opened.at("revision")) + '"');
+  if (!last_change_request.is_null() && replace_first(request.target, "{number}", boost::json::serialize(last_change_request.at("number"))))
+    request.headers.emplace_back("If-Match", '"' + boost::json::serialize(last_change_request.at("revision")) + '"');
   if (const boost::json::value* query = step.if_contains("query")) {
     char separator = '?';
-    for (const auto& each : query->as_object()) {
-      request.target += fmt::format("{}{}={}", std::exchange(separator, '&'), std::string(each.key()),
-                                    percent_encode(each.value().as_string()));
+    for (const auto& member : query->as_object()) {
+      request.target += fmt::format("{}{}={}", std::exchange(separator, '&'), std::string(member.key()),
+                                    percent_encode(member.value().as_string()));
     }
   }
   if (const boost::json::value* body = step.if_contains("body")) {
@@ -79,40 +79,40 @@ http::ClientRequest request_of_step(const boost::json::object& step, const boost
   return request;
 }
 
-struct LoggedIn {
+struct UserLogin {
   std::string token;
   http::Client client;
 };
-using Logins = std::map<std::string, LoggedIn>;  // by user
+using Logins = std::map<std::string, UserLogin>;  // by user
 
 Result<> log_in_as(Logins& logins, const std::string& url, const std::string& user, const std::string& password) {
   http::ClientOptions options;
   options.url = url;
-  TRY(http::Client anonymous, http::Client::make(options));
+  TRY(http::Client anonymous, http::Client::create(options));
   TRY(const auto login, client::call(anonymous, contract::kLogIn, {user, password}));
-  options.bearer = login.token;
-  TRY(http::Client connection, http::Client::make(options));
-  logins.emplace(user, LoggedIn{login.token, std::move(connection)});
+  options.bearer_token = login.token;
+  TRY(http::Client connection, http::Client::create(options));
+  logins.emplace(user, UserLogin{login.token, std::move(connection)});
   return {};
 }
 
 Result<> add_example_user(http::Client& admin, const boost::json::value& user, const std::string& password) {
-  const std::string name = text_at(user, "name");
+  const std::string name = get_string(user, "name");
   TRYV(client::call(admin, contract::kPutUser,
-                    {.name = name, .display_name = text_at(user, "display_name"), .password = password}));
+                    {.name = name, .display_name = get_string(user, "display_name"), .password = password}));
   for (const Role role : {Role::publisher, Role::secrets})
     TRYV(client::call(admin, contract::kGrantRole, {.user = {name}, .grant = {.role = role, .scope = {}}}));
   return {};
 }
 
 Result<> send_steps(Logins& logins, const boost::json::array& steps) {
-  boost::json::value opened;
+  boost::json::value last_change_request;
   for (const boost::json::value& step : steps) {
-    const http::ClientRequest request = request_of_step(step.as_object(), opened);
-    TRY(const http::ClientResponse response, logins.at(text_at(step, "by")).client.send(request));
-    if (response.status >= 400) return fail(http::error_of(response).with_context(request.target));
+    const http::ClientRequest request = build_example_request(step.as_object(), last_change_request);
+    TRY(const http::ClientResponse response, logins.at(get_string(step, "by")).client.send(request));
+    if (response.status >= 400) return fail(http::parse_response_error(response).with_context(request.target));
     if (boost::json::value body = boost::json::parse(response.body); body.as_object().contains("number"))
-      opened = std::move(body);
+      last_change_request = std::move(body);
   }
   return {};
 }
@@ -120,35 +120,35 @@ Result<> send_steps(Logins& logins, const boost::json::array& steps) {
 }  // namespace
 
 Result<LoadedExample> load_example(const std::string& url, const std::string& password) {
-  TRY(const std::string definition, example_file("example.json"));
+  TRY(const std::string definition, read_example_file("example.json"));
   boost::json::value example = boost::json::parse(definition);
-  TRYV(insert_files(example));
+  TRYV(inline_files(example));
 
   Logins logins;
-  TRYV(log_in_as(logins, url, kVisitor, password));
-  http::Client& admin = logins.at(kVisitor).client;
+  TRYV(log_in_as(logins, url, kDemoUser, password));
+  http::Client& admin = logins.at(kDemoUser).client;
   for (const boost::json::value& user : example.at("users").as_array()) {
     TRYV(add_example_user(admin, user, password));
-    TRYV(log_in_as(logins, url, text_at(user, "name"), password));
+    TRYV(log_in_as(logins, url, get_string(user, "name"), password));
   }
   TRYV(send_steps(logins, example.at("steps").as_array()));
 
-  const std::string reviewer = text_at(example, "reviewer");
-  LoadedExample loaded{.visitor_token = logins.at(kVisitor).token,
+  const std::string reviewer = get_string(example, "reviewer");
+  LoadedExample loaded{.demo_user_token = logins.at(kDemoUser).token,
                        .reviewer = reviewer,
                        .reviewer_token = logins.at(reviewer).token,
                        .instances = {}};
-  std::map<std::string, std::string> refuses;
-  for (const auto& each : example.at("refuses").as_object())
-    refuses.emplace(std::string(each.key()), std::string(each.value().as_string()));
+  std::map<std::string, std::string> refusal_rules;
+  for (const auto& member : example.at("refuses").as_object())
+    refusal_rules.emplace(std::string(member.key()), std::string(member.value().as_string()));
   for (const boost::json::value& group : example.at("instances").as_array()) {
-    const std::string application = text_at(group, "application"), environment = text_at(group, "environment");
+    const std::string application = get_string(group, "application"), environment = get_string(group, "environment");
     TRY(const auto key,
-        client::call(admin, contract::kCreateKey,
+        client::call(admin, contract::kCreateAccessKey,
                      {.application = application, .environment = environment, .description = "Instances of the demo"}));
     for (std::int64_t number = 1; number <= group.at("count").as_int64(); ++number) {
       loaded.instances.push_back(
-          {fmt::format("{}-{}", text_at(group, "name"), number), environment, key.text, refuses});
+          {fmt::format("{}-{}", get_string(group, "name"), number), environment, key.token, refusal_rules});
     }
   }
   return loaded;

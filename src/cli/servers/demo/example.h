@@ -9,19 +9,19 @@
 
 namespace cc::cli::demo {
 
-inline constexpr const char* kVisitor = "admin";
+inline constexpr const char* kDemoUser = "admin";
 
 struct ExampleInstance {
   std::string name, environment, access_key;
-  std::map<std::string, std::string> refuses;  // a text in a config → the reason for which it refuses that config
+  std::map<std::string, std::string> refusal_rules;  // a text in a config → the reason for which it refuses that config
 };
 
 struct LoadedExample {
-  std::string visitor_token, reviewer, reviewer_token;
+  std::string demo_user_token, reviewer, reviewer_token;
   std::vector<ExampleInstance> instances;
 };
 
-// Loads it into the new node at `url`. `password` is that of kVisitor, and becomes that of the other users.
+// Loads it into the new node at `url`. `password` is that of kDemoUser, and becomes that of the other users.
 Result<LoadedExample> load_example(const std::string& url, const std::string& password);
 
 }  // namespace cc::cli::demo

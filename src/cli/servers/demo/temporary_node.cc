@@ -19,11 +19,11 @@
 namespace cc::cli::demo {
 namespace {
 
-constexpr std::string_view kUrlOfHost = "http://127.0.0.1:";
+constexpr std::string_view kLoopbackUrlPrefix = "http://127.0.0.1:";
 
-node::SettingSources isolated_settings(const Path& folder, std::uint16_t port, const std::string& password) {
+node::SettingSources isolated_settings(const Path& directory, std::uint16_t port, const std::string& password) {
   return {.config_path = "",
-          .flags = {{"data_dir", (folder / "data").string()},
+          .flags = {{"data_dir", (directory / "data").string()},
                     {"server.host", "127.0.0.1"},
                     {"server.port", std::to_string(port)},
                     {"server.workers", "2"},
@@ -31,74 +31,74 @@ node::SettingSources isolated_settings(const Path& folder, std::uint16_t port, c
                     {"security.jwt_expiration", "30d"},
                     {"log.level", "error"},
                     {"log.format", "text"}},
-          .environment = [password](const char* name) -> const char* {
-            return std::string_view(name) == node::GivenPassword::kVariable ? password.c_str() : nullptr;
+          .get_env = [password](const char* name) -> const char* {
+            return std::string_view(name) == node::InitialAdminPassword::kVariable ? password.c_str() : nullptr;
           },
           .all_variables = {}};
 }
 
-[[noreturn]] void remove_and_exit(const Path& folder) {
+[[noreturn]] void remove_and_exit(const Path& directory) {
   // The node may create a file while the folder is emptied.
   for (int attempt = 0; attempt < 10; ++attempt)
-    if (remove_tree(folder)) break;
+    if (remove_tree(directory)) break;
   ::_exit(0);
 }
 
 // A node advises to change a setting, but this one reads no settings.
-std::string failure_text(const Error& error) {
-  if (!error.is<errors::ListenFailed>()) return translated_error(error);
-  return translated_error(errors::ListenFailed{.address = std::string_view(error.values.at("address").as_string()),
+std::string format_startup_error(const Error& error) {
+  if (!error.is<errors::ListenFailed>()) return localize_error(error);
+  return localize_error(errors::ListenFailed{.address = std::string_view(error.values.at("address").as_string()),
                                                .port = error.values.at("port").to_number<std::uint16_t>(),
                                                .cause = std::string_view(error.values.at("cause").as_string()),
-                                               .remedy = translated("choose another --port, or 0 for a free one")});
+                                               .remedy = tr("choose another --port, or 0 for a free one")});
 }
 
-[[noreturn]] void run_child(int parent, const Path& folder, const node::SettingSources& settings) noexcept {
+[[noreturn]] void run_child(int parent_fd, const Path& directory, const node::SettingSources& settings) noexcept {
   ::setsid();  // signals for the terminal or the process group reach only the parent
   std::thread([&] {
-    char none = 0;
-    while (::read(parent, &none, 1) < 0 && errno == EINTR) {
+    char byte = 0;
+    while (::read(parent_fd, &byte, 1) < 0 && errno == EINTR) {
     }
-    remove_and_exit(folder);
+    remove_and_exit(directory);
   }).detach();
-  const auto tell = [parent](const std::string& text) { ::send(parent, text.data(), text.size(), MSG_NOSIGNAL); };
-  const auto ended =
-      node::run_server(settings, [&](std::uint16_t port) { tell(fmt::format("{}{}", kUrlOfHost, port)); });
-  if (!ended) tell(failure_text(ended.error()));
-  remove_and_exit(folder);
+  const auto notify_parent = [parent_fd](const std::string& text) { ::send(parent_fd, text.data(), text.size(), MSG_NOSIGNAL); };
+  const auto result =
+      node::run_server(settings, [&](std::uint16_t port) { notify_parent(fmt::format("{}{}", kLoopbackUrlPrefix, port)); });
+  if (!result) notify_parent(format_startup_error(result.error()));
+  remove_and_exit(directory);
 }
 
-std::unexpected<Error> node_not_started(const std::string& cause) {
-  return fail(Code::unavailable, translated("cannot start the node: {}", cause));
+std::unexpected<Error> node_start_error(const std::string& cause) {
+  return fail(Code::unavailable, tr("cannot start the node: {}", cause));
 }
 
 }  // namespace
 
 Result<std::unique_ptr<TemporaryNode>> TemporaryNode::start(std::uint16_t port, const std::string& password) {
-  TRY(TempDirectory folder, TempDirectory::make());
-  auto made = std::make_unique<TemporaryNode>(std::move(folder));
-  const node::SettingSources settings = isolated_settings(made->folder(), port, password);
-  int ends[2];
-  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0)
-    return node_not_started(std::system_category().message(errno));
-  made->socket_ = ends[0];
-  made->child_ = ::fork();
-  if (made->child_ == 0) {
-    ::close(ends[0]);
-    run_child(ends[1], made->folder(), settings);
+  TRY(TempDirectory directory, TempDirectory::create());
+  auto instance = std::make_unique<TemporaryNode>(std::move(directory));
+  const node::SettingSources settings = isolated_settings(instance->directory(), port, password);
+  int fds[2];
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds) != 0)
+    return node_start_error(std::system_category().message(errno));
+  instance->socket_ = fds[0];
+  instance->child_ = ::fork();
+  if (instance->child_ == 0) {
+    ::close(fds[0]);
+    run_child(fds[1], instance->directory(), settings);
   }
   const int fork_error = errno;
-  ::close(ends[1]);
-  if (made->child_ < 0) return node_not_started(std::system_category().message(fork_error));
+  ::close(fds[1]);
+  if (instance->child_ < 0) return node_start_error(std::system_category().message(fork_error));
 
   std::string message(4096, '\0');
-  const ssize_t size = ::read(made->socket_, message.data(), message.size());
-  if (size < 0) return node_not_started(std::system_category().message(errno));
-  if (size == 0) return node_not_started(translated("the node exited"));
+  const ssize_t size = ::read(instance->socket_, message.data(), message.size());
+  if (size < 0) return node_start_error(std::system_category().message(errno));
+  if (size == 0) return node_start_error(tr("the node exited"));
   message.resize(static_cast<std::size_t>(size));
-  if (!message.starts_with(kUrlOfHost)) return node_not_started(message);
-  made->url_ = std::move(message);
-  return made;
+  if (!message.starts_with(kLoopbackUrlPrefix)) return node_start_error(message);
+  instance->url_ = std::move(message);
+  return instance;
 }
 
 TemporaryNode::~TemporaryNode() {

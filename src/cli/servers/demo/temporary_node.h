@@ -20,17 +20,17 @@ class TemporaryNode {
   // Returns when the node serves; an error also if a signal interrupts the wait. `port` 0: a free one. `password`: of
   // the user admin. requires: this process has only one thread
   static Result<std::unique_ptr<TemporaryNode>> start(std::uint16_t port, const std::string& password);
-  explicit TemporaryNode(TempDirectory folder) : folder_(std::move(folder)) {}
+  explicit TemporaryNode(TempDirectory directory) : directory_(std::move(directory)) {}
   ~TemporaryNode();
   TemporaryNode(const TemporaryNode&) = delete;
   TemporaryNode& operator=(const TemporaryNode&) = delete;
 
-  const Path& folder() const { return folder_.path(); }
+  const Path& directory() const { return directory_.path(); }
   const std::string& url() const { return url_; }
-  int readable_when_ended() const { return socket_; }  // a file descriptor
+  int exit_fd() const { return socket_; }  // a file descriptor
 
  private:
-  TempDirectory folder_;
+  TempDirectory directory_;
   pid_t child_ = -1;
   int socket_ = -1;  // to the child, which sends its URL or an error. Each side sees the end of the other one
   std::string url_;

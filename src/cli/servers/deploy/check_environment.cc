@@ -31,68 +31,68 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto kRepairTimeout = 2min;  // for one host
-constexpr std::size_t kAtOnce = 16;
+constexpr std::size_t kMaxParallelHosts = 16;
 
 struct CheckEnvironmentOptions {
   std::string file = "topology.yaml", package;
-  bool all = false, fix = false;
+  bool show_passed = false, fix = false;
 };
 
-Result<deploy::Facts> facts_of(const deploy::Topology& topology, const deploy::Host& host, bool fix) {
+Result<deploy::HostFacts> gather_host_facts(const deploy::Topology& topology, const deploy::Host& host, bool fix) {
   const SystemClock clock;
-  const auto connection = deploy::connect(topology, host);
-  const auto ask = [&] {
-    return deploy::ask_facts(*connection, topology, host, clock, {clock, clock.now() + kRepairTimeout});
+  const auto connection = deploy::connect_to_host(topology, host);
+  const auto gather = [&] {
+    return deploy::gather_host_facts(*connection, topology, host, clock, {clock, clock.now() + kRepairTimeout});
   };
-  auto facts = ask();
+  auto facts = gather();
   if (fix && facts) {
-    if (const std::string repair = deploy::repair_script(topology, host, *facts); !repair.empty()) {
-      const auto done = connection->run(deploy::as_root(repair), {clock, clock.now() + kRepairTimeout});
-      if (done && done->good()) facts = ask();
+    if (const std::string repair = deploy::make_repair_script(topology, host, *facts); !repair.empty()) {
+      const auto result = connection->run(deploy::wrap_as_root(repair), {clock, clock.now() + kRepairTimeout});
+      if (result && result->succeeded()) facts = gather();
     }
   }
   return facts;
 }
 
-std::vector<Result<deploy::Facts>> ask_all(const deploy::Topology& topology, bool fix) {
-  std::vector<Result<deploy::Facts>> facts(topology.hosts.size());
+std::vector<Result<deploy::HostFacts>> gather_all_facts(const deploy::Topology& topology, bool fix) {
+  std::vector<Result<deploy::HostFacts>> facts(topology.hosts.size());
   const std::size_t count = topology.hosts.size();
-  const Waiting waiting(translated_plural(count, "querying {} host", "querying {} hosts", count));
-  deploy::in_parallel(topology.hosts, kAtOnce, [&](const deploy::Host& host) {
-    facts[static_cast<std::size_t>(&host - topology.hosts.data())] = facts_of(topology, host, fix);
+  const WaitIndicator waiting(tr_plural(count, "querying {} host", "querying {} hosts", count));
+  deploy::parallel_for_each(topology.hosts, kMaxParallelHosts, [&](const deploy::Host& host) {
+    facts[static_cast<std::size_t>(&host - topology.hosts.data())] = gather_host_facts(topology, host, fix);
   });
   return facts;
 }
 
-std::vector<deploy::CheckResult> check_grafana_source(const deploy::Hosts& hosts) {
+std::vector<deploy::CheckResult> check_grafana_source(const deploy::HostPool& hosts) {
   const deploy::Topology& topology = hosts.topology;
-  return deploy::verify(hosts, {{.host = topology.grafana->host,
+  return deploy::run_probes(hosts, {{.host = topology.grafana->host,
                                  .name = errors::StepGrafanaPackage{},
-                                 .script = deploy::grafana_source_script(topology)}});
+                                 .script = deploy::grafana_source_check_script(topology)}});
 }
 
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
-  TRY(const deploy::LocalFiles local, local_files_of(Path(options.file).parent_path(), topology));
-  deploy::Release release;
+  TRY(const deploy::LocalFiles local, load_local_files(Path(options.file).parent_path(), topology));
+  deploy::ProgramRelease release;
   if (!options.package.empty()) {
     const SystemClock clock;
-    TRY(release, deploy::read_release(options.package, {clock, clock.now() + kRepairTimeout}));
+    TRY(release, deploy::inspect_package(options.package, {clock, clock.now() + kRepairTimeout}));
   }
-  const std::vector<deploy::CheckResult> findings = check_all(topology, local, release, options.fix);
-  return print_findings(session, findings, options.all);
+  const std::vector<deploy::CheckResult> findings = run_preflight_checks(topology, local, release, options.fix);
+  return print_findings(session, findings, options.show_passed);
 }
 
 }  // namespace
 
-Result<> must_suit_the_systems(Session& session, const deploy::Topology& topology, const deploy::Release& release) {
+Result<> check_host_compatibility(Session& session, const deploy::Topology& topology, const deploy::ProgramRelease& release) {
   std::mutex mutex;
-  std::map<std::string, deploy::Facts> found;
-  deploy::in_parallel(topology.hosts, kAtOnce, [&](const deploy::Host& host) {
-    if (deploy::is_left_out(topology, host.name)) return;
+  std::map<std::string, deploy::HostFacts> found;
+  deploy::parallel_for_each(topology.hosts, kMaxParallelHosts, [&](const deploy::Host& host) {
+    if (deploy::is_host_skipped(topology, host.name)) return;
     const SystemClock clock;
     auto facts =
-        deploy::ask_system(*deploy::connect(topology, host), topology, host, {clock, clock.now() + kRepairTimeout});
+        deploy::gather_system_facts(*deploy::connect_to_host(topology, host), topology, host, {clock, clock.now() + kRepairTimeout});
     const std::lock_guard lock(mutex);
     if (facts) found.emplace(host.name, *std::move(facts));
   });
@@ -103,57 +103,57 @@ Result<> must_suit_the_systems(Session& session, const deploy::Topology& topolog
   return print_findings(session, findings, false);
 }
 
-std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, const deploy::LocalFiles& local,
-                                           const deploy::Release& release, bool fix) {
-  const std::vector<Result<deploy::Facts>> facts = ask_all(topology, fix);
-  std::map<std::string, deploy::Facts> found;
+std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& topology, const deploy::LocalFiles& local_files,
+                                           const deploy::ProgramRelease& release, bool fix) {
+  const std::vector<Result<deploy::HostFacts>> facts = gather_all_facts(topology, fix);
+  std::map<std::string, deploy::HostFacts> found;
   for (std::size_t i = 0; i < facts.size(); ++i)
     if (facts[i]) found.emplace(topology.hosts[i].name, *facts[i]);
   const SystemClock clock;
-  const deploy::Hosts hosts{.topology = topology,
-                            .connect = [&](const deploy::Host& host) { return deploy::connect(topology, host); },
+  const deploy::HostPool hosts{.topology = topology,
+                            .connect = [&](const deploy::Host& host) { return deploy::connect_to_host(topology, host); },
                             .clock = clock};
-  deploy::Network network;
+  deploy::NetworkMeasurements network;
   if (topology.hosts.size() > 1) {
-    const Waiting waiting(translated("measuring the network"));
+    const WaitIndicator waiting(tr("measuring the network"));
     network = deploy::measure_network(hosts, found);
   }
-  std::error_code unknown;  // without the program, the logins are reported as not tested
-  const Path program = own_program(unknown);
-  std::vector<deploy::CheckResult> all;
+  std::error_code ignored;  // without the program, the logins are reported as not tested
+  const Path program = executable_path(ignored);
+  std::vector<deploy::CheckResult> results;
   for (std::size_t i = 0; i < facts.size(); ++i) {
     const deploy::Host& host = topology.hosts[i];
     if (!facts[i]) {
-      all.push_back({.host = host.name,
+      results.push_back({.host = host.name,
                      .check = errors::CheckConnection{},
                      .verdict = deploy::Verdict::fail,
                      .message = facts[i].error()});
       continue;
     }
-    std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(all));
-    std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(all));
-    std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(all));
-    std::ranges::move(deploy::check_external(hosts, host, local, program), std::back_inserter(all));
-    if (topology.grafana && topology.grafana->host == host.name && facts[i]->root)
-      std::ranges::move(check_grafana_source(hosts), std::back_inserter(all));
+    std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(results));
+    std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(results));
+    std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(results));
+    std::ranges::move(deploy::check_external_servers(hosts, host, local_files, program), std::back_inserter(results));
+    if (topology.grafana && topology.grafana->host == host.name && facts[i]->has_root)
+      std::ranges::move(check_grafana_source(hosts), std::back_inserter(results));
   }
-  return all;
+  return results;
 }
 
-void add_check_environment(CLI::App& group, Session& session) {
+void add_check_environment_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<CheckEnvironmentOptions>();
-  CLI::App* command = add_command(group, "check", "Check the hosts of a topology against its requirements");
+  CLI::App* command = add_command(parent, "check", "Check the hosts of a topology against its requirements");
   add_topology_option(*command, options->file);
   command->add_option("--package", options->package, "Also check that the hosts can run this package")
       ->check(CLI::ExistingFile)
       ->type_name("FILE");
-  command->add_flag("--all", options->all, "Also show passed checks");
+  command->add_flag("--all", options->show_passed, "Also show passed checks");
   command->add_flag("--fix", options->fix, "Fix what is safe to fix (kernel settings, the clock), and check again");
-  command->footer(examples({"config-center deploy check", "config-center deploy check -t prod.yaml --all",
+  command->footer(format_examples({"config-center deploy check", "config-center deploy check -t prod.yaml --all",
                             "config-center deploy check --fix",
                             "config-center deploy check --package config-center_" CC_VERSION "_amd64.deb",
                             "config-center deploy check -t prod.yaml -o json"}));
-  on_run(*command, session, [&session, options] { return check_hosts(session, *options); });
+  set_handler(*command, session, [&session, options] { return check_hosts(session, *options); });
 }
 
 }  // namespace cc::cli

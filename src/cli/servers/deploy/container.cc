@@ -16,33 +16,33 @@ namespace cc::cli {
 namespace {
 
 // Without a topology file: one node on this machine.
-Result<deploy::Topology> topology_of(const std::string& file) {
+Result<deploy::Topology> load_container_topology(const std::string& file) {
   if (file.empty()) {
-    deploy::Topology alone;
-    alone.name = "config-center";
-    alone.hosts = {{.name = "local", .address = "127.0.0.1", .local = true}};
-    alone.app.hosts = {"local"};
-    return alone;
+    deploy::Topology single_node;
+    single_node.name = "config-center";
+    single_node.hosts = {{.name = "local", .address = "127.0.0.1", .local = true}};
+    single_node.app.hosts = {"local"};
+    return single_node;
   }
   TRY(deploy::Topology topology, read_topology_file(file));
   if (topology.sites.empty()) return topology;
-  return wrong_usage(translated(
+  return usage_error(tr(
       "{}: a compose file is for one machine, and cannot have sites: remove them, or use config-center deploy apply",
       file));
 }
 
-struct Written {
-  std::vector<std::string> written, kept;
+struct WrittenFiles {
+  std::vector<std::string> written, preserved;
 };
 
 // Files that users edit are created only once.
-Result<Written> write_all(const std::filesystem::path& folder, const deploy::RenderedFiles& files, bool dry_run) {
-  Written out;
+Result<WrittenFiles> write_rendered_files(const std::filesystem::path& directory, const deploy::RenderedFiles& files, bool dry_run) {
+  WrittenFiles out;
   for (const deploy::RenderedFile& file : files) {
-    const std::filesystem::path path = folder / file.path;
+    const std::filesystem::path path = directory / file.path;
     std::error_code error;
-    if (file.once && std::filesystem::exists(path, error)) {
-      out.kept.push_back(path.string());
+    if (file.create_only && std::filesystem::exists(path, error)) {
+      out.preserved.push_back(path.string());
       continue;
     }
     out.written.push_back(path.string());
@@ -51,75 +51,75 @@ Result<Written> write_all(const std::filesystem::path& folder, const deploy::Ren
     if (file.secret) {
       std::filesystem::permissions(path.parent_path(), std::filesystem::perms::owner_all, error);
       if (error)
-        return fail(Code::internal, translated("cannot write {}: {}", path.parent_path().string(), error.message()));
+        return fail(Code::internal, tr("cannot write {}: {}", path.parent_path().string(), error.message()));
     }
     TRYV(write_file(path, file.content, file.mode));
   }
   return out;
 }
 
-Result<> write(Session& session, const std::string& topology_file, const std::string& folder) {
-  TRY(const deploy::Topology topology, topology_of(topology_file));
-  TRY(const deploy::LocalFiles local, local_files_of(Path(topology_file).parent_path(), topology));
-  TRY(const Written done, write_all(folder, deploy::container_files(topology, CC_VERSION, local), session.dry_run));
+Result<> run_container_write(Session& session, const std::string& topology_file, const std::string& directory) {
+  TRY(const deploy::Topology topology, load_container_topology(topology_file));
+  TRY(const deploy::LocalFiles local, load_local_files(Path(topology_file).parent_path(), topology));
+  TRY(const WrittenFiles result, write_rendered_files(directory, deploy::render_container_files(topology, CC_VERSION, local), session.dry_run));
   const boost::json::value output{{"dry_run", session.dry_run},
-                                  {"written", boost::json::array(done.written.begin(), done.written.end())},
-                                  {"kept", boost::json::array(done.kept.begin(), done.kept.end())}};
+                                  {"written", boost::json::array(result.written.begin(), result.written.end())},
+                                  {"kept", boost::json::array(result.preserved.begin(), result.preserved.end())}};
   return session.print(output, [&] {
     std::string out;
-    for (const std::string& each : done.written)
-      out += session.dry_run ? translated("would write {}\n", each) : translated("wrote {}\n", each);
-    for (const std::string& each : done.kept)
-      out += translated("kept  {}, because it may contain your edits\n", each);
+    for (const std::string& path : result.written)
+      out += session.dry_run ? tr("would write {}\n", path) : tr("wrote {}\n", path);
+    for (const std::string& path : result.preserved)
+      out += tr("kept  {}, because it may contain your edits\n", path);
     return out;
   });
 }
 
-using Make = std::function<std::string(const deploy::Topology&)>;
+using RenderFn = std::function<std::string(const deploy::Topology&)>;
 
 }  // namespace
 
-void add_container(CLI::App& parent, Session& session) {
+void add_container_command(CLI::App& parent, Session& session) {
   CLI::App* group = add_command(parent, "container", "Run the installation in containers: image, compose file")
                         ->require_subcommand(1);
-  group->footer(examples(
+  group->footer(format_examples(
       {"config-center deploy container write shop", "config-center deploy container compose -t topology.yaml"}));
   auto topology_file = std::make_shared<std::string>();
-  const auto add = [&](const std::string& name, const std::string& meaning,
-                       std::initializer_list<std::string_view> how) {
-    CLI::App* command = add_command(*group, name, meaning);
+  const auto add = [&](const std::string& name, const std::string& description,
+                       std::initializer_list<std::string_view> example_lines) {
+    CLI::App* command = add_command(*group, name, description);
     command->add_option("-t,--topology", *topology_file, "Topology of the installation; default: one node")
         ->type_name("FILE");
-    command->footer(examples(how));
+    command->footer(format_examples(example_lines));
     return command;
   };
-  const auto add_printing = [&](CLI::App* command, Make make) {
-    on_run(*command, session, [topology_file, make = std::move(make)]() -> Result<> {
-      TRY(const deploy::Topology topology, topology_of(*topology_file));
-      return write_output(make(topology));
+  const auto set_print_handler = [&](CLI::App* command, RenderFn render) {
+    set_handler(*command, session, [topology_file, render = std::move(render)]() -> Result<> {
+      TRY(const deploy::Topology topology, load_container_topology(*topology_file));
+      return write_stdout(render(topology));
     });
   };
-  add_printing(add("dockerfile", "Print the Dockerfile, which needs a copy of the source to build the image",
+  set_print_handler(add("dockerfile", "Print the Dockerfile, which needs a copy of the source to build the image",
                    {"config-center deploy container dockerfile > Dockerfile",
                     "config-center deploy container dockerfile -t topology.yaml"}),
-               deploy::dockerfile);
-  add_printing(add("compose", "Print the compose file with all components of the topology",
+               deploy::render_dockerfile);
+  set_print_handler(add("compose", "Print the compose file with all components of the topology",
                    {"config-center deploy container compose > compose.yaml",
                     "config-center deploy container compose -t topology.yaml"}),
-               deploy::compose_file);
-  add_printing(
+               deploy::render_compose_file);
+  set_print_handler(
       add("env", "Print the .env for the compose file: versions, limits, and commands to create the secrets",
           {"config-center deploy container env > .env", "config-center deploy container env -t topology.yaml"}),
-      [](const deploy::Topology& topology) { return deploy::environment_file(topology, CC_VERSION); });
+      [](const deploy::Topology& topology) { return deploy::render_env_file(topology, CC_VERSION); });
 
-  auto folder = std::make_shared<std::string>();
-  CLI::App* all = add("write", "Write all these files, and the settings of the components, to a folder",
+  auto directory = std::make_shared<std::string>();
+  CLI::App* write_command = add("write", "Write all these files, and the settings of the components, to a folder",
                       {"config-center deploy container write shop",
                        "config-center deploy container write shop -t topology.yaml --dry-run"});
-  all->add_option("folder", *folder, "Target folder; files that you edit are kept")->required()->type_name("FOLDER");
-  add_dry_run(*all, session);
-  on_run(*all, session,
-         [&session, topology_file, folder]() -> Result<> { return write(session, *topology_file, *folder); });
+  write_command->add_option("folder", *directory, "Target folder; files that you edit are kept")->required()->type_name("FOLDER");
+  add_dry_run_flag(*write_command, session);
+  set_handler(*write_command, session,
+         [&session, topology_file, directory]() -> Result<> { return run_container_write(session, *topology_file, *directory); });
 }
 
 }  // namespace cc::cli

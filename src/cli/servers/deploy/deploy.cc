@@ -24,16 +24,16 @@ namespace cc::cli {
 namespace {
 
 using namespace std::chrono_literals;
-using State = deploy::Outcome::State;
+using State = deploy::StepResult::State;
 
 constexpr auto kBuildTimeout = 3h;
-constexpr std::size_t kEndOfOutput = 2000;
+constexpr std::size_t kOutputTailBytes = 2000;
 
 struct DeployOptions {
   std::string file = "topology.yaml";
-  Deployment deployment;
+  DeploymentRequest deployment;
   std::vector<std::string> skipped_sites;
-  Rotation rotation;
+  RotationOptions rotation;
   bool no_undo = false, no_verify = false, no_check = false, no_backup = false, build = false;
 };
 
@@ -42,58 +42,58 @@ Result<std::string> build_package() {
   const Path script = std::filesystem::current_path() / "script/package";
   std::error_code error;
   if (!std::filesystem::exists(script, error))
-    return wrong_usage(
-        translated("--build must run in the source folder of config-center: script/package is missing here"));
-  const Waiting waiting(translated("building, testing and packaging: script/package"));
+    return usage_error(
+        tr("--build must run in the source folder of config-center: script/package is missing here"));
+  const WaitIndicator waiting(tr("building, testing and packaging: script/package"));
   const SystemClock clock;
   TRY(const ProcessResult finished, run_process({script.string()}, "", {clock, clock.now() + kBuildTimeout}));
-  if (!finished.good()) {
-    const std::string_view said = trim(finished.errors.empty() ? finished.output : finished.errors);
-    return fail(Code::unavailable, translated("script/package failed with status {}:\n{}", finished.status,
-                                              said.substr(said.size() - std::min(said.size(), kEndOfOutput))));
+  if (!finished.succeeded()) {
+    const std::string_view output = trim(finished.stderr_text.empty() ? finished.stdout_text : finished.stderr_text);
+    return fail(Code::unavailable, tr("script/package failed with status {}:\n{}", finished.exit_code,
+                                              output.substr(output.size() - std::min(output.size(), kOutputTailBytes))));
   }
-  TRY(const std::string sums, read_file("build/packages/SHA256SUMS"));
-  for (const std::string_view line : split(sums, '\n')) {
+  TRY(const std::string checksums, read_file("build/packages/SHA256SUMS"));
+  for (const std::string_view line : split(checksums, '\n')) {
     const std::string_view name = line.substr(std::min(line.rfind(' ') + 1, line.size()));
     if (name.ends_with(".deb")) return fmt::format("build/packages/{}", name);
   }
   return fail(Code::internal,
-              translated("build/packages/SHA256SUMS contains no .deb: check the output of script/package"));
+              tr("build/packages/SHA256SUMS contains no .deb: check the output of script/package"));
 }
 
-Result<> plan(Session& session, const DeployOptions& options) {
+Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file, options.skipped_sites));
-  TRY(const deploy::Release release, release_of(installation, options.deployment.package));
-  TRYV(must_suit_the_systems(session, installation.topology, release));
+  TRY(const deploy::ProgramRelease release, resolve_release(installation, options.deployment.package));
+  TRYV(check_host_compatibility(session, installation.topology, release));
   const deploy::Stages stages =
-      stages_of(installation, release, {.number = installation.records.next_number()}, options.deployment, {});
-  TRY(const std::vector<deploy::Outcome> outcomes, plan_of(installation, stages));
+      build_stages(installation, release, {.number = installation.records.next_number()}, options.deployment, {});
+  TRY(const std::vector<deploy::StepResult> outcomes, plan_stages(installation, stages));
   boost::json::array changes;
   std::string text;
   for (const deploy::Host& host : installation.topology.hosts) {
     bool first = true;
-    for (const deploy::Outcome& each : outcomes) {
-      if (each.host != host.name || each.state == State::unchanged) continue;
+    for (const deploy::StepResult& outcome : outcomes) {
+      if (outcome.host != host.name || outcome.state == State::unchanged) continue;
       if (first) text += fmt::format("{}{} ({})\n", text.empty() ? "" : "\n", host.name, host.address);
       first = false;
-      text += fmt::format("  {}\n", translated_phrase(each.step));
-      const std::string message = translated_phrase(each.message);
+      text += fmt::format("  {}\n", localize_phrase(outcome.step));
+      const std::string message = localize_phrase(outcome.message);
       for (const std::string_view line : split(message, '\n'))
         text += fmt::format("      {}\n", line);
-      changes.push_back(json_of(each));
+      changes.push_back(step_outcome_to_json(outcome));
     }
   }
   const std::size_t count = changes.size();
   return session.print({{"release", release.name}, {"changes", std::move(changes)}}, [&] {
-    if (count == 0) return translated("no changes: all {} steps are up to date\n", outcomes.size());
-    return for_output(text) + "\n" +
-           translated_plural(count, "{} step to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
+    if (count == 0) return tr("no changes: all {} steps are up to date\n", outcomes.size());
+    return escape_if_tty(text) + "\n" +
+           tr_plural(count, "{} step to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
                              "{} steps to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
                              count, options.file);
   });
 }
 
-std::string url_for_clients(const deploy::Topology& site) {
+std::string client_url(const deploy::Topology& site) {
   const auto& balancer = site.load_balancer;
   if (!balancer) return deploy::node_url(site, site.host(site.app.hosts.front()));
   return deploy::balancer_url(
@@ -101,48 +101,48 @@ std::string url_for_clients(const deploy::Topology& site) {
 }
 
 // Prints the address for the clients of each site, and the CA certificate.
-Result<> tell_clients(const Session& session, const Installation& installation) {
+Result<> print_client_options(const Session& session, const Installation& installation) {
   const deploy::Topology& topology = installation.topology;
-  if (session.output != Output::table || !topology.security.tls.enabled) return {};
-  const std::string ca_file = (installation.folder / topology.security.secrets_dir / "tls/ca.pem").string();
-  std::string text = translated("options for clients: --server {} --ca-file {}\n", url_for_clients(topology), ca_file);
+  if (session.output_format != OutputFormat::table || !topology.security.tls.enabled) return {};
+  const std::string ca_file = (installation.directory / topology.security.secrets_dir / "tls/ca.pem").string();
+  std::string text = tr("options for clients: --server {} --ca-file {}\n", client_url(topology), ca_file);
   for (const deploy::Site& site : topology.sites)
-    text += translated("  in the site {}: --server {}\n", site.name,
-                       url_for_clients(deploy::site_topology(topology, site)));
-  return write_output(text);
+    text += tr("  in the site {}: --server {}\n", site.name,
+                       client_url(deploy::site_topology(topology, site)));
+  return write_stdout(text);
 }
 
-Result<> deploy(Session& session, DeployOptions options) {
+Result<> run_deploy_apply(Session& session, DeployOptions options) {
   const auto open = [&] { return open_reachable_installation(session, options.file, options.skipped_sites); };
-  if (!options.rotation.secrets.empty()) {
+  if (!options.rotation.secret_names.empty()) {
     TRY(const Installation installation, open());
-    TRYV(begin_rotation(installation, options.rotation));
+    TRYV(start_rotation(installation, options.rotation));
   }
-  options.deployment.undo = !options.no_undo;
+  options.deployment.undo_on_failure = !options.no_undo;
   options.deployment.verify = false;
-  options.deployment.check = !options.no_check;
-  options.deployment.backup = !options.no_backup;
+  options.deployment.run_preflight = !options.no_check;
+  options.deployment.create_backup = !options.no_backup;
   while (true) {  // once for each phase of a rotation
     TRY(const Installation installation, open());
     if (std::exchange(options.build, false)) {
       TRY(options.deployment.package, build_package());
     }
     TRYV(deploy_installation(session, installation, options.deployment));
-    TRY(const bool again, advance_rotation(session, installation, options.rotation));
-    if (again) continue;
+    TRY(const bool redeploy, advance_rotation(session, installation, options.rotation));
+    if (redeploy) continue;
     if (!options.no_verify) TRYV(verify_installation(session, installation));
-    return tell_clients(session, installation);
+    return print_client_options(session, installation);
   }
 }
 
-void add_skip_site(CLI::App& command, DeployOptions& options) {
+void add_skip_site_option(CLI::App& command, DeployOptions& options) {
   command.add_option("--skip-site", options.skipped_sites, "Skip these sites, as if they were unreachable")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("NAME");
 }
 
-CLI::Option* add_package(CLI::App& command, DeployOptions& options) {
+CLI::Option* add_package_option(CLI::App& command, DeployOptions& options) {
   return command
       .add_option("--package", options.deployment.package,
                   "The .deb or .tar.gz built by script/package; default: the installed release")
@@ -152,23 +152,23 @@ CLI::Option* add_package(CLI::App& command, DeployOptions& options) {
 
 }  // namespace
 
-void add_plan(CLI::App& group, Session& session) {
+void add_plan_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<DeployOptions>();
-  CLI::App* command = add_command(group, "plan", "Show what a deployment would change on each host; changes nothing");
+  CLI::App* command = add_command(parent, "plan", "Show what a deployment would change on each host; changes nothing");
   add_topology_option(*command, options->file);
-  add_package(*command, *options);
-  add_skip_site(*command, *options);
-  command->footer(examples({"config-center deploy plan --package config-center_" CC_VERSION "_amd64.deb",
+  add_package_option(*command, *options);
+  add_skip_site_option(*command, *options);
+  command->footer(format_examples({"config-center deploy plan --package config-center_" CC_VERSION "_amd64.deb",
                             "config-center deploy plan -o json"}));
-  on_run(*command, session, [&session, options] { return plan(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_deploy_plan(session, *options); });
 }
 
-void add_deploy_apply(CLI::App& group, Session& session) {
+void add_deploy_apply_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<DeployOptions>();
   CLI::App* command =
-      add_command(group, "apply", "Deploy the topology to its hosts: install or upgrade, configure, start, verify");
+      add_command(parent, "apply", "Deploy the topology to its hosts: install or upgrade, configure, start, verify");
   add_topology_option(*command, options->file);
-  CLI::Option* package = add_package(*command, *options);
+  CLI::Option* package = add_package_option(*command, *options);
   command->add_flag("--build", options->build, "Build the package first, with script/package in this folder")
       ->excludes(package);
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
@@ -177,9 +177,9 @@ void add_deploy_apply(CLI::App& group, Session& session) {
   command->add_flag("--no-verify", options->no_verify, "Do not verify the installation after it starts");
   command->add_flag("--overwrite", options->deployment.overwrite,
                     "Also replace files that were changed manually; copies are kept");
-  add_skip_site(*command, *options);
+  add_skip_site_option(*command, *options);
   command
-      ->add_option("--rotate", options->rotation.secrets,
+      ->add_option("--rotate", options->rotation.secret_names,
                    "Replace raft.secret, security.jwt_secret or both, node by node and without downtime")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -188,10 +188,10 @@ void add_deploy_apply(CLI::App& group, Session& session) {
   command->add_flag(
       "--end-sessions", options->rotation.end_sessions,
       "Remove the previous security.jwt_secret immediately, ending sessions that began before the rotation");
-  command->footer(examples({"config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
+  command->footer(format_examples({"config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
                             "config-center deploy apply -t prod.yaml", "config-center deploy apply --build",
                             "config-center deploy apply --rotate raft,jwt", "config-center deploy apply -o json"}));
-  on_run(*command, session, [&session, options] { return deploy(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_deploy_apply(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -21,202 +21,202 @@ using namespace std::chrono_literals;
 struct DeploymentOptions {
   std::string file = "topology.yaml";
   std::uint64_t number = 0;
-  std::string backup, folder = ".";
+  std::string backup, directory = ".";
   bool no_undo = false, restore_data = false, from_other_installation = false;
 };
 
 Result<> list_deployments(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
-  TRY(const auto records, installation.records.all());
+  TRY(const auto records, installation.records.list());
   boost::json::array items;
-  Table table(columns({"NUMBER", "OPERATION", "RELEASE", "STARTED", "WHO", "STEPS", "RESULT"}));
-  for (const deploy::Record& record : records) {
-    items.push_back(json_of(record));
-    table.add(cells(record.number, record.operation, record.release, record.began, record.who, record.outcomes.size(),
-                    translated_word("result", record.result)));
+  Table table(translate_headers({"NUMBER", "OPERATION", "RELEASE", "STARTED", "WHO", "STEPS", "RESULT"}));
+  for (const deploy::DeploymentRecord& record : records) {
+    items.push_back(deployment_to_json(record));
+    table.add_row(make_row(record.number, record.operation, record.release, record.started_at, record.user, record.step_results.size(),
+                    translate_term("result", record.result)));
   }
-  return session.print_table(items, table, translated("no deployments; to start: config-center deploy plan"));
+  return session.print_table(items, table, tr("no deployments; to start: config-center deploy plan"));
 }
 
 Result<> show_deployment(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
-  TRY(const deploy::Record record, installation.records.find(options.number));
-  boost::json::object output = json_of(record);
+  TRY(const deploy::DeploymentRecord record, installation.records.get(options.number));
+  boost::json::object output = deployment_to_json(record);
   boost::json::array steps;
-  Table table(columns({"HOST", "STEP", "STATE", "SECONDS", "MESSAGE"}));
-  for (const deploy::Outcome& each : record.outcomes) {
-    const std::string seconds = fmt::format("{:.1f}", std::chrono::duration<double>(each.took).count());
-    table.add({each.host, translated_phrase(each.step),
-               translated_word("step", std::string(deploy::to_string(each.state))), seconds,
-               translated_phrase(each.message)});
-    steps.push_back(json_of(each));
+  Table table(translate_headers({"HOST", "STEP", "STATE", "SECONDS", "MESSAGE"}));
+  for (const deploy::StepResult& outcome : record.step_results) {
+    const std::string seconds = fmt::format("{:.1f}", std::chrono::duration<double>(outcome.elapsed).count());
+    table.add_row({outcome.host, localize_phrase(outcome.step),
+               translate_term("step", std::string(deploy::to_string(outcome.state))), seconds,
+               localize_phrase(outcome.message)});
+    steps.push_back(step_outcome_to_json(outcome));
   }
   output["steps"] = std::move(steps);
-  output["topology"] = installation.records.topology_of(record.number).string();
+  output["topology"] = installation.records.topology_path(record.number).string();
   return session.print(output, [&] {
-    return translated("{} {} of {}, by {}, {}: {}\ntopology: {}\n\n{}", record.operation, record.number, record.release,
-                      record.who, time_text(record.began), translated_word("result", record.result),
-                      installation.records.topology_of(record.number).string(), table.to_text());
+    return tr("{} {} of {}, by {}, {}: {}\ntopology: {}\n\n{}", record.operation, record.number, record.release,
+                      record.user, format_display_time(record.started_at), translate_term("result", record.result),
+                      installation.records.topology_path(record.number).string(), table.render());
   });
 }
 
-Result<> unlock(Session& session, const DeploymentOptions& options) {
+Result<> run_deploy_unlock(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
-  const auto connection = deploy::connect(installation.topology, deploy::host_of_lock(installation.topology));
-  const Deadline until(installation.clock, installation.clock.now() + 1min);
-  TRY(const std::string who, deploy::holder(*connection, until));
-  if (who.empty())
-    return session.print({{"unlocked", false}}, [] { return translated("no operation holds the lock\n"); });
-  TRYV(session.confirm(translated("remove the lock held by: {}", translated_phrase(deploy::holder_phrase(who)))));
-  TRYV(deploy::break_lock(*connection, until));
-  return session.print({{"unlocked", true}, {"holder", who}}, [&] {
-    return translated("removed the lock held by: {}\n", translated_phrase(deploy::holder_phrase(who)));
+  const auto connection = deploy::connect_to_host(installation.topology, deploy::select_lock_host(installation.topology));
+  const Deadline deadline(installation.clock, installation.clock.now() + 1min);
+  TRY(const std::string holder, deploy::read_lock_holder(*connection, deadline));
+  if (holder.empty())
+    return session.print({{"unlocked", false}}, [] { return tr("no operation holds the lock\n"); });
+  TRYV(session.confirm(tr("remove the lock held by: {}", localize_phrase(deploy::describe_lock_holder(holder)))));
+  TRYV(deploy::force_unlock(*connection, deadline));
+  return session.print({{"unlocked", true}, {"holder", holder}}, [&] {
+    return tr("removed the lock held by: {}\n", localize_phrase(deploy::describe_lock_holder(holder)));
   });
 }
 
 // Finds the backup with the data that the release of `target` has left.
-Result<deploy::KeptBackup> backup_after(const Installation& installation, const deploy::Record& target) {
-  TRY(const auto records, installation.records.all());
-  Result<deploy::KeptBackup> found =
+Result<deploy::RemoteBackup> find_rollback_backup(const Installation& installation, const deploy::DeploymentRecord& target) {
+  TRY(const auto records, installation.records.list());
+  Result<deploy::RemoteBackup> found =
       fail(Code::not_found,
-           translated("no release other than {} was deployed after {}: there is no backup, and none is needed",
+           tr("no release other than {} was deployed after {}: there is no backup, and none is needed",
                       target.release, target.number));
-  for (const std::uint64_t run : deploy::backups_for_rollback(records, target)) {
+  for (const std::uint64_t run : deploy::rollback_backup_runs(records, target)) {
     found = deploy::find_backup(installation.hosts(), run);
     if (found) break;
   }
   return found;
 }
 
-Result<std::string> what_is_lost(const Installation& installation, const deploy::KeptBackup& backup) {
-  const Waiting waiting(translated("finding the changes since the backup"));
-  return deploy::changed_since(installation.hosts(), backup);
+Result<std::string> describe_lost_changes(const Installation& installation, const deploy::RemoteBackup& backup) {
+  const WaitIndicator waiting(tr("finding the changes since the backup"));
+  return deploy::describe_changes_since(installation.hosts(), backup);
 }
 
 Result<> roll_back_deployment(Session& session, const DeploymentOptions& options) {
-  TRY(const Installation now, open_installation(options.file));
-  deploy::Record target;
+  TRY(const Installation current, open_installation(options.file));
+  deploy::DeploymentRecord target;
   if (options.number != 0) {
-    TRY(target, now.records.find(options.number));
+    TRY(target, current.records.get(options.number));
   } else {
-    TRY(const deploy::Record newest, now.records.last_good());
-    TRY(target, now.records.last_good(newest.state));
+    TRY(const deploy::DeploymentRecord latest, current.records.last_successful());
+    TRY(target, current.records.last_successful(latest.fingerprint));
   }
-  TRY(std::string text, read_file(now.records.topology_of(target.number)));
-  TRY(Installation then, with_text(now, now.records.topology_of(target.number).string(), std::move(text)));
-  TRYV(leave_out_sites(session, then));
-  Deployment deployment{
-      .name = fmt::format("rollback to {}", target.number), .release = target.release, .undo = !options.no_undo};
-  std::string data = translated("the data stays unchanged");
+  TRY(std::string text, read_file(current.records.topology_path(target.number)));
+  TRY(Installation previous, with_topology(current, current.records.topology_path(target.number).string(), std::move(text)));
+  TRYV(skip_unreachable_sites(session, previous));
+  DeploymentRequest deployment{
+      .name = fmt::format("rollback to {}", target.number), .release = target.release, .undo_on_failure = !options.no_undo};
+  std::string data = tr("the data stays unchanged");
   if (options.restore_data) {
-    deployment.backup = false;  // the current release may be broken; instead, each node keeps its old data
-    TRY(deployment.data, backup_after(now, target));
-    TRY(const std::string lost, what_is_lost(now, *deployment.data));
-    fmt::print(stderr, "{}\n{}", for_output(lost), kept_access_note());
-    data = translated(
+    deployment.create_backup = false;  // the current release may be broken; instead, each node keeps its old data
+    TRY(deployment.backup_to_restore, find_rollback_backup(current, target));
+    TRY(const std::string lost, describe_lost_changes(current, *deployment.backup_to_restore));
+    fmt::print(stderr, "{}\n{}", escape_if_tty(lost), revocations_preserved_notice());
+    data = tr(
         "the data is restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
         "during the restore",
-        deployment.data->name, deployment.data->host);
+        deployment.backup_to_restore->name, deployment.backup_to_restore->host);
   }
-  TRYV(session.confirm(translated("roll back to deployment {} ({}, {}): settings and program are restored, {}",
-                                  target.number, target.release, time_text(target.began), data)));
-  return deploy_installation(session, then, deployment);
+  TRYV(session.confirm(tr("roll back to deployment {} ({}, {}): settings and program are restored, {}",
+                                  target.number, target.release, format_display_time(target.started_at), data)));
+  return deploy_installation(session, previous, deployment);
 }
 
-Result<> back_up(Session& session, const DeploymentOptions& options) {
+Result<> run_deploy_backup(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   std::error_code error;
-  if (!std::filesystem::is_directory(options.folder, error))
-    return fail(Code::not_found, translated("{} is not a folder: create it first", options.folder));
-  std::optional<deploy::FetchedBackup> taken;
+  if (!std::filesystem::is_directory(options.directory, error))
+    return fail(Code::not_found, tr("{} is not a folder: create it first", options.directory));
+  std::optional<deploy::FetchedBackup> fetched;
   {
-    const Waiting waiting(translated("creating and verifying a backup"));
-    TRY(taken, deploy::create_and_fetch_backup(installation.hosts(), options.folder));
+    const WaitIndicator waiting(tr("creating and verifying a backup"));
+    TRY(fetched, deploy::create_and_fetch_backup(installation.hosts(), options.directory));
   }
-  const std::uint64_t bytes = std::filesystem::file_size(taken->file, error);
-  return session.print({{"file", taken->file.string()},
-                        {"name", taken->backup.name},
-                        {"host", taken->backup.host},
-                        {"revision", taken->backup.revision},
+  const std::uint64_t bytes = std::filesystem::file_size(fetched->file, error);
+  return session.print({{"file", fetched->file.string()},
+                        {"name", fetched->backup.name},
+                        {"host", fetched->backup.host},
+                        {"revision", fetched->backup.revision},
                         {"bytes", bytes}},
                        [&] {
-                         return translated("{}: {}, revision {}, created and verified on {}\n", taken->file.string(),
-                                           format_size(bytes), taken->backup.revision, taken->backup.host);
+                         return tr("{}: {}, revision {}, created and verified on {}\n", fetched->file.string(),
+                                           format_size(bytes), fetched->backup.revision, fetched->backup.host);
                        });
 }
 
 Result<> restore_deployment(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file));
-  TRY(const deploy::Record last, installation.records.last_good());
-  const deploy::Hosts hosts = installation.hosts();
-  Deployment deployment{.name = "restore", .release = last.release, .undo = !options.no_undo};
+  TRY(const deploy::DeploymentRecord last, installation.records.last_successful());
+  const deploy::HostPool hosts = installation.hosts();
+  DeploymentRequest deployment{.name = "restore", .release = last.release, .undo_on_failure = !options.no_undo};
   {
-    const Waiting waiting(translated("uploading and verifying the backup"));
-    TRY(deployment.data, deploy::upload_backup(hosts, options.backup, installation.records.next_number()));
+    const WaitIndicator waiting(tr("uploading and verifying the backup"));
+    TRY(deployment.backup_to_restore, deploy::upload_backup(hosts, options.backup, installation.records.next_number()));
   }
-  deployment.data->from_other_installation = options.from_other_installation;
-  std::string lost = translated(
+  deployment.backup_to_restore->from_other_installation = options.from_other_installation;
+  std::string lost = tr(
       "all current data is lost, and users have the passwords from the backup. Without its encryption key they have "
       "none: then run config-center user reset-password admin on a node");
   if (!options.from_other_installation) {
-    const auto changes = what_is_lost(installation, *deployment.data);
+    const auto changes = describe_lost_changes(installation, *deployment.backup_to_restore);
     if (!changes) {
       return fail(Error(changes.error())
-                      .with_advice(translated(
+                      .with_advice(tr(
                           "\nto restore it anyway, add --of-another: watching clients receive all configs again")));
     }
-    fmt::print(stderr, "{}\n{}", for_output(*changes), kept_access_note());
-    lost = translated("the changes listed above are lost");
+    fmt::print(stderr, "{}\n{}", escape_if_tty(*changes), revocations_preserved_notice());
+    lost = tr("the changes listed above are lost");
   } else {
-    fmt::print(stderr, "{}", unknown_access_warning());
+    fmt::print(stderr, "{}", revocations_lost_warning());
   }
   TRYV(session.confirm(
-      translated("restore backup {} to all nodes of {}: {}; the nodes are unavailable during the restore",
-                 deployment.data->name, installation.topology.name, lost)));
+      tr("restore backup {} to all nodes of {}: {}; the nodes are unavailable during the restore",
+                 deployment.backup_to_restore->name, installation.topology.name, lost)));
   return deploy_installation(session, installation, deployment);
 }
 
 }  // namespace
 
-void add_deployments(CLI::App& group, Session& session) {
+void add_deployment_commands(CLI::App& parent, Session& session) {
   auto options = std::make_shared<DeploymentOptions>();
-  CLI::App* command = add_command(group, "list", "List the deployments of an installation");
+  CLI::App* command = add_command(parent, "list", "List the deployments of an installation");
   add_topology_option(*command, options->file);
-  command->footer(examples({"config-center deploy list", "config-center deploy list -o json"}));
-  on_run(*command, session, [&session, options] { return list_deployments(session, *options); });
+  command->footer(format_examples({"config-center deploy list", "config-center deploy list -o json"}));
+  set_handler(*command, session, [&session, options] { return list_deployments(session, *options); });
 
-  command = add_command(group, "show", "Show the steps of a deployment");
+  command = add_command(parent, "show", "Show the steps of a deployment");
   command->add_option("number", options->number, "Deployment number")
       ->required()
-      ->check(positive())
+      ->check(positive_integer())
       ->type_name("NUMBER");
   add_topology_option(*command, options->file);
-  command->footer(examples({"config-center deploy show 1"}));
-  on_run(*command, session, [&session, options] { return show_deployment(session, *options); });
+  command->footer(format_examples({"config-center deploy show 1"}));
+  set_handler(*command, session, [&session, options] { return show_deployment(session, *options); });
 
-  command = add_command(group, "rollback", "Roll back to the topology and binary of an earlier deployment");
+  command = add_command(parent, "rollback", "Roll back to the topology and binary of an earlier deployment");
   command->add_option("--to", options->number, "Deployment number; default: the one before the last successful one")
-      ->check(positive())
+      ->check(positive_integer())
       ->type_name("NUMBER");
   command->add_flag("--restore-data", options->restore_data,
                     "Also restore the data from before the next release; shows which changes will be lost");
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
   add_topology_option(*command, options->file);
-  add_yes(*command, session);
-  command->footer(examples({"config-center deploy rollback", "config-center deploy rollback --to 1 --yes",
+  add_yes_flag(*command, session);
+  command->footer(format_examples({"config-center deploy rollback", "config-center deploy rollback --to 1 --yes",
                             "config-center deploy rollback --restore-data"}));
-  on_run(*command, session, [&session, options] { return roll_back_deployment(session, *options); });
+  set_handler(*command, session, [&session, options] { return roll_back_deployment(session, *options); });
 
-  command = add_command(group, "backup", "Create a backup of all data, and download it");
+  command = add_command(parent, "backup", "Create a backup of all data, and download it");
   command
-      ->add_option("folder", options->folder,
+      ->add_option("folder", options->directory,
                    "Target folder; the file name contains time and revision. Default: the current folder")
       ->type_name("DIR");
   add_topology_option(*command, options->file);
-  command->footer(examples({"config-center deploy backup", "config-center deploy backup /backups -t topology.yaml"}));
-  on_run(*command, session, [&session, options] { return back_up(session, *options); });
+  command->footer(format_examples({"config-center deploy backup", "config-center deploy backup /backups -t topology.yaml"}));
+  set_handler(*command, session, [&session, options] { return run_deploy_backup(session, *options); });
 
-  command = add_command(group, "restore", "Restore all nodes from a backup; if it fails, none are changed");
+  command = add_command(parent, "restore", "Restore all nodes from a backup; if it fails, none are changed");
   command
       ->add_option("file", options->backup, "Backup file, either unencrypted or encrypted with this installation's key")
       ->required()
@@ -227,16 +227,16 @@ void add_deployments(CLI::App& group, Session& session) {
       "The backup is from another installation, or from this one before it was recreated: all configs are sent again");
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
   add_topology_option(*command, options->file);
-  add_yes(*command, session);
-  command->footer(examples({"config-center deploy restore 20261128T031500Z-r1042.ccbackup",
+  add_yes_flag(*command, session);
+  command->footer(format_examples({"config-center deploy restore 20261128T031500Z-r1042.ccbackup",
                             "config-center deploy restore old.ccbackup --of-another -t new.yaml"}));
-  on_run(*command, session, [&session, options] { return restore_deployment(session, *options); });
+  set_handler(*command, session, [&session, options] { return restore_deployment(session, *options); });
 
-  command = add_command(group, "unlock", "Remove a stale lock left by an interrupted operation");
+  command = add_command(parent, "unlock", "Remove a stale lock left by an interrupted operation");
   add_topology_option(*command, options->file);
-  add_yes(*command, session);
-  command->footer(examples({"config-center deploy unlock", "config-center deploy unlock --yes"}));
-  on_run(*command, session, [&session, options] { return unlock(session, *options); });
+  add_yes_flag(*command, session);
+  command->footer(format_examples({"config-center deploy unlock", "config-center deploy unlock --yes"}));
+  set_handler(*command, session, [&session, options] { return run_deploy_unlock(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -6,23 +6,23 @@
 
 namespace cc::cli {
 
-boost::json::object json_of(const deploy::Outcome& outcome) {
+boost::json::object step_outcome_to_json(const deploy::StepResult& outcome) {
   return {{"stage", outcome.stage},
           {"host", outcome.host},
-          {"step", deploy::in_english(outcome.step)},
+          {"step", deploy::to_english(outcome.step)},
           {"state", deploy::to_string(outcome.state)},
-          {"message", deploy::in_english(outcome.message)}};
+          {"message", deploy::to_english(outcome.message)}};
 }
 
-boost::json::object json_of(const deploy::Record& record) {
+boost::json::object deployment_to_json(const deploy::DeploymentRecord& record) {
   return {{"number", record.number},
           {"operation", record.operation},
           {"release", record.release},
-          {"who", record.who},
-          {"began", format_time(record.began)},
-          {"seconds", std::chrono::duration<double>(record.ended - record.began).count()},
+          {"who", record.user},
+          {"began", format_time(record.started_at)},
+          {"seconds", std::chrono::duration<double>(record.finished_at - record.started_at).count()},
           {"result", record.result},
-          {"steps", record.outcomes.size()}};
+          {"steps", record.step_results.size()}};
 }
 
 }  // namespace cc::cli

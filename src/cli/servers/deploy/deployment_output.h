@@ -8,8 +8,8 @@
 
 namespace cc::cli {
 
-boost::json::object json_of(const deploy::Outcome& outcome);
+boost::json::object step_outcome_to_json(const deploy::StepResult& outcome);
 // Without the steps, only their number.
-boost::json::object json_of(const deploy::Record& record);
+boost::json::object deployment_to_json(const deploy::DeploymentRecord& record);
 
 }  // namespace cc::cli

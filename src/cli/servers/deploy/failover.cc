@@ -15,112 +15,112 @@ namespace cc::cli {
 namespace {
 
 struct FailoverOptions {
-  std::string file = "topology.yaml", to;
+  std::string file = "topology.yaml", new_primary;
   std::vector<std::string> move_to;
-  bool lost = false;
+  bool primary_lost = false;
 };
 
-deploy::DesiredState next_state(const Installation& installation, const deploy::Release& release) {
-  const auto records = installation.records.all();  // if they cannot be read, carry_out() fails before any step
+deploy::DesiredState make_desired_state(const Installation& installation, const deploy::ProgramRelease& release) {
+  const auto records = installation.records.list();  // if they cannot be read, execute_operation() fails before any step
   return {.topology = installation.topology,
           .secrets = installation.secrets,
           .release = release,
           .run = {.number = installation.records.next_number()},
-          .last_restore = records ? deploy::last_restore(*records) : 0};
+          .last_restore_run = records ? deploy::last_restore_run(*records) : 0};
 }
 
 Result<> move_database(Session& session, const FailoverOptions& options, const Installation& before) {
-  if (!before.topology.database) return wrong_usage(translated("the topology deploys no database"));
-  TRYV(must_be_hosts(before.topology, options.move_to));
-  if (const std::string& primary = before.topology.database->primary; deploy::is_among(primary, options.move_to))
-    return wrong_usage(translated("{} is the primary now: move the database to other hosts", primary));
-  if (const auto last = before.records.last_good(); !last) return fail(last.error());
-  TRY(const std::string text, deploy::with_database_on(before.text, before.topology, options.move_to));
-  TRY(const Installation after, with_text(before, options.file, text));
-  TRY(const deploy::Release release, release_of(before, ""));
-  TRYV(must_suit_the_systems(session, after.topology, release));
+  if (!before.topology.database) return usage_error(tr("the topology deploys no database"));
+  TRYV(validate_host_names(before.topology, options.move_to));
+  if (const std::string& primary = before.topology.database->primary; deploy::is_host_listed(primary, options.move_to))
+    return usage_error(tr("{} is the primary now: move the database to other hosts", primary));
+  if (const auto last = before.records.last_successful(); !last) return fail(last.error());
+  TRY(const std::string text, deploy::set_database_hosts(before.topology_yaml, before.topology, options.move_to));
+  TRY(const Installation after, with_topology(before, options.file, text));
+  TRY(const deploy::ProgramRelease release, resolve_release(before, ""));
+  TRYV(check_host_compatibility(session, after.topology, release));
   TRYV(
-      session.confirm(translated("move the database from {} to {}; the old servers are stopped, and their data is kept",
-                                 list_text(deploy::hosts_of(*before.topology.database)), list_text(options.move_to))));
-  const deploy::DesiredState copied = next_state(after, release);
-  TRYV(carry_out(session, after, {.name = std::string(kMoveOfDatabase), .release = "", .text = text, .whole = false},
-                 copied.run, deploy::database_move(copied, before.topology)));
+      session.confirm(tr("move the database from {} to {}; the old servers are stopped, and their data is kept",
+                                 format_list(deploy::server_hosts(*before.topology.database)), format_list(options.move_to))));
+  const deploy::DesiredState copied = make_desired_state(after, release);
+  TRYV(execute_operation(session, after, {.name = std::string(kMoveDatabaseOperation), .release = "", .topology_yaml = text, .is_full_deployment = false},
+                 copied.run, deploy::make_database_migration_stages(copied, before.topology)));
   // From here on, the new primary has the archive, and `deploy` completes the move.
   TRYV(write_output_file(options.file, text));
   TRY(const Installation moved, open_reachable_installation(session, options.file));
-  const deploy::DesiredState used = next_state(moved, release);
-  const auto done =
-      carry_out(session, moved, {.name = "failover database", .release = release.name, .text = text, .undo = false},
-                used.run, deploy::after_database_move(used));
-  if (done) return verify_installation(session, moved);
+  const deploy::DesiredState used = make_desired_state(moved, release);
+  const auto result =
+      execute_operation(session, moved, {.name = "failover database", .release = release.name, .topology_yaml = text, .undo_on_failure = false},
+                used.run, deploy::make_database_cutover_stages(used));
+  if (result) return verify_installation(session, moved);
   return fail(
-      done.error().code,
-      translated("{}\nThe database has been moved, and {} is updated. To finish, run: config-center deploy apply",
-                 translated_error(done.error()), options.file));
+      result.error().code,
+      tr("{}\nThe database has been moved, and {} is updated. To finish, run: config-center deploy apply",
+                 localize_error(result.error()), options.file));
 }
 
 Result<> failover_database(Session& session, const FailoverOptions& options) {
   TRY(const Installation before, open_installation(options.file));
-  TRYV(must_not_be_external(before.topology, "database"));
+  TRYV(require_managed_component(before.topology, "database"));
   if (!options.move_to.empty()) return move_database(session, options, before);
   if (!before.topology.database || before.topology.database->replicas.empty())
-    return wrong_usage(translated("the topology has no database replica that could become the primary"));
+    return usage_error(tr("the topology has no database replica that could become the primary"));
   const std::string old_primary = before.topology.database->primary;
-  std::string to = options.to;
-  if (to.empty()) {
-    const Waiting waiting(translated("finding the most up-to-date replica"));
-    TRY(to, deploy::most_advanced_replica(before.hosts(), *before.topology.database));
+  std::string new_primary = options.new_primary;
+  if (new_primary.empty()) {
+    const WaitIndicator waiting(tr("finding the most up-to-date replica"));
+    TRY(new_primary, deploy::find_most_advanced_replica(before.hosts(), *before.topology.database));
   }
-  TRY(const std::string text, deploy::with_primary(before.text, before.topology, to));
-  TRY(Installation after, with_text(before, options.file, text));
-  TRYV(leave_out_sites(session, after));
+  TRY(const std::string text, deploy::set_database_primary(before.topology_yaml, before.topology, new_primary));
+  TRY(Installation after, with_topology(before, options.file, text));
+  TRYV(skip_unreachable_sites(session, after));
   TRYV(session.confirm(
-      options.lost ? translated("make {} the database primary and drop {}: changes that it did not replicate are lost",
-                                to, old_primary)
-                   : translated("stop {} and make {} the database primary", old_primary, to)));
-  const auto last = before.records.last_good();
+      options.primary_lost ? tr("make {} the database primary and drop {}: changes that it did not replicate are lost",
+                                new_primary, old_primary)
+                   : tr("stop {} and make {} the database primary", old_primary, new_primary)));
+  const auto last = before.records.last_successful();
   if (!last) return fail(last.error());
-  const deploy::DesiredState desired = next_state(after, deploy::release_on_hosts(last->release));
-  TRYV(carry_out(session, after,
+  const deploy::DesiredState desired = make_desired_state(after, deploy::installed_release(last->release));
+  TRYV(execute_operation(session, after,
                  {.name = "failover database",
                   .release = last->release,
-                  .text = text,
-                  .undo = false,
-                  .lost_host = options.lost ? old_primary : ""},
-                 desired.run, deploy::database_failover(desired, old_primary, options.lost)));
+                  .topology_yaml = text,
+                  .undo_on_failure = false,
+                  .lost_host = options.primary_lost ? old_primary : ""},
+                 desired.run, deploy::make_database_failover_stages(desired, old_primary, options.primary_lost)));
   TRYV(write_output_file(options.file, text));
-  if (session.output != Output::table) return {};
-  return write_output(
-      translated("{} is now the primary, and {} is updated", to, options.file) +
-      (options.lost
-           ? translated("; when {} is available again, make it a replica with: config-center deploy apply", old_primary)
+  if (session.output_format != OutputFormat::table) return {};
+  return write_stdout(
+      tr("{} is now the primary, and {} is updated", new_primary, options.file) +
+      (options.primary_lost
+           ? tr("; when {} is available again, make it a replica with: config-center deploy apply", old_primary)
            : "") +
       "\n");
 }
 
 Result<> failover_cache(Session& session, const FailoverOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
-  TRYV(must_not_be_external(installation.topology, "cache"));
+  TRYV(require_managed_component(installation.topology, "cache"));
   if (!installation.topology.cache || installation.topology.cache->sentinels.empty())
-    return wrong_usage(translated("the topology has no Sentinels, which a cache failover requires"));
-  TRYV(session.confirm(translated("let the Sentinels promote another Redis to primary")));
-  const deploy::Run run{.number = installation.records.next_number()};
-  return carry_out(session, installation,
-                   {.name = "failover cache", .release = "", .text = installation.text, .undo = false, .whole = false},
-                   run, deploy::cache_failover(installation.topology, installation.secrets, run));
+    return usage_error(tr("the topology has no Sentinels, which a cache failover requires"));
+  TRYV(session.confirm(tr("let the Sentinels promote another Redis to primary")));
+  const deploy::DeploymentRun run{.number = installation.records.next_number()};
+  return execute_operation(session, installation,
+                   {.name = "failover cache", .release = "", .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
+                   run, deploy::make_cache_failover_stages(installation.topology, installation.secrets, run));
 }
 
 }  // namespace
 
-void add_failover(CLI::App& parent, Session& session) {
+void add_failover_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<FailoverOptions>();
   CLI::App* group =
       add_command(parent, "failover", "Promote another host to database or cache primary")->require_subcommand(1);
-  group->footer(examples({"config-center deploy failover database", "config-center deploy failover cache --yes"}));
+  group->footer(format_examples({"config-center deploy failover database", "config-center deploy failover cache --yes"}));
 
   CLI::App* command = add_command(*group, "database", "PostgreSQL: the old primary becomes a replica");
-  command->add_option("--to", options->to, "Replica to promote; default: the most up-to-date one")->type_name("HOST");
-  command->add_flag("--lost", options->lost, "Continue without the old primary, whose host is permanently lost");
+  command->add_option("--to", options->new_primary, "Replica to promote; default: the most up-to-date one")->type_name("HOST");
+  command->add_flag("--lost", options->primary_lost, "Continue without the old primary, whose host is permanently lost");
   command
       ->add_option("--move-to", options->move_to,
                    "Move the database to hosts with a newer PostgreSQL: the primary, then its replicas")
@@ -130,17 +130,17 @@ void add_failover(CLI::App& parent, Session& session) {
       ->excludes("--lost")
       ->type_name("HOSTS");
   add_topology_option(*command, options->file);
-  add_yes(*command, session);
-  command->footer(examples({"config-center deploy failover database --to db2",
+  add_yes_flag(*command, session);
+  command->footer(format_examples({"config-center deploy failover database --to db2",
                             "config-center deploy failover database --lost --yes",
                             "config-center deploy failover database --move-to db4,db5"}));
-  on_run(*command, session, [&session, options] { return failover_database(session, *options); });
+  set_handler(*command, session, [&session, options] { return failover_database(session, *options); });
 
   command = add_command(*group, "cache", "Redis: the Sentinels choose another primary");
   add_topology_option(*command, options->file);
-  add_yes(*command, session);
-  command->footer(examples({"config-center deploy failover cache", "config-center deploy failover cache --yes"}));
-  on_run(*command, session, [&session, options] { return failover_cache(session, *options); });
+  add_yes_flag(*command, session);
+  command->footer(format_examples({"config-center deploy failover cache", "config-center deploy failover cache --yes"}));
+  set_handler(*command, session, [&session, options] { return failover_cache(session, *options); });
 }
 
 }  // namespace cc::cli

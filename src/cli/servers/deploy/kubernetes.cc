@@ -23,26 +23,26 @@ struct RandomSecretOptions {
 };
 
 Result<> make_random_secret(Session& session, const RandomSecretOptions& options) {
-  if (auto right = agent::check_resource_name(options.name); !right) return wrong_usage(std::move(right).error());
+  if (auto valid = agent::validate_resource_name(options.name); !valid) return usage_error(std::move(valid).error());
   for (const std::string& key : options.keys)
-    if (auto right = agent::check_data_key(key); !right) return wrong_usage(std::move(right).error());
+    if (auto valid = agent::validate_data_key(key); !valid) return usage_error(std::move(valid).error());
   std::map<std::string, std::string> labels;
   for (const std::string& label : options.labels) {
     const std::size_t equals = label.find('=');
-    if (equals == std::string::npos) return wrong_usage(translated("the label \"{}\" is not NAME=VALUE", label));
+    if (equals == std::string::npos) return usage_error(tr("the label \"{}\" is not NAME=VALUE", label));
     labels[label.substr(0, equals)] = label.substr(equals + 1);
   }
-  TRY(agent::KubernetesApi api, agent::KubernetesApi::of_pod(options.namespace_name));
-  TRY(const std::vector<std::string> added, agent::add_random_keys(api, options.name, options.keys, labels));
+  TRY(agent::KubernetesClient api, agent::KubernetesClient::in_cluster(options.namespace_name));
+  TRY(const std::vector<std::string> added, agent::ensure_random_keys(api, options.name, options.keys, labels));
   return session.print({{"secret", options.name}, {"added", boost::json::value_from(added)}}, [&] {
-    if (added.empty()) return translated("the Secret {} already has all keys\n", options.name);
-    return translated("added to the Secret {}: {}\n", options.name, fmt::format("{}", fmt::join(added, ", ")));
+    if (added.empty()) return tr("the Secret {} already has all keys\n", options.name);
+    return tr("added to the Secret {}: {}\n", options.name, fmt::format("{}", fmt::join(added, ", ")));
   });
 }
 
 }  // namespace
 
-void add_kubernetes(CLI::App& parent, Session& session) {
+void add_kubernetes_command(CLI::App& parent, Session& session) {
   CLI::App* group = add_command(parent, "kubernetes", "Commands for a Job in Kubernetes")->require_subcommand(1);
   auto options = std::make_shared<RandomSecretOptions>();
   CLI::App* secret =
@@ -58,8 +58,8 @@ void add_kubernetes(CLI::App& parent, Session& session) {
   secret->add_option("--namespace", options->namespace_name, "Kubernetes namespace (default: the pod's namespace)")
       ->type_name("NAME");
   secret->footer(
-      examples({"config-center deploy kubernetes secret config-center --key jwt_secret --key encryption_key"}));
-  on_run(*secret, session, [&session, options] { return make_random_secret(session, *options); });
+      format_examples({"config-center deploy kubernetes secret config-center --key jwt_secret --key encryption_key"}));
+  set_handler(*secret, session, [&session, options] { return make_random_secret(session, *options); });
 }
 
 }  // namespace cc::cli

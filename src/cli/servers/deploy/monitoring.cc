@@ -5,16 +5,16 @@
 
 namespace cc::cli {
 
-void add_monitoring(CLI::App& parent, Session& session) {
+void add_monitoring_command(CLI::App& parent, Session& session) {
   CLI::App* group = add_command(parent, "monitoring", "Test the Prometheus, Alertmanager and Grafana configuration")
                         ->require_subcommand(1);
   group->footer(
-      examples({"config-center deploy monitoring check", "config-center deploy monitoring test-alert operators"}));
+      format_examples({"config-center deploy monitoring check", "config-center deploy monitoring test-alert operators"}));
 
-  add_monitoring_check(*group, session);
-  add_monitoring_query(*group, session);
-  add_monitoring_routes(*group, session);
-  add_monitoring_test_alert(*group, session);
+  add_monitoring_check_command(*group, session);
+  add_monitoring_query_command(*group, session);
+  add_monitoring_routes_command(*group, session);
+  add_monitoring_test_alert_command(*group, session);
 }
 
 }  // namespace cc::cli

@@ -13,13 +13,13 @@ struct MonitoringServer {
   std::string url;
   std::string password, ca_file;  // empty: no login
 };
-// The server at this host and port of the topology, which was read from `file`.
-Result<MonitoringServer> monitoring_server(const std::string& file, const deploy::Topology& topology,
+// The server at this host and port of the topology, which was read from `topology_file`.
+Result<MonitoringServer> resolve_monitoring_server(const std::string& topology_file, const deploy::Topology& topology,
                                            const std::string& host, deploy::Port port);
 
 class MonitoringClient {
  public:
-  static Result<MonitoringClient> of(const Session& session, const MonitoringServer& server);
+  static Result<MonitoringClient> make(const Session& session, const MonitoringServer& server);
 
   // Both return the body. A status other than 200 is an error.
   Result<std::string> get(const std::string& target);
@@ -27,10 +27,10 @@ class MonitoringClient {
 
  private:
   MonitoringClient(http::Client client, const MonitoringServer& server);
-  Result<std::string> ask(http::ClientRequest request);
+  Result<std::string> send(http::ClientRequest request);
 
   http::Client client_;
-  std::string url_, login_;
+  std::string url_, authorization_;
 };
 
 }  // namespace cc::cli

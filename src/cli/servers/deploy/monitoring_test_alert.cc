@@ -19,123 +19,123 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kLookAgain = 200ms;
+constexpr auto kAlertPollInterval = 200ms;
 
-struct Test {
+struct TestAlertOptions {
   std::string file = "topology.yaml", url, receiver, timeout = "20s";
 };
 
 // The address of Alertmanager, and the name of the installation if it is known.
-struct Place {
+struct AlertmanagerTarget {
   MonitoringServer server;
   std::string installation;
 };
 
-Result<Place> place_of_test(const Test& test) {
-  if (!test.url.empty()) return Place{.server = {.url = test.url}};
-  TRY(const deploy::Topology topology, read_topology_file(test.file));
+Result<AlertmanagerTarget> resolve_alertmanager(const TestAlertOptions& options) {
+  if (!options.url.empty()) return AlertmanagerTarget{.server = {.url = options.url}};
+  TRY(const deploy::Topology topology, read_topology_file(options.file));
   if (!topology.alertmanager)
-    return wrong_usage(translated("{} has no Alertmanager: specify its address with --alertmanager", test.file));
-  TRY(auto server, monitoring_server(test.file, topology, topology.alertmanager->host, topology.alertmanager->port));
-  return Place{.server = std::move(server), .installation = topology.name};
+    return usage_error(tr("{} has no Alertmanager: specify its address with --alertmanager", options.file));
+  TRY(auto server, resolve_monitoring_server(options.file, topology, topology.alertmanager->host, topology.alertmanager->port));
+  return AlertmanagerTarget{.server = std::move(server), .installation = topology.name};
 }
 
-using Ways = std::map<std::string, unsigned>;
-using NotificationCounts = std::map<std::string, deploy::Notifications>;
+using IntegrationCounts = std::map<std::string, unsigned>;
+using NotificationCounts = std::map<std::string, deploy::NotificationCounts>;
 
-Result<NotificationCounts> counts_of(MonitoringClient& alertmanager, const Ways& ways) {
+Result<NotificationCounts> fetch_notification_counts(MonitoringClient& alertmanager, const IntegrationCounts& integrations) {
   TRY(const std::string metrics, alertmanager.get("/metrics"));
   NotificationCounts counts;
-  for (const auto& [way, count] : ways)
-    counts[way] = deploy::notifications_in(metrics, way);
+  for (const auto& [integration, count] : integrations)
+    counts[integration] = deploy::parse_notification_counts(metrics, integration);
   return counts;
 }
 
 // Checks that the routes do not send the test alert to other receivers.
-Result<> must_be_for(MonitoringClient& alertmanager, const deploy::TestAlert& alert) {
-  TRY(const std::string answer,
+Result<> check_alert_routing(MonitoringClient& alertmanager, const deploy::TestAlert& alert) {
+  TRY(const std::string response,
       alertmanager.get("/api/v2/alerts?filter=" + percent_encode(fmt::format("test=\"{}\"", alert.id))));
   std::vector<std::string> accepted_by;
-  for (const auto& each : boost::json::parse(answer).as_array())
-    for (const auto& receiver : each.at("receivers").as_array())
+  for (const auto& item : boost::json::parse(response).as_array())
+    for (const auto& receiver : item.at("receivers").as_array())
       accepted_by.emplace_back(receiver.at("name").as_string());
   if (accepted_by == std::vector{alert.receiver}) return {};
   return fail(
       Code::conflict,
-      translated("the routes of this Alertmanager send the test alert to \"{}\": add a route with the matchers "
+      tr("the routes of this Alertmanager send the test alert to \"{}\": add a route with the matchers "
                  "alertname=\"{}\" and receiver=\"{}\", as in the output of config-center deploy topology render",
-                 list_text(accepted_by), deploy::kTestAlert, alert.receiver));
+                 format_list(accepted_by), deploy::kTestAlert, alert.receiver));
 }
 
 // Waits until all integrations have delivered the notification.
-Result<> must_arrive(MonitoringClient& alertmanager, const Ways& ways, const NotificationCounts& before,
-                     const Deadline& until) {
+Result<> wait_for_delivery(MonitoringClient& alertmanager, const IntegrationCounts& integrations, const NotificationCounts& before,
+                     const Deadline& deadline) {
   while (true) {
-    TRY(NotificationCounts now, counts_of(alertmanager, ways));
+    TRY(NotificationCounts current, fetch_notification_counts(alertmanager, integrations));
     std::vector<std::string> missing, failed;
-    for (const auto& [way, count] : ways) {
-      if (now[way].sent < before.at(way).sent + count) missing.push_back(way);
-      if (now[way].failed > before.at(way).failed) failed.push_back(way);
+    for (const auto& [integration, count] : integrations) {
+      if (current[integration].sent < before.at(integration).sent + count) missing.push_back(integration);
+      if (current[integration].failed > before.at(integration).failed) failed.push_back(integration);
     }
     if (missing.empty()) return {};
-    if (until.passed()) {
+    if (deadline.is_expired()) {
       return fail(
           Code::unavailable,
           failed.empty()
-              ? translated("no notification has been sent via {} yet: is the alert silenced?", list_text(missing))
-              : translated("sending via {} failed: see Alertmanager's log (journalctl -u prometheus-alertmanager)",
-                           list_text(failed)));
+              ? tr("no notification has been sent via {} yet: is the alert silenced?", format_list(missing))
+              : tr("sending via {} failed: see Alertmanager's log (journalctl -u prometheus-alertmanager)",
+                           format_list(failed)));
     }
-    std::this_thread::sleep_for(kLookAgain);
+    std::this_thread::sleep_for(kAlertPollInterval);
   }
 }
 
-Result<> test_alert(Session& session, const Test& test) {
-  auto timeout = parse_duration(test.timeout);
-  if (!timeout) return wrong_usage(std::move(timeout).error());
-  TRY(const Place place, place_of_test(test));
-  TRY(MonitoringClient alertmanager, MonitoringClient::of(session, place.server));
+Result<> send_test_alert(Session& session, const TestAlertOptions& options) {
+  auto timeout = parse_duration(options.timeout);
+  if (!timeout) return usage_error(std::move(timeout).error());
+  TRY(const AlertmanagerTarget target, resolve_alertmanager(options));
+  TRY(MonitoringClient alertmanager, MonitoringClient::make(session, target.server));
   TRY(const std::string status, alertmanager.get("/api/v2/status"));
-  TRY(const Ways ways,
-      deploy::receiver_types(boost::json::parse(status).at("config").at("original").as_string(), test.receiver));
-  if (ways.empty()) return fail(Code::conflict, translated("the receiver \"{}\" has no integrations", test.receiver));
-  TRY(const NotificationCounts before, counts_of(alertmanager, ways));
+  TRY(const IntegrationCounts integrations,
+      deploy::count_receiver_integrations(boost::json::parse(status).at("config").at("original").as_string(), options.receiver));
+  if (integrations.empty()) return fail(Code::conflict, tr("the receiver \"{}\" has no integrations", options.receiver));
+  TRY(const NotificationCounts before, fetch_notification_counts(alertmanager, integrations));
   const SystemClock clock;
   const deploy::TestAlert alert{
-      .receiver = test.receiver, .installation = place.installation, .id = random_id(), .at = clock.wall()};
+      .receiver = options.receiver, .installation = target.installation, .id = random_id(), .starts_at = clock.wall_time()};
   TRYV(alertmanager.post("/api/v2/alerts", deploy::to_json(alert)));
-  TRYV(must_be_for(alertmanager, alert));
-  TRYV(must_arrive(alertmanager, ways, before, {clock, clock.now() + *timeout}));
-  boost::json::array by;
+  TRYV(check_alert_routing(alertmanager, alert));
+  TRYV(wait_for_delivery(alertmanager, integrations, before, {clock, clock.now() + *timeout}));
+  boost::json::array types;
   std::vector<std::string> names;
-  for (const auto& [way, count] : ways) {
-    by.emplace_back(way);
-    names.push_back(way);
+  for (const auto& [integration, count] : integrations) {
+    types.emplace_back(integration);
+    names.push_back(integration);
   }
   return session.print(
-      {{"receiver", test.receiver}, {"alertmanager", place.server.url}, {"by", by}, {"test", alert.id}}, [&] {
-        return translated(
+      {{"receiver", options.receiver}, {"alertmanager", target.server.url}, {"by", types}, {"test", alert.id}}, [&] {
+        return tr(
             "sent to {} via {}. The alert resolves in a minute; receivers with send_resolved get another notification "
             "then\n",
-            test.receiver, list_text(names));
+            options.receiver, format_list(names));
       });
 }
 
 }  // namespace
 
-void add_monitoring_test_alert(CLI::App& group, Session& session) {
-  auto test = std::make_shared<Test>();
-  CLI::App* command = add_command(group, "test-alert", "Send a test notification through the running Alertmanager");
-  command->add_option("receiver", test->receiver, "Receiver to test; others are not notified")
+void add_monitoring_test_alert_command(CLI::App& parent, Session& session) {
+  auto options = std::make_shared<TestAlertOptions>();
+  CLI::App* command = add_command(parent, "test-alert", "Send a test notification through the running Alertmanager");
+  command->add_option("receiver", options->receiver, "Receiver to test; others are not notified")
       ->required()
       ->type_name("RECEIVER");
-  add_topology_option(*command, test->file);
-  command->add_option("--alertmanager", test->url, "Alertmanager address; overrides the topology")->type_name("URL");
-  command->add_option("--timeout", test->timeout, "Maximum time to wait")->capture_default_str()->type_name("DURATION");
-  command->footer(examples({"config-center deploy monitoring test-alert operators",
+  add_topology_option(*command, options->file);
+  command->add_option("--alertmanager", options->url, "Alertmanager address; overrides the topology")->type_name("URL");
+  command->add_option("--timeout", options->timeout, "Maximum time to wait")->capture_default_str()->type_name("DURATION");
+  command->footer(format_examples({"config-center deploy monitoring test-alert operators",
                             "config-center deploy monitoring test-alert on-call -t prod.yaml -o json",
                             "config-center deploy monitoring test-alert chat --alertmanager http://127.0.0.1:9093"}));
-  on_run(*command, session, [&session, test] { return test_alert(session, *test); });
+  set_handler(*command, session, [&session, options] { return send_test_alert(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -13,34 +13,34 @@ namespace {
 namespace pg = playground;
 
 // The layout of an existing playground cannot change, because its servers have stored it.
-Result<pg::Layout> layout_of(const PlaygroundOptions& options, const pg::Folder& folder) {
-  TRY(const auto kept, pg::read_layout(folder.path()));
-  if (kept) {
+Result<pg::Layout> load_or_create_layout(const PlaygroundOptions& options, const pg::Workspace& directory) {
+  TRY(const auto existing, pg::read_layout(directory.path()));
+  if (existing) {
     const bool other_ports =
-        options.port_base && kept->ports.at(pg::port_names(kept->nodes, kept->full).front()) != *options.port_base;
-    if ((options.nodes && *options.nodes != kept->nodes) || (options.full && !kept->full) || other_ports) {
-      return wrong_usage(translated_plural(
-          kept->nodes,
+        options.port_base && existing->ports.at(pg::port_names(existing->node_count, existing->full_stack).front()) != *options.port_base;
+    if ((options.node_count && *options.node_count != existing->node_count) || (options.full_stack && !existing->full_stack) || other_ports) {
+      return usage_error(tr_plural(
+          existing->node_count,
           "{} already contains a playground of {} node with other options: omit --nodes, --full and --port-base, or "
           "choose another folder",
           "{} already contains a playground of {} nodes with other options: omit --nodes, --full and --port-base, or "
           "choose another folder",
-          folder.path().string(), kept->nodes));
+          directory.path().string(), existing->node_count));
     }
-    TRYV(pg::must_be_free(kept->ports));
-    return *kept;
+    TRYV(pg::check_ports_free(existing->ports));
+    return *existing;
   }
-  pg::Layout layout{.nodes = options.nodes.value_or(3), .full = options.full};
-  TRY(layout.ports, pg::choose_ports(pg::port_names(layout.nodes, layout.full), options.port_base));
-  TRYV(pg::keep_layout(folder.path(), layout));
+  pg::Layout layout{.node_count = options.node_count.value_or(3), .full_stack = options.full_stack};
+  TRY(layout.ports, pg::allocate_ports(pg::port_names(layout.node_count, layout.full_stack), options.port_base));
+  TRYV(pg::write_layout(directory.path(), layout));
   return layout;
 }
 
-Result<pg::Programs> programs_for(const PlaygroundOptions& options) {
-  pg::Programs programs = pg::find_programs();
-  if (options.install) {
-    const Waiting waiting(translated("installing packages"));
-    TRYV(pg::install(programs));
+Result<pg::ProgramInventory> find_or_install_programs(const PlaygroundOptions& options) {
+  pg::ProgramInventory programs = pg::find_programs();
+  if (options.install_missing) {
+    const WaitIndicator waiting(tr("installing packages"));
+    TRYV(pg::install_missing_programs(programs));
     programs = pg::find_programs();
   }
   return programs;
@@ -48,28 +48,28 @@ Result<pg::Programs> programs_for(const PlaygroundOptions& options) {
 
 }  // namespace
 
-Result<pg::Site> playground_site(const PlaygroundOptions& options, const pg::Folder& folder) {
-  TRY(pg::Programs programs, programs_for(options));
-  TRY(pg::Layout layout, layout_of(options, folder));
-  std::optional<pg::User> database_user;
-  if (layout.full) {
+Result<pg::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options, const pg::Workspace& directory) {
+  TRY(pg::ProgramInventory programs, find_or_install_programs(options));
+  TRY(pg::Layout layout, load_or_create_layout(options, directory));
+  std::optional<pg::SystemUser> database_user;
+  if (layout.full_stack) {
     TRYV(pg::check_installed(programs));
-    TRY(database_user, pg::database_user(folder.path()));
+    TRY(database_user, pg::find_database_user(directory.path()));
   }
-  TRY(deploy::Secrets secrets, deploy::keep_secrets(folder.path() / "secrets"));
-  deploy::OneCertificate certificate;
-  if (layout.full) {
-    TRY(certificate, deploy::keep_one_certificate(folder.path() / "secrets/tls", "playground",
-                                                  {"localhost", "127.0.0.1", "::1"}, SystemClock().wall()));
+  TRY(deploy::Secrets secrets, deploy::load_or_create_secrets(directory.path() / "secrets"));
+  deploy::StandaloneCertificate certificate;
+  if (layout.full_stack) {
+    TRY(certificate, deploy::ensure_standalone_certificate(directory.path() / "secrets/tls", "playground",
+                                                  {"localhost", "127.0.0.1", "::1"}, SystemClock().wall_time()));
   }
   std::error_code error;
-  const Path binary = own_program(error);
-  if (error) return fail(Code::internal, translated("cannot find the path of this program: {}", error.message()));
-  return pg::Site{.folder = folder.path(),
+  const Path binary = executable_path(error);
+  if (error) return fail(Code::internal, tr("cannot find the path of this program: {}", error.message()));
+  return pg::PlaygroundSpec{.directory = directory.path(),
                   .layout = std::move(layout),
                   .secrets = std::move(secrets),
                   .programs = std::move(programs),
-                  .binary = binary.string(),
+                  .binary_path = binary.string(),
                   .database_user = database_user,
                   .certificate = std::move(certificate)};
 }

@@ -11,13 +11,13 @@
 namespace cc::cli {
 
 struct PlaygroundOptions {
-  std::optional<unsigned> nodes;
+  std::optional<unsigned> node_count;
   std::optional<playground::Port> port_base;
-  std::string folder;  // empty: a temporary folder
-  bool full = false, install = false;
+  std::string directory;  // empty: a temporary folder
+  bool full_stack = false, install_missing = false;
 };
 
 // Finds or installs the programs, and reads or creates the ports and secrets in the folder. Starts nothing.
-Result<playground::Site> playground_site(const PlaygroundOptions& options, const playground::Folder& folder);
+Result<playground::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options, const playground::Workspace& directory);
 
 }  // namespace cc::cli

@@ -16,20 +16,20 @@ struct ScaleOptions {
 };
 
 // Changes the topology, checks and deploys it, saves it after a success, and verifies the installation.
-Result<> scale(Session& session, const ScaleOptions& options, bool out) {
+Result<> run_scale(Session& session, const ScaleOptions& options, bool scale_out) {
   TRY(const Installation before, open_installation(options.file));
-  TRYV(must_not_be_external(before.topology, options.component));
+  TRYV(require_managed_component(before.topology, options.component));
   const std::string list = options.component == "app" ? "app.hosts" : options.component + ".replicas";
-  auto text = out ? deploy::with_hosts(before.text, list, options.hosts)
-                  : deploy::without_hosts(before.text, list, options.hosts);
-  if (!text) return wrong_usage(std::move(text).error());
-  auto after = with_text(before, options.file, *text);
-  if (!after) return wrong_usage(std::move(after).error());
-  TRYV(leave_out_sites(session, *after));
-  if (!out) {
-    TRYV(session.confirm(translated("remove {} from {}; their data is kept", list_text(options.hosts), list)));
+  auto text = scale_out ? deploy::add_hosts_to_list(before.topology_yaml, list, options.hosts)
+                  : deploy::remove_hosts_from_list(before.topology_yaml, list, options.hosts);
+  if (!text) return usage_error(std::move(text).error());
+  auto after = with_topology(before, options.file, *text);
+  if (!after) return usage_error(std::move(after).error());
+  TRYV(skip_unreachable_sites(session, *after));
+  if (!scale_out) {
+    TRYV(session.confirm(tr("remove {} from {}; their data is kept", format_list(options.hosts), list)));
   }
-  TRYV(deploy_installation(session, *after, {.name = out ? "scale out" : "scale in", .verify = false}));
+  TRYV(deploy_installation(session, *after, {.name = scale_out ? "scale out" : "scale in", .verify = false}));
   // Before the verification: if that fails, the next deployment must not undo the change.
   TRYV(write_output_file(options.file, *text));
   return verify_installation(session, *after);
@@ -37,15 +37,15 @@ Result<> scale(Session& session, const ScaleOptions& options, bool out) {
 
 }  // namespace
 
-void add_scale(CLI::App& parent, Session& session) {
+void add_scale_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<ScaleOptions>();
   CLI::App* group =
       add_command(parent, "scale", "Add nodes or replicas to an installation, or remove them")->require_subcommand(1);
-  group->footer(examples({"config-center deploy scale out --host app4,app5",
+  group->footer(format_examples({"config-center deploy scale out --host app4,app5",
                           "config-center deploy scale in --component database --host db3"}));
-  for (const bool out : {true, false}) {
-    CLI::App* command = add_command(*group, out ? "out" : "in",
-                                    out ? "Add hosts that are listed under hosts in the topology"
+  for (const bool scale_out : {true, false}) {
+    CLI::App* command = add_command(*group, scale_out ? "out" : "in",
+                                    scale_out ? "Add hosts that are listed under hosts in the topology"
                                         : "Remove hosts, which stay listed under hosts in the topology");
     command
         ->add_option("--component", options->component,
@@ -59,12 +59,12 @@ void add_scale(CLI::App& parent, Session& session) {
         ->required()
         ->type_name("NAME");
     add_topology_option(*command, options->file);
-    if (!out) add_yes(*command, session);
-    command->footer(out ? examples({"config-center deploy scale out --host app4,app5",
+    if (!scale_out) add_yes_flag(*command, session);
+    command->footer(scale_out ? format_examples({"config-center deploy scale out --host app4,app5",
                                     "config-center deploy scale out --component database --host db4"})
-                        : examples({"config-center deploy scale in --host app4,app5",
+                        : format_examples({"config-center deploy scale in --host app4,app5",
                                     "config-center deploy scale in --component cache --host cache2"}));
-    on_run(*command, session, [&session, options, out] { return scale(session, *options, out); });
+    set_handler(*command, session, [&session, options, scale_out] { return run_scale(session, *options, scale_out); });
   }
 }
 

@@ -1,4 +1,4 @@
-// `deploy apply --rotate`: leads the secrets of the nodes through the phases of deploy::SecretRotation.
+// `deploy apply --rotate`: leads the secrets of the nodes through the phases of run_deploy_apply::SecretRotation.
 #pragma once
 
 #include <string>
@@ -8,16 +8,16 @@
 
 namespace cc::cli {
 
-struct Rotation {
-  std::vector<std::string> secrets;  // to begin with: "raft", "jwt"
+struct RotationOptions {
+  std::vector<std::string> secret_names;  // to begin with: "raft", "jwt"
   bool end_sessions = false;         // do not wait until the tokens of the old jwt secret have expired
 };
 
 // Generates the new secrets, or none if one of them cannot be changed now. `installation` is outdated afterwards.
-Result<> begin_rotation(const Installation& installation, const Rotation& rotation);
+Result<> start_rotation(const Installation& installation, const RotationOptions& options);
 
-// Call it after `deployed` was deployed with success. Goes to the next phase of each rotation that is under way, and
+// Call it after `installation` was deployed with success. Goes to the next phase of each rotation that is under way, and
 // returns whether the installation must be opened and deployed again.
-Result<bool> advance_rotation(Session& session, const Installation& deployed, const Rotation& rotation);
+Result<bool> advance_rotation(Session& session, const Installation& installation, const RotationOptions& options);
 
 }  // namespace cc::cli

@@ -26,97 +26,97 @@ struct ServicesOptions {
 };
 
 // The selected services, or all. Returns a usage error if none matches.
-Result<std::vector<deploy::Service>> chosen(const Installation& installation, const ServicesOptions& options) {
-  const auto all = deploy::services_of(installation.topology, installation.secrets);
-  TRYV(must_be_hosts(installation.topology, options.hosts));
-  TRYV(must_be_sites(installation.topology, options.sites));
+Result<std::vector<deploy::SystemdService>> select_services(const Installation& installation, const ServicesOptions& options) {
+  const auto all_services = deploy::list_services(installation.topology, installation.secrets);
+  TRYV(validate_host_names(installation.topology, options.hosts));
+  TRYV(validate_site_names(installation.topology, options.sites));
   for (const std::string& component : options.components)
-    TRYV(must_not_be_external(installation.topology, component));
-  std::vector<deploy::Service> services;
-  for (const deploy::Service& each : all) {
-    if ((options.components.empty() || deploy::is_among(each.component, options.components)) &&
-        (options.sites.empty() || deploy::is_among(each.site, options.sites)) &&
-        (options.hosts.empty() || deploy::is_among(each.host, options.hosts)))
-      services.push_back(each);
+    TRYV(require_managed_component(installation.topology, component));
+  std::vector<deploy::SystemdService> services;
+  for (const deploy::SystemdService& service : all_services) {
+    if ((options.components.empty() || deploy::is_host_listed(service.component, options.components)) &&
+        (options.sites.empty() || deploy::is_host_listed(service.site, options.sites)) &&
+        (options.hosts.empty() || deploy::is_host_listed(service.host, options.hosts)))
+      services.push_back(service);
   }
   if (!services.empty()) return services;
-  std::vector<std::string> there;
-  for (const deploy::Service& each : all)
-    if (!deploy::is_among(each.component, there)) there.push_back(each.component);
-  const std::string meant = options.components.empty() ? "" : near_miss(options.components.front(), there);
-  return wrong_usage(translated("no such service in the installation; components: {}", list_text(there)) +
-                     did_you_mean(meant));
+  std::vector<std::string> known;
+  for (const deploy::SystemdService& service : all_services)
+    if (!deploy::is_host_listed(service.component, known)) known.push_back(service.component);
+  const std::string suggestion = options.components.empty() ? "" : suggest_name(options.components.front(), known);
+  return usage_error(tr("no such service in the installation; components: {}", format_list(known)) +
+                     format_suggestion(suggestion));
 }
 
 Result<> verify_services(Session& session, const ServicesOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   if (options.components.empty() && options.hosts.empty() && options.sites.empty())
     return verify_installation(session, installation);
-  TRY(const auto services, chosen(installation, options));
-  std::vector<deploy::Probe> probes = deploy::probes_of(installation.topology, installation.secrets);
+  TRY(const auto services, select_services(installation, options));
+  std::vector<deploy::Probe> probes = deploy::make_verification_probes(installation.topology, installation.secrets);
   std::erase_if(probes, [&](const deploy::Probe& probe) {
-    return std::ranges::none_of(services, [&](const deploy::Service& service) {
+    return std::ranges::none_of(services, [&](const deploy::SystemdService& service) {
       return service.host == probe.host && service.component == probe.component;
     });
   });
   std::vector<deploy::CheckResult> findings;
   {
-    Progress progress(translated("verifying"), probes.size());
-    findings = deploy::verify(installation.hosts(), probes, [&] { progress.advance(); });
+    ProgressBar progress(tr("verifying"), probes.size());
+    findings = deploy::run_probes(installation.hosts(), probes, [&] { progress.advance(); });
   }
   return print_findings(session, findings, /*all=*/true);
 }
 
-enum class Change { start, stop, restart, reload };
+enum class ServiceAction { start, stop, restart, reload };
 
-Result<> change(Session& session, const ServicesOptions& options, Change how) {
+Result<> control_services(Session& session, const ServicesOptions& options, ServiceAction action) {
   TRY(const Installation installation, open_installation(options.file));
-  TRY(const auto services, chosen(installation, options));
-  TRY(const deploy::Record last, installation.records.last_good());
-  const deploy::Run run{.number = installation.records.next_number()};
+  TRY(const auto services, select_services(installation, options));
+  TRY(const deploy::DeploymentRecord last, installation.records.last_successful());
+  const deploy::DeploymentRun run{.number = installation.records.next_number()};
   const deploy::DesiredState desired{.topology = installation.topology,
                                      .secrets = installation.secrets,
-                                     .release = deploy::release_on_hosts(last.release),
+                                     .release = deploy::installed_release(last.release),
                                      .run = run};
   std::string name = "restart";
   deploy::Stages stages;
-  if (how == Change::start) {
+  if (action == ServiceAction::start) {
     name = "start";
-    stages = deploy::stages_to_start(desired, services);
-  } else if (how == Change::stop) {
+    stages = deploy::make_start_stages(desired, services);
+  } else if (action == ServiceAction::stop) {
     name = "stop";
-    TRYV(session.confirm(translated_plural(services.size(), "stop {} service of {}", "stop {} services of {}",
+    TRYV(session.confirm(tr_plural(services.size(), "stop {} service of {}", "stop {} services of {}",
                                            services.size(), installation.topology.name)));
-    stages = deploy::stages_to_stop(services);
-  } else if (how == Change::reload) {
+    stages = deploy::make_stop_stages(services);
+  } else if (action == ServiceAction::reload) {
     name = "reload";
-    stages = deploy::stages_to_reload(desired, services);
-    if (stages.empty()) return wrong_usage(translated("none of these services can reload its settings: use restart"));
+    stages = deploy::make_reload_stages(desired, services);
+    if (stages.empty()) return usage_error(tr("none of these services can reload its settings: use restart"));
   } else {
-    stages = deploy::stages_to_restart(desired, services);
+    stages = deploy::make_restart_stages(desired, services);
   }
-  return carry_out(session, installation,
-                   {.name = name, .release = last.release, .text = installation.text, .undo = false, .whole = false},
+  return execute_operation(session, installation,
+                   {.name = name, .release = last.release, .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
                    run, stages);
 }
 
-Result<> logs(const ServicesOptions& options) {
+Result<> print_service_logs(const ServicesOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
-  TRY(const auto services, chosen(installation, options));
-  for (const deploy::Service& each : services) {
-    const auto connection = deploy::connect(installation.topology, installation.topology.host(each.host));
+  TRY(const auto services, select_services(installation, options));
+  for (const deploy::SystemdService& service : services) {
+    const auto connection = deploy::connect_to_host(installation.topology, installation.topology.host(service.host));
     TRY(const ProcessResult finished,
-        connection->run(deploy::as_root(deploy::host_script(
-                            "services", "show_log", {{"unit", each.unit}, {"lines", std::to_string(options.lines)}})),
+        connection->run(deploy::wrap_as_root(deploy::make_host_script(
+                            "services", "show_log", {{"unit", service.unit}, {"lines", std::to_string(options.lines)}})),
                         {installation.clock, installation.clock.now() + 1min}));
-    if (!finished.good()) return fail(Code::unavailable, fmt::format("{}: {}", each.host, trim(finished.errors)));
-    TRYV(write_output(for_output(translated("== {} on {}\n{}", each.unit, each.host, finished.output))));
+    if (!finished.succeeded()) return fail(Code::unavailable, fmt::format("{}: {}", service.host, trim(finished.stderr_text)));
+    TRYV(write_stdout(escape_if_tty(tr("== {} on {}\n{}", service.unit, service.host, finished.stdout_text))));
   }
   return {};
 }
 
-CLI::App* add(CLI::App& root, const std::string& name, const std::string& what, ServicesOptions& options) {
-  CLI::App* command = add_command(root, name, what);
+CLI::App* add_service_subcommand(CLI::App& root, const std::string& name, const std::string& description, ServicesOptions& options) {
+  CLI::App* command = add_command(root, name, description);
   command->add_option("--component", options.components, "Only these components, separated by commas")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -135,40 +135,40 @@ CLI::App* add(CLI::App& root, const std::string& name, const std::string& what, 
 
 }  // namespace
 
-void add_services(CLI::App& group, Session& session) {
+void add_service_commands(CLI::App& parent, Session& session) {
   auto options = std::make_shared<ServicesOptions>();
-  CLI::App* command = add(
-      group, "verify", "Verify an installation: its services, and publishing, reading and watching configs", *options);
+  CLI::App* command = add_service_subcommand(
+      parent, "verify", "Verify an installation: its services, and publishing, reading and watching configs", *options);
   command->footer(
-      examples({"config-center deploy verify", "config-center deploy verify --component app,database -o json"}));
-  on_run(*command, session, [&session, options] { return verify_services(session, *options); });
+      format_examples({"config-center deploy verify", "config-center deploy verify --component app,database -o json"}));
+  set_handler(*command, session, [&session, options] { return verify_services(session, *options); });
 
-  command = add(group, "start", "Start an installation's services in dependency order", *options);
-  command->footer(examples({"config-center deploy start", "config-center deploy start --host app1"}));
-  on_run(*command, session, [&session, options] { return change(session, *options, Change::start); });
+  command = add_service_subcommand(parent, "start", "Start an installation's services in dependency order", *options);
+  command->footer(format_examples({"config-center deploy start", "config-center deploy start --host app1"}));
+  set_handler(*command, session, [&session, options] { return control_services(session, *options, ServiceAction::start); });
 
-  command = add(group, "stop", "Stop an installation's services in reverse order", *options);
-  add_yes(*command, session);
+  command = add_service_subcommand(parent, "stop", "Stop an installation's services in reverse order", *options);
+  add_yes_flag(*command, session);
   command->footer(
-      examples({"config-center deploy stop --yes", "config-center deploy stop --component app --host app1"}));
-  on_run(*command, session, [&session, options] { return change(session, *options, Change::stop); });
+      format_examples({"config-center deploy stop --yes", "config-center deploy stop --component app --host app1"}));
+  set_handler(*command, session, [&session, options] { return control_services(session, *options, ServiceAction::stop); });
 
-  command = add(group, "restart", "Restart an installation's services, one host at a time", *options);
+  command = add_service_subcommand(parent, "restart", "Restart an installation's services, one host at a time", *options);
   command->footer(
-      examples({"config-center deploy restart --component app", "config-center deploy restart --host lb1"}));
-  on_run(*command, session, [&session, options] { return change(session, *options, Change::restart); });
+      format_examples({"config-center deploy restart --component app", "config-center deploy restart --host lb1"}));
+  set_handler(*command, session, [&session, options] { return control_services(session, *options, ServiceAction::restart); });
 
-  command = add(group, "reload", "Reload the settings and certificates of services without a restart", *options);
-  command->footer(examples({"config-center deploy reload --component app", "config-center deploy reload --host lb1"}));
-  on_run(*command, session, [&session, options] { return change(session, *options, Change::reload); });
+  command = add_service_subcommand(parent, "reload", "Reload the settings and certificates of services without a restart", *options);
+  command->footer(format_examples({"config-center deploy reload --component app", "config-center deploy reload --host lb1"}));
+  set_handler(*command, session, [&session, options] { return control_services(session, *options, ServiceAction::reload); });
 
-  command = add(group, "logs", "Print recent logs from an installation's services", *options);
+  command = add_service_subcommand(parent, "logs", "Print recent logs from an installation's services", *options);
   command->add_option("-n,--lines", options->lines, "Number of lines per service")
-      ->check(positive())
+      ->check(positive_integer())
       ->capture_default_str();
   command->footer(
-      examples({"config-center deploy logs --component app", "config-center deploy logs --host db1 -n 200"}));
-  on_run(*command, session, [options] { return logs(*options); });
+      format_examples({"config-center deploy logs --component app", "config-center deploy logs --host db1 -n 200"}));
+  set_handler(*command, session, [options] { return print_service_logs(*options); });
 }
 
 }  // namespace cc::cli

@@ -19,81 +19,81 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kBetween = 1s;
+constexpr auto kRedrawInterval = 1s;
 
 // Formats a duration in one unit: "8s", "3m", "2h".
-std::string roughly(std::chrono::nanoseconds duration) {
+std::string format_coarse_duration(std::chrono::nanoseconds duration) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(duration).count();
   if (seconds < 120) return fmt::format("{}s", seconds);
   if (seconds < 7200) return fmt::format("{}m", seconds / 60);
   return fmt::format("{}h", seconds / 3600);
 }
 
-std::string state_text(const playground::Status& status) {
-  return translated_word("process", std::string(to_string(status.state)));
+std::string format_process_state(const playground::ComponentStatus& status) {
+  return translate_term("process", std::string(to_string(status.state)));
 }
 
-std::string or_nothing(auto number) {
+std::string dash_if_zero(auto number) {
   return number == 0 ? "-" : std::to_string(number);
 }
 
 }  // namespace
 
-StatusScreen::StatusScreen(const Clock& clock, const playground::Supervisor& supervisor, bool lines_aside)
+StatusScreen::StatusScreen(const Clock& clock, const playground::Supervisor& supervisor, bool log_to_stderr)
     : clock_(clock),
       supervisor_(supervisor),
-      screen_(output_is_terminal() && !lines_aside),
-      aside_(lines_aside),
-      last_shown_(supervisor.statuses().size(), playground::State::waiting) {}
+      interactive_(is_stdout_tty() && !log_to_stderr),
+      log_to_stderr_(log_to_stderr),
+      last_states_(supervisor.statuses().size(), playground::ComponentState::waiting) {}
 
 StatusScreen::~StatusScreen() {
-  if (screen_) draw();
+  if (interactive_) draw();
 }
 
-void StatusScreen::show() {
+void StatusScreen::refresh() {
   bool changed = false;
-  for (std::size_t at = 0; at < last_shown_.size(); ++at) {
-    const playground::State now = supervisor_.statuses()[at].state;
-    if (now == last_shown_[at]) continue;
-    last_shown_[at] = now;
+  for (std::size_t index = 0; index < last_states_.size(); ++index) {
+    const playground::ComponentState state = supervisor_.statuses()[index].state;
+    if (state == last_states_[index]) continue;
+    last_states_[index] = state;
     changed = true;
-    if (!screen_) tell(at);
+    if (!interactive_) print_state_change(index);
   }
-  if (screen_ && (changed || clock_.now() - drawn_ >= kBetween)) draw();
+  if (interactive_ && (changed || clock_.now() - last_drawn_at_ >= kRedrawInterval)) draw();
 }
 
-void StatusScreen::tell(std::size_t at) const {
-  const playground::Status& status = supervisor_.statuses()[at];
-  const playground::Component& component = supervisor_.components()[at];
-  std::string line = translated("{}: {}", component.name, state_text(status));
-  if (status.state == playground::State::ready)
-    line += translated(", port {}, process {}", component.port, status.process);
-  if (status.state == playground::State::died)
-    line += translated(", {}; {}", translated_phrase(status.why.value_or("")), supervisor_.log_of(component).string());
-  std::FILE* to = aside_ ? stderr : stdout;
-  fmt::print(to, "{}\n", line);
-  std::fflush(to);
+void StatusScreen::print_state_change(std::size_t index) const {
+  const playground::ComponentStatus& status = supervisor_.statuses()[index];
+  const playground::Component& component = supervisor_.components()[index];
+  std::string line = tr("{}: {}", component.name, format_process_state(status));
+  if (status.state == playground::ComponentState::ready)
+    line += tr(", port {}, process {}", component.port, status.pid);
+  if (status.state == playground::ComponentState::exited)
+    line += tr(", {}; {}", localize_phrase(status.exit_reason.value_or("")), supervisor_.log_path(component).string());
+  std::FILE* stream = log_to_stderr_ ? stderr : stdout;
+  fmt::print(stream, "{}\n", line);
+  std::fflush(stream);
 }
 
 void StatusScreen::draw() {
-  drawn_ = clock_.now();
-  Table table(columns({"COMPONENT", "STATE", "PORT", "PID", "RESTARTS", "SINCE", ""}));
-  for (std::size_t at = 0; at < last_shown_.size(); ++at) {
-    const playground::Status& status = supervisor_.statuses()[at];
-    const playground::Component& component = supervisor_.components()[at];
-    table.add({component.name, state_text(status), std::to_string(component.port), or_nothing(status.process),
-               std::to_string(status.restarts), roughly(drawn_ - status.since),
-               translated_phrase(status.why.value_or(""))});
+  last_drawn_at_ = clock_.now();
+  Table table(translate_headers({"COMPONENT", "STATE", "PORT", "PID", "RESTARTS", "SINCE", ""}));
+  for (std::size_t index = 0; index < last_states_.size(); ++index) {
+    const playground::ComponentStatus& status = supervisor_.statuses()[index];
+    const playground::Component& component = supervisor_.components()[index];
+    table.add_row({component.name, format_process_state(status), std::to_string(component.port), dash_if_zero(status.pid),
+               std::to_string(status.restarts), format_coarse_duration(last_drawn_at_ - status.since),
+               localize_phrase(status.exit_reason.value_or(""))});
   }
-  const std::string text = table.to_text() + "\n" + below_;
+  const std::string text = table.render() + "\n" + footer_;
   const std::size_t width = terminal_width();
-  std::string screen = lines_ == 0 ? "" : fmt::format("\x1b[{}A\r\x1b[J", lines_);
-  lines_ = 0;
+  std::string screen = drawn_lines_ == 0 ? "" : fmt::format("\x1b[{}A\r\x1b[J", drawn_lines_);
+  drawn_lines_ = 0;
   for (std::string_view line : split(text, '\n')) {
     // Shortens lines, because a line break of the terminal would move the table.
-    screen += printable(line, width > 4 ? width - 4 : width);
+    screen += escape_unprintable(line, width > 4 ? width - 4 : width);
     screen += '\n';
-    ++lines_;
+    ++drawn_lines_;
   }
   fmt::print("{}", screen);
   std::fflush(stdout);

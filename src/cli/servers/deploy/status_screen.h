@@ -14,26 +14,26 @@ namespace cc::cli {
 class StatusScreen {
  public:
   // `below`: text under the table. On a terminal, the table is drawn on standard output. Otherwise the lines go to
-  // standard error if `lines_aside`.
-  StatusScreen(const Clock& clock, const playground::Supervisor& supervisor, bool lines_aside);
+  // standard error if `log_to_stderr`.
+  StatusScreen(const Clock& clock, const playground::Supervisor& supervisor, bool log_to_stderr);
   ~StatusScreen();  // the last table stays on the terminal
   StatusScreen(const StatusScreen&) = delete;
   StatusScreen& operator=(const StatusScreen&) = delete;
 
-  void show();  // can be called often: draws once a second, and after changes
-  void say_below(std::string text) { below_ = std::move(text); }
+  void refresh();  // can be called often: draws once a second, and after changes
+  void set_footer(std::string text) { footer_ = std::move(text); }
 
  private:
   void draw();
-  void tell(std::size_t at) const;
+  void print_state_change(std::size_t index) const;
 
   const Clock& clock_;
   const playground::Supervisor& supervisor_;
-  const bool screen_, aside_;
-  std::vector<playground::State> last_shown_;
-  std::string below_;
-  Mono drawn_{};
-  std::size_t lines_ = 0;  // number of drawn lines
+  const bool interactive_, log_to_stderr_;
+  std::vector<playground::ComponentState> last_states_;
+  std::string footer_;
+  SteadyTime last_drawn_at_{};
+  std::size_t drawn_lines_ = 0;  // number of drawn lines
 };
 
 }  // namespace cc::cli

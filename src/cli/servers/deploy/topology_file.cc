@@ -19,7 +19,7 @@ namespace {
 
 // Returns an error for unknown settings of nodes, and for those that are computed from the topology.
 Result<> check_settings(const std::string& file, const std::map<std::string, std::string>& settings) {
-  constexpr std::array<std::string_view, 6> kOurs{
+  constexpr std::array<std::string_view, 6> kDerivedSettings{
       "raft.node_id", "raft.address", "raft.peers", "server.port", "monitoring.prometheus_port", "data_dir"};
   std::vector<std::string> names;
   for (const node::Setting& setting : node::all_settings()) {
@@ -28,22 +28,22 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
   }
   const std::vector<std::string_view> known(names.begin(), names.end());
   for (const auto& [name, value] : settings) {
-    if (std::ranges::find(kOurs, name) != kOurs.end()) {
-      return wrong_usage(translated("{}: {} is computed from components.app and its hosts: omit it", file, name));
+    if (std::ranges::find(kDerivedSettings, name) != kDerivedSettings.end()) {
+      return usage_error(tr("{}: {} is computed from components.app and its hosts: omit it", file, name));
     }
-    if (name == "sso.grants") return wrong_usage(Error(errors::SsoGrantsRemoved{}).with_context(file));
-    const auto& all = node::all_settings();
-    if (const auto setting = std::ranges::find(all, name, &node::Setting::name); setting != all.end()) {
+    if (name == "sso.grants") return usage_error(Error(errors::SsoGrantsRemoved{}).with_context(file));
+    const auto& definitions = node::all_settings();
+    if (const auto setting = std::ranges::find(definitions, name, &node::Setting::name); setting != definitions.end()) {
       node::Settings unused{};
       if (auto valid = setting->set(unused, value); !valid)
-        return wrong_usage(std::move(valid).error().with_context(fmt::format("{}: {}", file, name)));
+        return usage_error(std::move(valid).error().with_context(fmt::format("{}: {}", file, name)));
     }
     if (std::ranges::find(known, name) != known.end()) continue;
-    const std::string_view near = closest_match(name, known);
-    return wrong_usage(
-        near.empty() ? translated("{}: unknown node setting \"{}\"; to list all: config-center node settings reference",
+    const std::string_view suggestion = find_closest_match(name, known);
+    return usage_error(
+        suggestion.empty() ? tr("{}: unknown node setting \"{}\"; to list all: config-center node settings reference",
                                   file, name)
-                     : translated("{}: unknown node setting \"{}\"; did you mean \"{}\"?", file, name, near));
+                     : tr("{}: unknown node setting \"{}\"; did you mean \"{}\"?", file, name, suggestion));
   }
   return {};
 }
@@ -57,12 +57,12 @@ void add_topology_option(CLI::App& command, std::string& file) {
 Result<deploy::Topology> read_topology_file(const std::string& file) {
   auto text = read_file(file);
   if (!text && text.error().code == Code::not_found) {
-    return wrong_usage(
-        translated("{} not found: create one with config-center deploy topology init, or specify yours with -t", file));
+    return usage_error(
+        tr("{} not found: create one with config-center deploy topology init, or specify yours with -t", file));
   }
-  if (!text) return wrong_usage(std::move(text).error());
-  auto topology = deploy::read_topology(*text, file);
-  if (!topology) return wrong_usage(std::move(topology).error());
+  if (!text) return usage_error(std::move(text).error());
+  auto topology = deploy::parse_topology(*text, file);
+  if (!topology) return usage_error(std::move(topology).error());
   TRYV(check_settings(file, topology->app.settings));
   for (const auto& [host, settings] : topology->app.host_settings)
     TRYV(check_settings(file, settings));
@@ -73,35 +73,35 @@ Result<deploy::Topology> read_topology_file(const std::string& file) {
   return topology;
 }
 
-Path secrets_folder(const std::string& file, const deploy::Topology& topology) {
+Path secrets_directory(const std::string& file, const deploy::Topology& topology) {
   return Path(file).parent_path() / topology.security.secrets_dir;
 }
 
-Result<deploy::LocalFiles> local_files_of(const Path& folder, const deploy::Topology& topology) {
-  deploy::LocalFiles all;
+Result<deploy::LocalFiles> load_local_files(const Path& directory, const deploy::Topology& topology) {
+  deploy::LocalFiles merged;
   for (const deploy::Topology& site : deploy::topologies_by_site(topology)) {
-    auto files = deploy::read_local_files(site.app, folder);
-    if (!files) return wrong_usage(std::move(files).error());
-    all.merge(*files);
+    auto files = deploy::read_local_files(site.app, directory);
+    if (!files) return usage_error(std::move(files).error());
+    merged.merge(*files);
   }
-  return all;
+  return merged;
 }
 
-Result<> must_not_be_external(const deploy::Topology& topology, std::string_view component) {
+Result<> require_managed_component(const deploy::Topology& topology, std::string_view component) {
   const bool database = component == "database" && deploy::has_external_database(topology);
   const bool cache = (component == "cache" || component == "sentinel") && deploy::has_external_cache(topology);
   if (!database && !cache) return {};
-  return wrong_usage(
-      translated("{} is external, so config-center does not manage it: use its own tools. The nodes reconnect "
+  return usage_error(
+      tr("{} is external, so config-center does not manage it: use its own tools. The nodes reconnect "
                  "automatically",
                  database ? "PostgreSQL" : "Redis"));
 }
 
-Result<deploy::Secrets> keep_secrets_of(const Path& folder, const deploy::Topology& topology) {
-  const Path secrets_dir = folder / topology.security.secrets_dir;
-  TRY(deploy::Secrets secrets, deploy::keep_secrets(secrets_dir));
-  TRY(secrets.certificates, deploy::keep_certificates(secrets_dir / "tls", topology, folder, SystemClock().wall()));
-  TRY(secrets.local_files, local_files_of(folder, topology));
+Result<deploy::Secrets> load_or_create_secrets(const Path& directory, const deploy::Topology& topology) {
+  const Path secrets_dir = directory / topology.security.secrets_dir;
+  TRY(deploy::Secrets secrets, deploy::load_or_create_secrets(secrets_dir));
+  TRY(secrets.certificates, deploy::ensure_certificates(secrets_dir / "tls", topology, directory, SystemClock().wall_time()));
+  TRY(secrets.local_files, load_local_files(directory, topology));
   return secrets;
 }
 

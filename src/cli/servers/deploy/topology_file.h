@@ -22,16 +22,16 @@ void add_topology_option(CLI::App& command, std::string& file);
 Result<deploy::Topology> read_topology_file(const std::string& file);
 
 // The folder with generated secrets, next to the topology.
-Path secrets_folder(const std::string& file, const deploy::Topology& topology);
+Path secrets_directory(const std::string& file, const deploy::Topology& topology);
 
 // Reads the local files that the settings of nodes name. Returns a usage error if one is missing.
-Result<deploy::LocalFiles> local_files_of(const Path& folder, const deploy::Topology& topology);
+Result<deploy::LocalFiles> load_local_files(const Path& directory, const deploy::Topology& topology);
 
 // Returns a usage error if the component ("database", "cache", "sentinel") is run by the operator.
-Result<> must_not_be_external(const deploy::Topology& topology, std::string_view component);
+Result<> require_managed_component(const deploy::Topology& topology, std::string_view component);
 
 // Reads the passwords and certificates of the installation whose topology is in that folder. Creates missing ones and
 // renews certificates.
-Result<deploy::Secrets> keep_secrets_of(const Path& folder, const deploy::Topology& topology);
+Result<deploy::Secrets> load_or_create_secrets(const Path& directory, const deploy::Topology& topology);
 
 }  // namespace cc::cli

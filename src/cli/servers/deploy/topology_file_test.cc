@@ -10,8 +10,8 @@ namespace cc::cli {
 namespace {
 
 Result<deploy::Topology> topology_with_setting(std::string_view name, std::string_view value) {
-  TRY(const TempDirectory folder, TempDirectory::make());
-  const Path file = folder.path() / "topology.yaml";
+  TRY(const TempDirectory directory, TempDirectory::create());
+  const Path file = directory.path() / "topology.yaml";
   TRYV(write_file(
       file,
       fmt::format(

@@ -21,7 +21,7 @@ enum class Verdict : std::uint8_t {
 
 // Texts are in the user's language.
 struct Finding {
-  std::string_view check{};  // its name, for programs
+  std::string_view check_name{};  // its name, for programs
   Verdict verdict = Verdict::ok;
   std::string message{};
   std::string proxy_setting{};  // what helps in the proxy, in its syntax
@@ -31,7 +31,7 @@ struct Finding {
 
 // Passes on each finding as soon as it is known; one takes as long as a long poll. Fails if no node of this or a
 // later version answers at the URL.
-Result<> check_url(const http::ClientOptions& options, const std::function<void(Proxy)>& on_proxy,
+Result<> run_proxy_checks(const http::ClientOptions& options, const std::function<void(ProxyType)>& on_proxy,
                    const std::function<void(const Finding&)>& on_finding);
 
 }  // namespace cc::cli::doctor

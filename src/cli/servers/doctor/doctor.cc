@@ -20,100 +20,100 @@ namespace cc::cli {
 namespace {
 
 using doctor::Finding;
-using doctor::Proxy;
+using doctor::ProxyType;
 using doctor::Verdict;
 
 constexpr std::size_t kVerdictWidth = 9;
 
-std::string heading_of(const std::string& url, Proxy proxy) {
-  if (proxy == Proxy::none) return translated("{} is a node, without a proxy.", url);
-  if (proxy == Proxy::other) return translated("{} leads to a node through a proxy, or through NAT.", url);
-  return translated("{} leads to a node through {}.", url, doctor::name_of(proxy));
+std::string format_doctor_heading(const std::string& url, ProxyType proxy) {
+  if (proxy == ProxyType::none) return tr("{} is a node, without a proxy.", url);
+  if (proxy == ProxyType::other) return tr("{} leads to a node through a proxy, or through NAT.", url);
+  return tr("{} leads to a node through {}.", url, doctor::proxy_name(proxy));
 }
 
-std::string lines_of_finding(const Finding& finding, Proxy proxy) {
-  const std::array words{translated("ok"), translated("unknown"), translated("warning"), translated("FAILED")};
-  const std::string& word = words.at(static_cast<std::size_t>(finding.verdict));
-  std::string lines = word + std::string(kVerdictWidth - std::min(display_width(word), kVerdictWidth - 1), ' ');
-  lines += visible(finding.message) + "\n";
+std::string format_finding(const Finding& finding, ProxyType proxy) {
+  const std::array labels{tr("ok"), tr("unknown"), tr("warning"), tr("FAILED")};
+  const std::string& label = labels.at(static_cast<std::size_t>(finding.verdict));
+  std::string lines = label + std::string(kVerdictWidth - std::min(display_width(label), kVerdictWidth - 1), ' ');
+  lines += escape_for_terminal(finding.message) + "\n";
   const auto add = [&](const std::string& line) {
-    lines += std::string(kVerdictWidth + 2, ' ') + visible(line) + "\n";
+    lines += std::string(kVerdictWidth + 2, ' ') + escape_for_terminal(line) + "\n";
   };
-  if (!finding.proxy_setting.empty()) add(translated("in {}:  {}", doctor::name_of(proxy), finding.proxy_setting));
-  if (!finding.node_setting.empty()) add(translated("on the nodes:  {}", finding.node_setting));
+  if (!finding.proxy_setting.empty()) add(tr("in {}:  {}", doctor::proxy_name(proxy), finding.proxy_setting));
+  if (!finding.node_setting.empty()) add(tr("on the nodes:  {}", finding.node_setting));
   if (!finding.advice.empty()) add(finding.advice);
   return lines;
 }
 
-boost::json::object json_of_finding(const Finding& finding) {
-  constexpr std::array kWords{"ok", "unknown", "warning", "failed"};
-  return {{"check", finding.check},
-          {"result", kWords.at(static_cast<std::size_t>(finding.verdict))},
+boost::json::object finding_to_json(const Finding& finding) {
+  constexpr std::array kVerdictNames{"ok", "unknown", "warning", "failed"};
+  return {{"check", finding.check_name},
+          {"result", kVerdictNames.at(static_cast<std::size_t>(finding.verdict))},
           {"message", finding.message},
           {"proxy_setting", finding.proxy_setting},
           {"node_setting", finding.node_setting},
           {"advice", finding.advice}};
 }
 
-Result<int> run_doctor(Session& session, const std::string& given_url) {
-  if (!given_url.empty()) session.server_option = given_url;
-  TRY(const std::vector<std::string> urls, session.servers());
-  if (urls.size() != 1) return wrong_usage(translated("doctor checks one URL at a time"));
+Result<int> run_doctor(Session& session, const std::string& url_argument) {
+  if (!url_argument.empty()) session.server_option = url_argument;
+  TRY(const std::vector<std::string> urls, session.server_urls());
+  if (urls.size() != 1) return usage_error(tr("doctor checks one URL at a time"));
   const std::string& url = urls.front();
   TRY(const TlsFiles tls, session.tls_files());
-  constexpr std::size_t kLargestResponse = 16u << 20;
+  constexpr std::size_t kMaxResponse = 16u << 20;
   const http::ClientOptions options{
-      .url = url, .ca_file = tls.ca, .cert_file = tls.certificate, .key_file = tls.key, .max_body = kLargestResponse};
+      .url = url, .ca_file = tls.ca_file, .cert_file = tls.cert_file, .key_file = tls.key_file, .max_body_bytes = kMaxResponse};
 
   const auto show = [&](const std::string& text) {
-    if (session.output != Output::table) return;
+    if (session.output_format != OutputFormat::table) return;
     fmt::print("{}", text);
     std::ignore = std::fflush(stdout);
   };
-  Proxy proxy = Proxy::none;
+  ProxyType proxy = ProxyType::none;
   boost::json::array findings;
   std::size_t failed = 0, unknown = 0;
-  TRYV(doctor::check_url(
+  TRYV(doctor::run_proxy_checks(
       options,
-      [&](Proxy found) {
+      [&](ProxyType found) {
         proxy = found;
-        show(heading_of(url, proxy) + "\n\n");
+        show(format_doctor_heading(url, proxy) + "\n\n");
       },
       [&](const Finding& finding) {
-        findings.push_back(json_of_finding(finding));
+        findings.push_back(finding_to_json(finding));
         failed += finding.verdict == Verdict::failed ? 1 : 0;
         unknown += finding.verdict == Verdict::unknown ? 1 : 0;
-        show(lines_of_finding(finding, proxy));
+        show(format_finding(finding, proxy));
       }));
 
-  const std::string_view name = proxy == Proxy::none    ? "none"
-                                : proxy == Proxy::other ? "other"
-                                                        : doctor::name_of(proxy);
+  const std::string_view name = proxy == ProxyType::none    ? "none"
+                                : proxy == ProxyType::other ? "other"
+                                                        : doctor::proxy_name(proxy);
   TRYV(session.print({{"url", url}, {"proxy", name}, {"passed", failed == 0}, {"checks", findings}}, [&] {
-    std::string end = "\n" + (failed == 0 ? translated("No checks failed.")
-                                          : translated_plural(failed, "{} check failed.", "{} checks failed.", failed));
+    std::string summary = "\n" + (failed == 0 ? tr("No checks failed.")
+                                          : tr_plural(failed, "{} check failed.", "{} checks failed.", failed));
     if (unknown != 0)
-      end += " " + translated_plural(unknown, "{} check was inconclusive.", "{} checks were inconclusive.", unknown);
-    if (proxy == Proxy::none) return end + "\n";
-    return fmt::format("{}\n{}\n{}\n", end,
-                       translated("Not checked: retries after a node fails; whether the gRPC port reaches the same "
+      summary += " " + tr_plural(unknown, "{} check was inconclusive.", "{} checks were inconclusive.", unknown);
+    if (proxy == ProxyType::none) return summary + "\n";
+    return fmt::format("{}\n{}\n{}\n", summary,
+                       tr("Not checked: retries after a node fails; whether the gRPC port reaches the same "
                                   "cluster and passes client addresses."),
-                       translated("Complete settings for each proxy: {}/docs/proxies.html", url));
+                       tr("Complete settings for each proxy: {}/docs/proxies.html", url));
   }));
   return failed == 0 ? 0 : 1;
 }
 
 }  // namespace
 
-void add_doctor(CLI::App& root, Session& session) {
+void add_doctor_command(CLI::App& root, Session& session) {
   CLI::App* command = add_command(root, "doctor",
                                   "Test a URL the way each kind of client uses it, and report wrong proxy settings. "
                                   "Needs no login, changes nothing, and takes about a minute");
   auto url = std::make_shared<std::string>();
   command->add_option("URL", *url, "The URL that clients use; default: the current server")->type_name("URL");
-  command->footer(examples(
+  command->footer(format_examples(
       {"config-center doctor https://config.example.com", "config-center doctor https://example.com/config -o json"}));
-  on_run(*command, session, std::function<Result<int>()>([&session, url] { return run_doctor(session, *url); }));
+  set_handler(*command, session, std::function<Result<int>()>([&session, url] { return run_doctor(session, *url); }));
 }
 
 }  // namespace cc::cli

@@ -7,12 +7,12 @@
 
 namespace cc::cli::doctor {
 
-enum class Proxy : std::uint8_t { none, other, nginx, traefik, caddy, haproxy, envoy };
+enum class ProxyType : std::uint8_t { none, other, nginx, traefik, caddy, haproxy, envoy };
 
 // Empty for none and other.
-std::string_view name_of(Proxy proxy);
+std::string_view proxy_name(ProxyType proxy);
 
-enum class Need : std::uint8_t {
+enum class ProxyRequirement : std::uint8_t {
   client_address,
   no_forwarded_header,
   host,
@@ -25,11 +25,11 @@ enum class Need : std::uint8_t {
   grpc_as_tcp,
 };
 
-struct Numbers {
-  std::uint64_t body_mib = 0, timeout_seconds = 0, grpc_port = 0;
+struct ProxySettingValues {
+  std::uint64_t max_body_mib = 0, timeout_seconds = 0, grpc_port = 0;
 };
 
 // In the proxy's own syntax; empty if we know of none.
-std::string setting_for(Proxy proxy, Need need, const Numbers& numbers);
+std::string render_proxy_setting(ProxyType proxy, ProxyRequirement requirement, const ProxySettingValues& values);
 
 }  // namespace cc::cli::doctor

@@ -12,44 +12,44 @@
 namespace cc::cli {
 namespace {
 
-Result<> node_maintenance(Session& session, const NodeOptions& options) {
-  TRY(const node::Settings settings, node_settings_without_vault(options));
+Result<> run_node_maintenance(Session& session, const NodeOptions& options) {
+  TRY(const node::Settings settings, load_node_settings_without_vault(options));
   const SystemClock clock;
-  TRY(node::MaintenanceResult found, node::preview_maintenance(settings, clock.wall()));
-  const bool gives_back = found.before.has_much_unused();
+  TRY(node::MaintenanceResult result, node::preview_maintenance(settings, clock.wall_time()));
+  const bool will_reclaim = result.space_before.should_vacuum();
   if (!session.dry_run) {
-    TRY(found, node::maintain_data_folder(settings, clock.wall(), {}));
+    TRY(result, node::run_maintenance(settings, clock.wall_time(), {}));
   }
   boost::json::array removed;
   std::string text =
-      translated("state: {}, of which {} unused\n", format_size(found.after.bytes), format_size(found.after.unused));
-  if (session.dry_run && gives_back) text += translated("  unused space will be reclaimed\n");
-  for (const node::Leftover& each : found.removed) {
+      tr("state: {}, of which {} unused\n", format_size(result.space_after.total_bytes), format_size(result.space_after.free_bytes));
+  if (session.dry_run && will_reclaim) text += tr("  unused space will be reclaimed\n");
+  for (const node::ObsoleteFile& leftover : result.removed) {
     removed.push_back(
-        {{"path", each.path.string()}, {"bytes", each.bytes}, {"why", sentence_of(each.why, ErrorLanguage::english)}});
-    const std::string path = each.path.string(), size = format_size(each.bytes), why = translated_phrase(each.why);
-    text += session.dry_run ? translated("would remove {} ({}, {})\n", path, size, why)
-                            : translated("removed {} ({}, {})\n", path, size, why);
+        {{"path", leftover.path.string()}, {"bytes", leftover.bytes}, {"why", format_message(leftover.reason, ErrorLanguage::english)}});
+    const std::string path = leftover.path.string(), size = format_size(leftover.bytes), reason = localize_phrase(leftover.reason);
+    text += session.dry_run ? tr("would remove {} ({}, {})\n", path, size, reason)
+                            : tr("removed {} ({}, {})\n", path, size, reason);
   }
   return session.print({{"dry_run", session.dry_run},
-                        {"due", session.dry_run && (gives_back || !found.removed.empty())},
-                        {"state_bytes", found.after.bytes},
-                        {"unused_bytes", found.after.unused},
+                        {"due", session.dry_run && (will_reclaim || !result.removed.empty())},
+                        {"state_bytes", result.space_after.total_bytes},
+                        {"unused_bytes", result.space_after.free_bytes},
                         {"removed", removed}},
                        [&] { return text; });
 }
 
 }  // namespace
 
-void add_node_maintenance(CLI::App& group, Session& session) {
+void add_node_maintenance_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<NodeOptions>();
   CLI::App* command =
-      add_command(group, "maintenance", "Reclaim unused space in the data folder, and remove old copies");
+      add_command(parent, "maintenance", "Reclaim unused space in the data folder, and remove old copies");
   add_node_options(*command, options);
-  add_dry_run(*command, session);
-  command->footer(examples({"config-center node maintenance --data-dir ./data --dry-run",
+  add_dry_run_flag(*command, session);
+  command->footer(format_examples({"config-center node maintenance --data-dir ./data --dry-run",
                             "config-center node maintenance --config /etc/config-center/config.yaml"}));
-  on_run(*command, session, [&session, options] { return node_maintenance(session, *options); });
+  set_handler(*command, session, [&session, options] { return run_node_maintenance(session, *options); });
 }
 
 }  // namespace cc::cli

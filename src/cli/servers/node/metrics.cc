@@ -9,7 +9,7 @@
 namespace cc::cli {
 namespace {
 
-boost::json::array names_in(std::string_view list) {
+boost::json::array split_to_json_array(std::string_view list) {
   boost::json::array names;
   if (list.empty()) return names;
   for (const std::string_view name : split(list, ','))
@@ -17,28 +17,28 @@ boost::json::array names_in(std::string_view list) {
   return names;
 }
 
-Result<> metrics(Session& session) {
+Result<> print_metrics_reference(Session& session) {
   boost::json::array metrics, labels;
-  for (const monitor::MetricInfo& metric : monitor::catalog()) {
+  for (const monitor::MetricInfo& metric : monitor::metric_catalog()) {
     metrics.push_back({{"name", metric.name},
                        {"type", to_string(metric.type)},
                        {"unit", metric.unit},
-                       {"labels", names_in(metric.labels)},
-                       {"exported", to_string(metric.when)},
+                       {"labels", split_to_json_array(metric.labels)},
+                       {"exported", to_string(metric.export_condition)},
                        {"help", metric.help}});
   }
-  for (const monitor::LabelInfo& label : monitor::labels())
-    labels.push_back({{"name", label.name}, {"values", label.values}, {"most", label.max}});
+  for (const monitor::LabelInfo& label : monitor::label_catalog())
+    labels.push_back({{"name", label.name}, {"values", label.values}, {"most", label.max_cardinality}});
   return session.print({{"metrics", std::move(metrics)}, {"labels", std::move(labels)}},
-                       [] { return monitor::metrics_reference(); });
+                       [] { return monitor::render_metrics_reference(); });
 }
 
 }  // namespace
 
-void add_metrics(CLI::App& group, Session& session) {
-  CLI::App* command = add_command(group, "metrics", "Print all metrics of a node and their labels, as Markdown");
-  command->footer(examples({"config-center node metrics", "config-center node metrics -o json"}));
-  on_run(*command, session, [&session] { return metrics(session); });
+void add_metrics_command(CLI::App& parent, Session& session) {
+  CLI::App* command = add_command(parent, "metrics", "Print all metrics of a node and their labels, as Markdown");
+  command->footer(format_examples({"config-center node metrics", "config-center node metrics -o json"}));
+  set_handler(*command, session, [&session] { return print_metrics_reference(session); });
 }
 
 }  // namespace cc::cli

@@ -5,14 +5,14 @@
 
 namespace cc::cli {
 
-void add_node(CLI::App& root, Session& session) {
+void add_node_command(CLI::App& root, Session& session) {
   CLI::App* group = add_command(root, "node", "Check and maintain one node")->require_subcommand(1);
-  group->footer(examples(
+  group->footer(format_examples(
       {"config-center node health --ready", "config-center node settings check /etc/config-center/config.yaml"}));
-  add_health(*group, session);
-  add_settings(*group, session);
-  add_metrics(*group, session);
-  add_node_maintenance(*group, session);
+  add_health_command(*group, session);
+  add_settings_command(*group, session);
+  add_metrics_command(*group, session);
+  add_node_maintenance_command(*group, session);
 }
 
 }  // namespace cc::cli

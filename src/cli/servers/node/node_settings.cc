@@ -8,29 +8,29 @@
 
 namespace cc::cli {
 
-CLI::App& add_setting(CLI::App& command, const std::shared_ptr<NodeOptions>& options, const std::string& flag,
-                      const std::string& setting, const std::string& meaning, const std::string& type) {
+CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOptions>& options, const std::string& flag,
+                      const std::string& setting, const std::string& description, const std::string& value_name) {
   command
       .add_option_function<std::string>(
-          flag, [options, setting](const std::string& text) { options->flags[setting] = text; }, meaning)
-      ->type_name(type);
+          flag, [options, setting](const std::string& text) { options->overrides[setting] = text; }, description)
+      ->type_name(value_name);
   return command;
 }
 
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& options) {
-  command.add_option("--config", options->config, "The node's settings file (YAML; or CONFIG_PATH)")->type_name("FILE");
-  add_setting(command, options, "--data-dir", "data_dir", "The node's data folder; default: from its settings", "DIR");
+  command.add_option("--config", options->config_path, "The node's settings file (YAML; or CONFIG_PATH)")->type_name("FILE");
+  add_setting_option(command, options, "--data-dir", "data_dir", "The node's data folder; default: from its settings", "DIR");
 }
 
-Result<node::Settings> node_settings(const NodeOptions& options) {
-  TRY(node::Settings settings, node_settings_without_vault(options));
+Result<node::Settings> load_node_settings(const NodeOptions& options) {
+  TRY(node::Settings settings, load_node_settings_without_vault(options));
   TRYV(node::decrypt_with_vault(settings));
   return settings;
 }
 
-Result<node::Settings> node_settings_without_vault(const NodeOptions& options) {
-  auto settings = node::load_settings({.config_path = options.config, .flags = options.flags});
-  if (!settings) return wrong_usage(std::move(settings).error());
+Result<node::Settings> load_node_settings_without_vault(const NodeOptions& options) {
+  auto settings = node::load_settings({.config_path = options.config_path, .flags = options.overrides});
+  if (!settings) return usage_error(std::move(settings).error());
   TRYV(node::check_data_directory_version(settings->data_dir));
   return settings;
 }

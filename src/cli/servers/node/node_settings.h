@@ -15,18 +15,18 @@ class App;
 namespace cc::cli {
 
 struct NodeOptions {
-  std::string config;
-  std::map<std::string, std::string> flags;  // setting → value from an option
+  std::string config_path;
+  std::map<std::string, std::string> overrides;  // setting → value from an option
 };
 // --config and --data-dir.
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& options);
 // An option for a setting of the node.
-CLI::App& add_setting(CLI::App& command, const std::shared_ptr<NodeOptions>& options, const std::string& flag,
-                      const std::string& setting, const std::string& meaning, const std::string& type);
+CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOptions>& options, const std::string& flag,
+                      const std::string& setting, const std::string& description, const std::string& value_name);
 // Returns a usage error if a setting is invalid, and conflict if the data directory is from 1.x. Asks Vault for the
 // secrets that it has encrypted.
-Result<node::Settings> node_settings(const NodeOptions& options);
+Result<node::Settings> load_node_settings(const NodeOptions& options);
 // The same for commands that use no secret: they also work while Vault is away.
-Result<node::Settings> node_settings_without_vault(const NodeOptions& options);
+Result<node::Settings> load_node_settings_without_vault(const NodeOptions& options);
 
 }  // namespace cc::cli

@@ -20,14 +20,14 @@
 namespace cc::cli {
 namespace {
 
-node::SettingSources sources_of(const std::string& file) {
+node::SettingSources make_setting_sources(const std::string& file) {
   return {.config_path = file, .flags = {}};
 }
 
-std::string name_of(const std::string& file) {
+std::string settings_display_name(const std::string& file) {
   if (!file.empty()) return file;
   const char* path = std::getenv("CONFIG_PATH");
-  return path != nullptr && *path != '\0' ? path : translated("the settings (no file, only the environment)");
+  return path != nullptr && *path != '\0' ? path : tr("the settings (no file, only the environment)");
 }
 
 // The volume of an optional Secret that does not exist has only entries of Kubernetes itself, such as "..data".
@@ -45,11 +45,11 @@ Result<> check_without_files(Session& session, const std::string& file, const st
     for (const std::string& variable : setting.environment_variables())
       secret_files.insert(variable + "_FILE");
   }
-  node::SettingSources sources = sources_of(file);
-  sources.environment = [&](const char* name) { return secret_files.contains(name) ? nullptr : std::getenv(name); };
-  if (auto settings = node::load_settings(sources); !settings) return wrong_usage(std::move(settings).error());
+  node::SettingSources sources = make_setting_sources(file);
+  sources.get_env = [&](const char* name) { return secret_files.contains(name) ? nullptr : std::getenv(name); };
+  if (auto settings = node::load_settings(sources); !settings) return usage_error(std::move(settings).error());
   return session.print({{"file", file}, {"not_mounted", not_mounted}}, [&] {
-    return translated("{} is not mounted yet, so only the names and values of the settings were checked\n",
+    return tr("{} is not mounted yet, so only the names and values of the settings were checked\n",
                       not_mounted);
   });
 }
@@ -57,113 +57,113 @@ Result<> check_without_files(Session& session, const std::string& file, const st
 Result<> check_settings(Session& session, const std::string& file, const std::vector<std::string>& mounts) {
   if (const auto missing = std::ranges::find_if_not(mounts, is_mounted); missing != mounts.end())
     return check_without_files(session, file, *missing);
-  auto settings = node::load_settings(sources_of(file));
-  if (!settings) return wrong_usage(std::move(settings).error());
-  if (auto fine = node::check_settings(*settings); !fine) return wrong_usage(std::move(fine).error());
+  auto settings = node::load_settings(make_setting_sources(file));
+  if (!settings) return usage_error(std::move(settings).error());
+  if (auto valid = node::validate_settings(*settings); !valid) return usage_error(std::move(valid).error());
   boost::json::array warnings;
   std::string lines;
   const auto add = [&](const ErrorValue& warning) {
-    warnings.emplace_back(sentence_of(warning, ErrorLanguage::english));
-    lines += translated("warning: {}\n", translated_phrase(warning));
+    warnings.emplace_back(format_message(warning, ErrorLanguage::english));
+    lines += tr("warning: {}\n", localize_phrase(warning));
   };
-  for (const Error& warning : node::warnings_of_secret_files(*settings))
+  for (const Error& warning : node::secret_file_warnings(*settings))
     add(warning);
-  const std::vector<node::Certificate> certificates = node::certificates_of(*settings);
-  for (const node::Certificate& each : certificates)
-    if (const auto warning = node::warning_of(each, SystemClock().wall())) add(*warning);
-  if (const auto warning = node::warning_of_names(*settings, certificates)) add(*warning);
+  const std::vector<node::Certificate> certificates = node::load_certificates(*settings);
+  for (const node::Certificate& certificate : certificates)
+    if (const auto warning = node::certificate_expiry_warning(certificate, SystemClock().wall_time())) add(*warning);
+  if (const auto warning = node::certificate_hostname_warning(*settings, certificates)) add(*warning);
   for (const ErrorValue& exposure : node::security_warnings(*settings))
     add(exposure);
   return session.print({{"file", file}, {"valid", true}, {"warnings", warnings}},
-                       [&] { return lines + translated("{}: valid\n", name_of(file)); });
+                       [&] { return lines + tr("{}: valid\n", settings_display_name(file)); });
 }
 
 Result<> connect_to_servers(Session& session, const std::string& file) {
-  auto settings = node::load_settings(sources_of(file));
-  if (!settings) return wrong_usage(std::move(settings).error());
+  auto settings = node::load_settings(make_setting_sources(file));
+  if (!settings) return usage_error(std::move(settings).error());
   std::signal(SIGPIPE, SIG_IGN);  // a server may close its connection
-  TRY(const std::vector<node::ServerAccess> servers, node::check_server_access(*settings, SystemClock()));
+  TRY(const std::vector<node::BackendCheckResult> servers, node::check_backends(*settings, SystemClock()));
   if (servers.empty())
-    return wrong_usage(translated("no server is configured: set database.host, cache.host or cache.sentinels"));
+    return usage_error(tr("no server is configured: set database.host, cache.host or cache.sentinels"));
   boost::json::array items;
   std::string lines;
-  for (const node::ServerAccess& each : servers) {
-    items.push_back({{"server", each.name},
-                     {"primary", each.primary},
-                     {"warning", each.warning ? sentence_of(*each.warning, ErrorLanguage::english) : ""}});
-    lines += translated("ok: a node can write to {} at {}\n", each.name, each.primary);
-    if (each.warning) lines += translated("warning: {}\n", translated_phrase(*each.warning));
+  for (const node::BackendCheckResult& server : servers) {
+    items.push_back({{"server", server.name},
+                     {"primary", server.primary_endpoint},
+                     {"warning", server.warning ? format_message(*server.warning, ErrorLanguage::english) : ""}});
+    lines += tr("ok: a node can write to {} at {}\n", server.name, server.primary_endpoint);
+    if (server.warning) lines += tr("warning: {}\n", localize_phrase(*server.warning));
   }
   return session.print({{"servers", items}}, [&] { return lines; });
 }
 
 // JSON output is flat, and contains the source of each value. Other output has the format of a settings file.
 Result<> show_settings(Session& session, const std::string& file) {
-  auto settings = node::load_settings(sources_of(file));
-  if (!settings) return wrong_usage(std::move(settings).error());
-  if (session.output != Output::json) return write_output(node::show_settings(*settings));
-  boost::json::object all;
+  auto settings = node::load_settings(make_setting_sources(file));
+  if (!settings) return usage_error(std::move(settings).error());
+  if (session.output_format != OutputFormat::json) return write_stdout(node::format_settings(*settings));
+  boost::json::object out;
   for (const node::Setting& setting : node::all_settings()) {
     const std::string name(setting.name), value = setting.get(*settings);
-    all[name] = {{"value", setting.secret && !value.empty() ? "***" : value}, {"origin", settings->origin.at(name)}};
+    out[name] = {{"value", setting.secret && !value.empty() ? "***" : value}, {"origin", settings->origins.at(name)}};
   }
-  return session.print(all, {});
+  return session.print(out, {});
 }
 
-Result<> reference(Session& session) {
-  boost::json::array all;
+Result<> print_settings_reference(Session& session) {
+  boost::json::array out;
   for (const node::Setting& setting : node::all_settings()) {
     const std::vector<std::string> variables = setting.environment_variables();
-    all.push_back({{"name", setting.name},
-                   {"default", setting.default_in_words.empty() ? setting.default_text : setting.default_in_words},
-                   {"meaning", setting.meaning},
+    out.push_back({{"name", setting.name},
+                   {"default", setting.default_description.empty() ? setting.default_value : setting.default_description},
+                   {"meaning", setting.description},
                    {"secret", setting.secret},
                    {"flag", setting.flag()},
                    {"variables", boost::json::array(variables.begin(), variables.end())}});
   }
-  return session.print(all, [] { return node::settings_reference(); });
+  return session.print(out, [] { return node::render_settings_reference(); });
 }
 
 }  // namespace
 
-void add_settings(CLI::App& parent, Session& session) {
+void add_settings_command(CLI::App& parent, Session& session) {
   CLI::App* group = add_command(parent, "settings", "Check and show a node's settings")->require_subcommand(1);
-  group->footer(examples(
+  group->footer(format_examples(
       {"config-center node settings check /etc/config-center/config.yaml", "config-center node settings show"}));
   auto file = std::make_shared<std::string>();
-  const std::string meaning = "Settings file; default: CONFIG_PATH, or only the environment";
+  const std::string description = "Settings file; default: CONFIG_PATH, or only the environment";
 
   CLI::App* check_command = add_command(*group, "check", "Validate a settings file");
-  check_command->add_option("file,--config", *file, meaning)->type_name("FILE");
+  check_command->add_option("file,--config", *file, description)->type_name("FILE");
   auto mounts = std::make_shared<std::vector<std::string>>();
   check_command
       ->add_option("--if-mounted", *mounts,
                    "If this file is missing or this folder is empty, skip checking files and secrets; may be repeated")
       ->allow_extra_args(false)
       ->type_name("FILE");
-  check_command->footer(examples({"config-center node settings check /etc/config-center/config.yaml",
+  check_command->footer(format_examples({"config-center node settings check /etc/config-center/config.yaml",
                                   "APP_ENV=production config-center node settings check config.yaml"}));
-  on_run(*check_command, session, [&session, file, mounts] { return check_settings(session, *file, *mounts); });
+  set_handler(*check_command, session, [&session, file, mounts] { return check_settings(session, *file, *mounts); });
 
   CLI::App* connect_command =
       add_command(*group, "connect", "Test the PostgreSQL and Redis credentials and permissions; changes nothing");
-  connect_command->add_option("file,--config", *file, meaning)->type_name("FILE");
-  connect_command->footer(examples({"config-center node settings connect /etc/config-center/config.yaml",
+  connect_command->add_option("file,--config", *file, description)->type_name("FILE");
+  connect_command->footer(format_examples({"config-center node settings connect /etc/config-center/config.yaml",
                                     "config-center node settings connect -o json"}));
-  on_run(*connect_command, session, [&session, file] { return connect_to_servers(session, *file); });
+  set_handler(*connect_command, session, [&session, file] { return connect_to_servers(session, *file); });
 
   CLI::App* show_command =
       add_command(*group, "show", "Print the effective settings as YAML with their sources; secrets are masked");
-  show_command->add_option("file,--config", *file, meaning)->type_name("FILE");
+  show_command->add_option("file,--config", *file, description)->type_name("FILE");
   show_command->footer(
-      examples({"config-center node settings show", "config-center node settings show config.yaml | grep port"}));
-  on_run(*show_command, session, [&session, file] { return show_settings(session, *file); });
+      format_examples({"config-center node settings show", "config-center node settings show config.yaml | grep port"}));
+  set_handler(*show_command, session, [&session, file] { return show_settings(session, *file); });
 
   CLI::App* reference_command =
       add_command(*group, "reference", "Print every setting with its default and meaning, as Markdown");
   reference_command->footer(
-      examples({"config-center node settings reference", "config-center node settings reference -o json"}));
-  on_run(*reference_command, session, [&session] { return reference(session); });
+      format_examples({"config-center node settings reference", "config-center node settings reference -o json"}));
+  set_handler(*reference_command, session, [&session] { return print_settings_reference(session); });
 }
 
 }  // namespace cc::cli

@@ -9,16 +9,16 @@ namespace cc::cli {
 namespace {
 
 TEST(SettingsTexts, OfInvalidValuesAreTranslated) {
-  use_language("zh_CN");
+  set_language("zh_CN");
   node::Settings settings{};
   for (const node::Setting& setting : node::all_settings()) {
     for (const char* value : {"", "0", "99999999999", "a b", "a:0", "a,,b", "a=1,a=2", "10.0.0.1/8", "0 0 31 2 *"}) {
       const auto done = setting.set(settings, value);
       if (done) continue;
-      EXPECT_NE(translated_error(done.error()), done.error().message) << setting.name << ": the error has no reason";
+      EXPECT_NE(localize_error(done.error()), done.error().message) << setting.name << ": the error has no reason";
     }
   }
-  use_language("");
+  set_language("");
 }
 
 }  // namespace

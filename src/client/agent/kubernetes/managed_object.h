@@ -20,86 +20,86 @@ namespace cc::agent {
 
 // The contents of a rollout that has failed. They are not tried again until one of them changes.
 struct FailedRollout {
-  std::map<std::string, std::string> checksums;  // by Resource::text()
+  std::map<std::string, std::string> checksums;  // by ResourceRef::text()
   std::string reason;
 };
 
 class ManagedObject {
  public:
-  ManagedObject(const ObjectSettings& settings, const AgentSettings& agent);  // the settings must outlive this
+  ManagedObject(const ObjectSettings& settings, const AgentSettings& agent_settings);  // the settings must outlive this
 
   const ObjectSettings& settings() const { return *settings_; }
-  const Resource& resource() const { return settings_->resource; }
+  const ResourceRef& resource() const { return settings_->resource; }
 
   // Makes the next content. Returns whether it differs from the one before. Invalid configs leave that one in place.
-  bool render(const Configs& configs);
-  const std::optional<Error>& invalid() const { return invalid_; }
-  bool has_next() const { return next_.has_value(); }
-  bool is_next_good() const { return next_ && good_ && next_->data == *good_; }
-  void want_next();
-  bool has_content() const { return wanted_.has_value(); }
+  bool render(const ConfigSet& configs);
+  const std::optional<Error>& render_error() const { return render_error_; }
+  bool has_pending() const { return pending_.has_value(); }
+  bool is_pending_last_good() const { return pending_ && last_good_ && pending_->data == *last_good_; }
+  void promote_pending();
+  bool has_content() const { return desired_.has_value(); }
 
   // Reads the object, and returns an error if this agent must not write it. All that follows requires its success.
   // requires: has_content()
-  Result<> read(KubernetesApi& api);
-  // Creates the snapshots that are needed, and writes the object. `with_snapshots`: a workload can be pointed at them.
+  Result<> read(KubernetesClient& api);
+  // Creates the snapshots that are needed, and writes the object. `use_snapshots`: a workload can be pointed at them.
   // `in_place`: some reader cannot, so the object gets a new content at once. That is also so without the permission
   // to create objects.
-  Result<> write(KubernetesApi& api, bool with_snapshots, bool in_place);
+  Result<> write(KubernetesClient& api, bool use_snapshots, bool in_place);
   // Why the last write() has made no snapshot though it should.
-  const std::optional<Error>& without_snapshots() const { return without_snapshots_; }
+  const std::optional<Error>& snapshot_error() const { return snapshot_error_; }
   PodContent pod_content() const;  // after write()
 
-  bool is_on_trial() const { return !failed_ && wanted_ && good_ && wanted_->data != *good_; }
-  Result<> accept(KubernetesApi& api);                   // the wanted content is good
-  bool is_suspect() const { return !earlier_.empty(); }  // the good content, from accept() until trust()
-  void trust() { earlier_.clear(); }
+  bool is_rolling_out() const { return !failed_rollout_ && desired_ && last_good_ && desired_->data != *last_good_; }
+  Result<> commit_rollout(KubernetesClient& api);                   // the wanted content is good
+  bool is_in_probation() const { return !previous_.empty(); }  // the good content, from commit_rollout() until end_probation()
+  void end_probation() { previous_.clear(); }
   // Makes the earlier content the good one. Returns false if none is known. Then call set_failed_rollout().
-  bool take_back();
+  bool roll_back();
   // Requires that no pod needs another content than the good one. A snapshot that may not be deleted is forgotten.
-  Result<> delete_old_snapshots(KubernetesApi& api);
+  Result<> delete_old_snapshots(KubernetesClient& api);
 
-  std::string wanted_checksum() const;
-  std::string good_checksum() const;
-  const std::optional<FailedRollout>& failed_rollout() const { return failed_; }
-  void set_failed_rollout(std::optional<FailedRollout> failed);  // write() stores it
+  std::string desired_checksum() const;
+  std::string last_good_checksum() const;
+  const std::optional<FailedRollout>& failed_rollout() const { return failed_rollout_; }
+  void set_failed_rollout(std::optional<FailedRollout> failure);  // write() stores it
 
  private:
-  struct Rendered {
+  struct RenderedContent {
     ObjectData data;
     client::WatchPosition position;
     bool is_timeline_confirmed = false;
   };
 
-  struct Earlier {
+  struct PreviousContent {
     std::string checksum;
     std::optional<ObjectData> data;  // after a restart, only a snapshot has it
   };
 
-  std::vector<Earlier> earlier_than(const ObjectData& data) const;
-  void read_earlier(KubernetesApi& api);
-  const ObjectData& target() const { return failed_ ? *good_ : wanted_->data; }
-  std::string writer() const;
-  Result<> check_age() const;
-  Result<> create_snapshot(KubernetesApi& api, const ObjectData& data);
-  Result<> store(KubernetesApi& api, const ObjectData& data);
+  std::vector<PreviousContent> rollback_candidates(const ObjectData& data) const;
+  void load_previous_contents(KubernetesClient& api);
+  const ObjectData& target_data() const { return failed_rollout_ ? *last_good_ : desired_->data; }
+  std::string writer_id() const;
+  Result<> check_not_stale() const;
+  Result<> create_snapshot(KubernetesClient& api, const ObjectData& data);
+  Result<> store(KubernetesClient& api, const ObjectData& data);
 
   const ObjectSettings* settings_;
-  const AgentSettings* agent_;
+  const AgentSettings* agent_settings_;
   std::string settings_hash_;
-  std::optional<Rendered> next_, wanted_;
-  std::optional<Error> invalid_, without_snapshots_;
-  std::optional<ObjectData> good_;
-  std::vector<Earlier> earlier_;  // the last trusted content, and the last good one if that is another
+  std::optional<RenderedContent> pending_, desired_;
+  std::optional<Error> render_error_, snapshot_error_;
+  std::optional<ObjectData> last_good_;
+  std::vector<PreviousContent> previous_;  // the last trusted content, and the last good one if that is another
   boost::json::value live_;       // null: it does not exist
-  std::string stored_writer_;     // empty until this agent has written the object, or found it as it should be
+  std::string stored_writer_id_;     // empty until this agent has written the object, or found it as it should be
   // Of a Secret's checksum: who may read only pods must not be able to test guesses of a password. It is stored in
   // the Secret, and kept here for the case that the Secret is deleted.
   std::string salt_;
   std::set<std::string> snapshots_;
   bool has_snapshot_ = false;  // of the target
-  std::optional<FailedRollout> failed_;
+  std::optional<FailedRollout> failed_rollout_;
   bool is_failure_stored_ = true;
 };
 
-}  // namespace cc::agent
+}  // namespace cc::agent_settings

@@ -19,59 +19,59 @@
 
 namespace cc::agent {
 
-class ManagedObjects {
+class ObjectReconciler {
  public:
-  struct State {
-    bool is_written = true;            // false: something has failed, and must be retried
-    std::optional<Mono> look_again{};  // a rollout is watched, or is about to start
+  struct ReconcileResult {
+    bool all_written = true;            // false: something has failed, and must be retried
+    std::optional<SteadyTime> requeue_at{};  // a rollout is watched, or is about to start
   };
 
   // Some programs need long to start, and then fail.
-  static constexpr std::chrono::milliseconds kSuspectFor = std::chrono::minutes(2);
+  static constexpr std::chrono::milliseconds kProbationPeriod = std::chrono::minutes(2);
 
-  // For `suspect_for` after a rollout, pods that fail still refuse its contents. The settings must outlive this.
-  ManagedObjects(const AgentSettings& settings, std::chrono::milliseconds suspect_for);
+  // For `probation_period` after a rollout, pods that fail still refuse its contents. The settings must outlive this.
+  ObjectReconciler(const AgentSettings& settings, std::chrono::milliseconds probation_period);
 
   // Writes the objects that are missing or differ, points the pod templates at their contents, and checks the rollouts
-  // once, without waiting. After a failed rollout, the templates get the last good contents again. `changed`: the
+  // once, without waiting. After a failed rollout, the templates get the last good contents again. `configs_changed`: the
   // configs differ from those of the last call. Failures are logged.
-  State update(const Configs& configs, bool changed);
+  ReconcileResult reconcile(const ConfigSet& configs, bool configs_changed);
 
-  Outcome outcome_of(const Resource& resource) const;  // of an object, after the last update
+  OutputStatus object_status(const ResourceRef& resource) const;  // of an object, after the last update
 
  private:
-  struct Object {
+  struct ObjectEntry {
     ManagedObject managed;
-    Result<> problem{};  // of reading or writing it
+    Result<> sync_result{};  // of reading or writing it
   };
-  struct Workload {
-    std::vector<std::size_t> objects;  // indexes of those that restart it
+  struct WorkloadEntry {
+    std::vector<std::size_t> object_indexes;  // indexes of those that restart it
     boost::json::value live;           // null: it does not exist
-    Result<> problem;
+    Result<> sync_result;
     WorkloadStatus status;
     bool is_watched = false;             // until it is complete with the contents that it has now
-    std::optional<Mono> complete_since;  // while it is watched
-    std::optional<Mono> suspect_until;   // after that
+    std::optional<SteadyTime> complete_since;  // while it is watched
+    std::optional<SteadyTime> probation_until;   // after that
     bool was_seen = false;
-    std::string failure;  // of contents that have no better predecessor
+    std::string failure_reason;  // of contents that have no better predecessor
   };
 
-  void render(const Configs& configs, bool changed);
-  void read_all(KubernetesApi& api);
-  void write_objects(KubernetesApi& api);
-  Result<> point_at_contents(KubernetesApi& api, const Resource& name, Workload& workload);
-  bool watch(KubernetesApi& api, const Resource& name, Workload& workload);
-  std::optional<std::string> check_pods(KubernetesApi& api, const Resource& name, const Workload& workload);
-  bool refuse(KubernetesApi& api, const Resource& name, Workload& workload, const std::string& cause);
-  void finish(KubernetesApi& api, Object& object);
-  State log_problems();
+  void render(const ConfigSet& configs, bool configs_changed);
+  void read_all(KubernetesClient& api);
+  void write_objects(KubernetesClient& api);
+  Result<> patch_pod_template(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload);
+  bool poll_rollout(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload);
+  std::optional<std::string> find_failed_pod(KubernetesClient& api, const ResourceRef& name, const WorkloadEntry& workload);
+  bool fail_rollout(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload, const std::string& cause);
+  void finish_rollout(KubernetesClient& api, ObjectEntry& object);
+  ReconcileResult log_and_summarize();
 
-  const std::chrono::milliseconds suspect_for_;
-  std::vector<Object> objects_;
-  std::map<Resource, Workload> workloads_;
-  std::optional<Mono> first_change_;  // of those that wait for the quiet time
-  Mono last_change_{};
-  ProblemLog problems_;
+  const std::chrono::milliseconds probation_period_;
+  std::vector<ObjectEntry> objects_;
+  std::map<ResourceRef, WorkloadEntry> workloads_;
+  std::optional<SteadyTime> first_change_at_;  // of those that wait for the quiet time
+  SteadyTime last_change_at_{};
+  FailureLog failure_log_;
 };
 
 }  // namespace cc::agent

@@ -13,7 +13,7 @@ namespace cc::agent {
 
 // Returns an error for a missing config, a secret config in a ConfigMap, two values with one key, and for all that
 // Kubernetes would refuse. Placeholders never name variables of this process, which is not the application.
-Result<ObjectData> data_of(const ObjectSettings& object, const Configs& configs,
+Result<ObjectData> render_object_data(const ObjectSettings& object, const ConfigSet& configs,
                            const std::vector<std::string>& profiles);
 
 }  // namespace cc::agent

@@ -17,19 +17,19 @@ class ObjectDataTest : public ::testing::Test {
  protected:
   Config& publish(const std::string& name, Format format, std::string content) {
     const std::string key = "dev/shop/default/" + name;
-    return configs_.by_key[key] = {.key = key, .format = format, .content = std::move(content)};
+    return configs_.by_address[key] = {.address = key, .format = format, .content = std::move(content)};
   }
   Result<ObjectData> data(const std::string& object) const {
     TRY(const AgentSettings settings, parse_agent_settings("objects: [{" + object + "}]", "agent.yaml"));
-    return data_of(settings.objects.front(), configs_, {});
+    return render_object_data(settings.objects.front(), configs_, {});
   }
   std::string refusal(const std::string& object) const {
-    const auto made = data(object);
-    return made ? "" : made.error().message;
+    const auto result = data(object);
+    return result ? "" : result.error().message;
   }
 
  private:
-  Configs configs_;
+  ConfigSet configs_;
 };
 
 TEST_F(ObjectDataTest, HasOneKeyForEachVariable) {

@@ -15,14 +15,14 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t kLongestAnnotationName = 63;  // after the slash
-constexpr std::size_t kDigitsForLongName = 16;
-constexpr std::size_t kDigitsOfSnapshot = 10;
+constexpr std::size_t kMaxAnnotationNameLength = 63;  // after the slash
+constexpr std::size_t kNameHashLength = 16;
+constexpr std::size_t kSnapshotSuffixLength = 10;
 
-std::string short_name_of(const Resource& object) {
+std::string shorten_name(const ResourceRef& object) {
   const std::string& name = object.name;
-  if (name.size() <= kLongestAnnotationName) return name;
-  return name.substr(0, kLongestAnnotationName - kDigitsForLongName) + sha256_hex(name).substr(0, kDigitsForLongName);
+  if (name.size() <= kMaxAnnotationNameLength) return name;
+  return name.substr(0, kMaxAnnotationNameLength - kNameHashLength) + sha256_hex(name).substr(0, kNameHashLength);
 }
 
 // Volumes and projected volumes have "configMap" or "secret", envFrom has "…Ref", and valueFrom has "…KeyRef".
@@ -31,15 +31,15 @@ bool is_reference_member(std::string_view member, ResourceKind kind) {
   return member == "configMap" || member == "configMapRef" || member == "configMapKeyRef";
 }
 
-void add_references(json::value& part, const Resource& object, std::vector<json::string*>& found) {
-  if (part.is_array()) {
-    for (json::value& item : part.get_array())
-      add_references(item, object, found);
+void collect_references(json::value& node, const ResourceRef& object, std::vector<json::string*>& found) {
+  if (node.is_array()) {
+    for (json::value& item : node.get_array())
+      collect_references(item, object, found);
   }
-  if (!part.is_object()) return;
-  for (json::key_value_pair& member : part.get_object()) {
+  if (!node.is_object()) return;
+  for (json::key_value_pair& member : node.get_object()) {
     if (!is_reference_member(member.key(), object.kind) || !member.value().is_object()) {
-      add_references(member.value(), object, found);
+      collect_references(member.value(), object, found);
       continue;
     }
     for (const std::string_view field : {"name", "secretName"}) {
@@ -51,90 +51,90 @@ void add_references(json::value& part, const Resource& object, std::vector<json:
   }
 }
 
-// The names in `part` that are those of the object or of its snapshots.
-std::vector<json::string*> references_in(json::value& part, const Resource& object) {
+// The names in `node` that are those of the object or of its snapshots.
+std::vector<json::string*> find_references(json::value& node, const ResourceRef& object) {
   std::vector<json::string*> found;
-  add_references(part, object, found);
+  collect_references(node, object, found);
   return found;
 }
 
-json::value pod_spec_of(const json::value& workload) {
-  const json::value* const spec = member_at(workload, {"spec", "template", "spec"});
+json::value pod_spec(const json::value& workload) {
+  const json::value* const spec = find_nested(workload, {"spec", "template", "spec"});
   return spec != nullptr && spec->is_object() ? *spec : json::value(json::object_kind);
 }
 
 }  // namespace
 
-Resource snapshot_of(const Resource& object, std::string_view checksum) {
+ResourceRef snapshot_resource(const ResourceRef& object, std::string_view checksum) {
   return {.kind = object.kind,
-          .name = fmt::format("{}-{}", short_name_of(object), checksum.substr(0, kDigitsOfSnapshot))};
+          .name = fmt::format("{}-{}", shorten_name(object), checksum.substr(0, kSnapshotSuffixLength))};
 }
 
-bool is_snapshot_name(const Resource& object, std::string_view name) {
-  const std::string prefix = short_name_of(object) + "-";
-  return name.size() == prefix.size() + kDigitsOfSnapshot && name.starts_with(prefix) &&
+bool is_snapshot_name(const ResourceRef& object, std::string_view name) {
+  const std::string prefix = shorten_name(object) + "-";
+  return name.size() == prefix.size() + kSnapshotSuffixLength && name.starts_with(prefix) &&
          name.find_first_not_of("0123456789abcdef", prefix.size()) == std::string_view::npos;
 }
 
 // One annotation for each object, so that several agents can restart one workload.
-std::string checksum_annotation(const Resource& object) {
-  return fmt::format("{}.config-center/{}", object.kind_name(), short_name_of(object));
+std::string checksum_annotation(const ResourceRef& object) {
+  return fmt::format("{}.config-center/{}", object.kind_name(), shorten_name(object));
 }
 
-bool uses_object(const json::value& workload, const Resource& object) {
-  json::value spec = pod_spec_of(workload);
-  return !references_in(spec, object).empty();
+bool uses_object(const json::value& workload, const ResourceRef& object) {
+  json::value spec = pod_spec(workload);
+  return !find_references(spec, object).empty();
 }
 
-bool mounts_with_sub_path(const json::value& workload, const Resource& object) {
-  const json::value spec = pod_spec_of(workload);
-  for (json::value volume : items_at(spec, {"volumes"})) {
-    if (references_in(volume, object).empty()) continue;
-    const auto is_with_sub_path = [&](const json::value& mount) {
-      return text_at(mount, {"name"}) == text_at(volume, {"name"}) &&
-             !(text_at(mount, {"subPath"}).empty() && text_at(mount, {"subPathExpr"}).empty());
+bool mounts_with_sub_path(const json::value& workload, const ResourceRef& object) {
+  const json::value spec = pod_spec(workload);
+  for (json::value volume : nested_array(spec, {"volumes"})) {
+    if (find_references(volume, object).empty()) continue;
+    const auto has_sub_path = [&](const json::value& mount) {
+      return nested_string(mount, {"name"}) == nested_string(volume, {"name"}) &&
+             !(nested_string(mount, {"subPath"}).empty() && nested_string(mount, {"subPathExpr"}).empty());
     };
-    for (const json::value& container : items_at(spec, {"containers"}))
-      if (std::ranges::any_of(items_at(container, {"volumeMounts"}), is_with_sub_path)) return true;
+    for (const json::value& container : nested_array(spec, {"containers"}))
+      if (std::ranges::any_of(nested_array(container, {"volumeMounts"}), has_sub_path)) return true;
   }
   return false;
 }
 
-std::optional<json::object> template_patch(const json::value& workload, std::span<const PodContent> contents) {
-  const json::value before = pod_spec_of(workload);
+std::optional<json::object> make_template_patch(const json::value& workload, std::span<const PodContent> contents) {
+  const json::value before = pod_spec(workload);
   json::value spec = before;
   // The notes are annotations of the workload itself: the checksum with which its template has named the object.
-  json::object annotations, notes;
+  json::object annotations, workload_annotations;
   for (const PodContent& content : contents) {
     const std::string annotation = checksum_annotation(content.object);
-    const std::string had = text_at(workload, {"spec", "template", "metadata", "annotations", annotation});
-    const bool is_noted = text_at(workload, {"metadata", "annotations", annotation}) == content.checksum;
-    const std::string snapshot = snapshot_of(content.object, content.checksum).name;
-    const std::vector<json::string*> references = references_in(spec, content.object);
+    const std::string current_checksum = nested_string(workload, {"spec", "template", "metadata", "annotations", annotation});
+    const bool is_recorded = nested_string(workload, {"metadata", "annotations", annotation}) == content.checksum;
+    const std::string snapshot = snapshot_resource(content.object, content.checksum).name;
+    const std::vector<json::string*> references = find_references(spec, content.object);
     const auto is_object = [&](const json::string* name) { return std::string_view(*name) == content.object.name; };
     // `helm upgrade` and `kubectl apply` bring back the name of the object. That needs no second rollout.
     const auto has_content = [&](const json::string* name) {
       return is_object(name) ? content.is_in_object : content.is_in_snapshot && std::string_view(*name) == snapshot;
     };
-    if (had == content.checksum && std::ranges::all_of(references, has_content)) continue;
+    if (current_checksum == content.checksum && std::ranges::all_of(references, has_content)) continue;
     annotations[annotation] = content.checksum;
-    const bool takes_snapshot = content.is_in_snapshot && !(is_noted && content.is_in_object);
-    if (is_noted) notes[annotation] = nullptr;
-    if (takes_snapshot && !had.empty() && had != content.checksum && std::ranges::any_of(references, is_object))
-      notes[annotation] = had;
+    const bool use_snapshot = content.is_in_snapshot && !(is_recorded && content.is_in_object);
+    if (is_recorded) workload_annotations[annotation] = nullptr;
+    if (use_snapshot && !current_checksum.empty() && current_checksum != content.checksum && std::ranges::any_of(references, is_object))
+      workload_annotations[annotation] = current_checksum;
     for (json::string* const reference : references)
-      *reference = takes_snapshot ? snapshot : content.object.name;
+      *reference = use_snapshot ? snapshot : content.object.name;
   }
   if (annotations.empty()) return std::nullopt;
   json::object patch, metadata, pod, lists;
-  if (!notes.empty()) metadata["annotations"] = std::move(notes);
+  if (!workload_annotations.empty()) metadata["annotations"] = std::move(workload_annotations);
   pod["metadata"].emplace_object()["annotations"] = std::move(annotations);
   for (const json::key_value_pair& member : spec.get_object())
     if (member.value() != before.at(member.key())) lists[member.key()] = member.value();
   if (!lists.empty()) {
     pod["spec"] = std::move(lists);
     // A merge patch replaces whole lists. With the version, it cannot undo a change of an image.
-    metadata["resourceVersion"] = text_at(workload, {"metadata", "resourceVersion"});
+    metadata["resourceVersion"] = nested_string(workload, {"metadata", "resourceVersion"});
   }
   if (!metadata.empty()) patch["metadata"] = std::move(metadata);
   patch["spec"].emplace_object()["template"] = std::move(pod);

@@ -15,26 +15,26 @@
 
 namespace cc::agent {
 
-Resource snapshot_of(const Resource& object, std::string_view checksum);
-bool is_snapshot_name(const Resource& object, std::string_view name);
+ResourceRef snapshot_resource(const ResourceRef& object, std::string_view checksum);
+bool is_snapshot_name(const ResourceRef& object, std::string_view name);
 
 // The annotation of templates and pods that has the checksum of this object.
-std::string checksum_annotation(const Resource& object);
+std::string checksum_annotation(const ResourceRef& object);
 
 // Whether volumes or variables name the object or one of its snapshots.
-bool uses_object(const boost::json::value& workload, const Resource& object);
-bool mounts_with_sub_path(const boost::json::value& workload, const Resource& object);
+bool uses_object(const boost::json::value& workload, const ResourceRef& object);
+bool mounts_with_sub_path(const boost::json::value& workload, const ResourceRef& object);
 
 // The content that the pods shall get from one object.
 struct PodContent {
-  Resource object;
+  ResourceRef object;
   std::string checksum;
   bool is_in_snapshot = false, is_in_object = false;  // at least one
 };
 
 // The merge patch that gives the pods these contents; nothing if they have them. A patch prefers snapshots. But
 // it restores the name of the object for a content that had it, so that the way back replaces no healthy pod.
-std::optional<boost::json::object> template_patch(const boost::json::value& workload,
+std::optional<boost::json::object> make_template_patch(const boost::json::value& workload,
                                                   std::span<const PodContent> contents);
 
 }  // namespace cc::agent

@@ -15,7 +15,7 @@ constexpr std::size_t kRandomValueBytes = 32;
 constexpr int kMaxSecretAttempts = 5;
 
 // Returns already_exists if the Secret was created or changed meanwhile.
-Result<std::vector<std::string>> try_to_add_keys(KubernetesApi& api, const Resource& secret,
+Result<std::vector<std::string>> try_add_keys(KubernetesClient& api, const ResourceRef& secret,
                                                  const std::vector<std::string>& keys,
                                                  const std::map<std::string, std::string>& labels) {
   const auto live = api.get(secret);
@@ -23,13 +23,13 @@ Result<std::vector<std::string>> try_to_add_keys(KubernetesApi& api, const Resou
   std::vector<std::string> added;
   json::object data, metadata;
   for (const std::string& key : keys) {
-    if (data.contains(key) || (live && member_at(*live, {"data", key}) != nullptr)) continue;
+    if (data.contains(key) || (live && find_nested(*live, {"data", key}) != nullptr)) continue;
     data[key] = to_base64(to_hex(random_bytes(kRandomValueBytes)));
     added.push_back(key);
   }
   if (added.empty()) return added;
   if (live) {
-    metadata["resourceVersion"] = text_at(*live, {"metadata", "resourceVersion"});
+    metadata["resourceVersion"] = nested_string(*live, {"metadata", "resourceVersion"});
   } else {
     metadata["labels"] = json::value_from(labels);
   }
@@ -40,11 +40,11 @@ Result<std::vector<std::string>> try_to_add_keys(KubernetesApi& api, const Resou
 
 }  // namespace
 
-Result<std::vector<std::string>> add_random_keys(KubernetesApi& api, const std::string& name,
+Result<std::vector<std::string>> ensure_random_keys(KubernetesClient& api, const std::string& secret_name,
                                                  const std::vector<std::string>& keys,
                                                  const std::map<std::string, std::string>& labels) {
   for (int attempt = 1;; ++attempt) {
-    auto added = try_to_add_keys(api, {.kind = ResourceKind::secret, .name = name}, keys, labels);
+    auto added = try_add_keys(api, {.kind = ResourceKind::secret, .name = secret_name}, keys, labels);
     if (added || added.error().code != Code::already_exists || attempt == kMaxSecretAttempts) return added;
   }
 }

@@ -13,23 +13,23 @@ namespace cc::agent {
 // A rollout is the workload of Argo Rollouts.
 enum class ResourceKind { config_map, secret, deployment, stateful_set, daemon_set, rollout, pod, event };
 
-struct Resource {
+struct ResourceRef {
   ResourceKind kind = ResourceKind::config_map;
-  std::string name;  // has passed check_resource_name()
+  std::string name;  // has passed validate_resource_name()
 
   std::string_view kind_name() const;    // as in kubectl: "configmap"
   std::string_view api_version() const;  // "v1", "apps/v1"
-  std::string text() const;              // "configmap/shop"
-  auto operator<=>(const Resource&) const = default;
+  std::string to_string() const;              // "configmap/shop"
+  auto operator<=>(const ResourceRef&) const = default;
 };
 
 // The keys and values of a ConfigMap or Secret, not encoded.
 using ObjectData = std::map<std::string, std::string>;
 
 // These return invalid_argument for what Kubernetes does not accept.
-Result<> check_resource_name(std::string_view name);
-Result<> check_data_key(std::string_view key);
+Result<> validate_resource_name(std::string_view name);
+Result<> validate_data_key(std::string_view key);
 // Parses "deployment/shop", "statefulset/shop", "daemonset/shop" or "rollout/shop".
-Result<Resource> parse_workload(std::string_view text);
+Result<ResourceRef> parse_workload(std::string_view text);
 
 }  // namespace cc::agent

@@ -12,22 +12,22 @@ namespace cc::agent {
 
 struct WorkloadStatus {
   enum class Phase {
-    unseen,  // its controller has not seen the newest template yet
-    rolling,
-    held,      // it goes on only after a person has acted
-    stuck,     // past its progress deadline, or aborted
+    unobserved,  // its controller has not seen the newest template yet
+    progressing,
+    paused,      // it goes on only after a person has acted
+    stalled,     // past its progress deadline, or aborted
     complete,  // all pods have the newest template, and are available
   };
   Phase phase = Phase::complete;
   std::string reason{};  // for held and stuck
   bool has_pods = false;
 };
-WorkloadStatus status_of_workload(ResourceKind kind, const boost::json::value& workload);
+WorkloadStatus parse_workload_status(ResourceKind kind, const boost::json::value& workload);
 
 // The matchLabels of its selector, as a labelSelector of the API.
-std::string pod_selector_of(const boost::json::value& workload);
+std::string pod_label_selector(const boost::json::value& workload);
 
 // Why the pod cannot run: a container has ended twice, or lacks a key of an object. It quotes no output of the pod.
-std::optional<std::string> failure_of_pod(const boost::json::value& pod);
+std::optional<std::string> find_pod_failure(const boost::json::value& pod);
 
 }  // namespace cc::agent

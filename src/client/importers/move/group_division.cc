@@ -17,33 +17,33 @@ namespace cc::importers {
 namespace {
 
 constexpr std::string_view kDefaultGroup = "DEFAULT_GROUP";
-constexpr std::string_view kBetweenWords = "-_.";
+constexpr std::string_view kWordSeparators = "-_.";
 constexpr auto kCommonProfiles =
     std::to_array<std::string_view>({"default", "local", "dev", "test", "qa", "sit", "fat", "uat", "pre", "stage",
                                      "staging", "gray", "pro", "prod", "production"});
 
-struct Placement {
-  const GroupedConfig* config;
+struct Assignment {
+  const NacosConfigInfo* config;
   std::string service{};  // empty: unknown
   std::string application{};
 };
 
 // "pay.yml" for "cipher-aes-pay.yml".
-std::string_view without_cipher(std::string_view data_id) {
+std::string_view strip_cipher_prefix(std::string_view data_id) {
   if (!is_encrypted_in_nacos(data_id)) return data_id;
   data_id.remove_prefix(data_id.find('-') + 1);
   return data_id.substr(data_id.find('-') + 1);
 }
 
-bool begins_with_word(std::string_view name, std::string_view word) {
-  return name.starts_with(word) && (name.size() == word.size() || kBetweenWords.contains(name[word.size()]));
+bool starts_with_word(std::string_view name, std::string_view word) {
+  return name.starts_with(word) && (name.size() == word.size() || kWordSeparators.contains(name[word.size()]));
 }
 
 // "order" for "order-prod.yml". Empty if Spring Cloud Alibaba does not ask for such a name.
-std::string spring_service_of(std::string_view data_id, const DivisionHints& hints) {
-  const Format format = format_of_name(data_id);
+std::string service_from_data_id(std::string_view data_id, const GroupSplitHints& hints) {
+  const Format format = format_from_extension(data_id);
   if (format != Format::yaml && format != Format::properties) return {};
-  std::string_view name = without_cipher(data_id);
+  std::string_view name = strip_cipher_prefix(data_id);
   name = name.substr(0, name.rfind('.'));
   const std::size_t hyphen = name.rfind('-');
   const std::string profile(name.substr(hyphen + 1));
@@ -53,114 +53,114 @@ std::string spring_service_of(std::string_view data_id, const DivisionHints& hin
 }
 
 // "order" if a permission for NAMESPACE:GROUP:config/order* covers the config; of several, the longest.
-std::string permitted_service_of(const GroupedConfig& config, const DivisionHints& hints) {
-  constexpr std::string_view kBeforeName = ":config/";
+std::string service_from_permissions(const NacosConfigInfo& config, const GroupSplitHints& hints) {
+  constexpr std::string_view kConfigMarker = ":config/";
   std::string_view longest;
-  for (const NacosPermission& each : hints.permissions) {
-    const std::string_view resource = each.resource;
-    const std::size_t at = resource.find(kBeforeName);
-    if (at == std::string_view::npos || !resource.ends_with('*')) continue;
-    const std::string_view place = resource.substr(0, at), pattern = resource.substr(at + kBeforeName.size());
+  for (const NacosPermission& permission : hints.permissions) {
+    const std::string_view resource = permission.resource;
+    const std::size_t pos = resource.find(kConfigMarker);
+    if (pos == std::string_view::npos || !resource.ends_with('*')) continue;
+    const std::string_view scope = resource.substr(0, pos), pattern = resource.substr(pos + kConfigMarker.size());
     if (!matches_wildcards(pattern, config.data_id) ||
-        !matches_wildcards(place.substr(place.find(':') + 1), config.group))
+        !matches_wildcards(scope.substr(scope.find(':') + 1), config.group))
       continue;
-    std::string_view name = without_cipher(pattern.substr(0, pattern.find('*')));
-    name = name.substr(0, name.find_last_not_of(kBetweenWords) + 1);
-    if (name.size() > longest.size() && begins_with_word(without_cipher(config.data_id), name)) longest = name;
+    std::string_view name = strip_cipher_prefix(pattern.substr(0, pattern.find('*')));
+    name = name.substr(0, name.find_last_not_of(kWordSeparators) + 1);
+    if (name.size() > longest.size() && starts_with_word(strip_cipher_prefix(config.data_id), name)) longest = name;
   }
   return std::string(longest);
 }
 
-void find_services(std::vector<Placement>& group, const DivisionHints& hints) {
+void infer_services(std::vector<Assignment>& group, const GroupSplitHints& hints) {
   const bool is_default = group.front().config->group == kDefaultGroup;
   std::map<std::string, std::string> app_names;  // people enter one for only some profiles of a service
-  for (const Placement& each : group) {
-    const std::string by_name = spring_service_of(each.config->data_id, hints);
-    if (!by_name.empty() && !each.config->app_name.empty()) app_names.emplace(by_name, each.config->app_name);
+  for (const Assignment& entry : group) {
+    const std::string by_name = service_from_data_id(entry.config->data_id, hints);
+    if (!by_name.empty() && !entry.config->app_name.empty()) app_names.emplace(by_name, entry.config->app_name);
   }
   std::set<std::string> services;
-  for (Placement& each : group) {
-    const std::string by_name = spring_service_of(each.config->data_id, hints);
-    for (const std::string& name : {each.config->app_name, app_names[by_name],
-                                    permitted_service_of(*each.config, hints), is_default ? by_name : ""}) {
-      if (each.service.empty() && check_new_name(name, "application")) each.service = name;
+  for (Assignment& entry : group) {
+    const std::string by_name = service_from_data_id(entry.config->data_id, hints);
+    for (const std::string& name : {entry.config->app_name, app_names[by_name],
+                                    service_from_permissions(*entry.config, hints), is_default ? by_name : ""}) {
+      if (entry.service.empty() && validate_new_name(name, "application")) entry.service = name;
     }
-    if (!each.service.empty()) services.insert(each.service);
+    if (!entry.service.empty()) services.insert(entry.service);
   }
   const bool is_one_service =
       !is_default && services.size() < 2 &&
       std::ranges::all_of(
-          group, [&](const Placement& each) { return each.config->rights == group.front().config->rights; });
-  for (Placement& each : group) {
+          group, [&](const Assignment& entry) { return entry.config->grants == group.front().config->grants; });
+  for (Assignment& entry : group) {
     if (is_one_service) {
-      each.service.clear();
-    } else if (each.service.empty()) {
+      entry.service.clear();
+    } else if (entry.service.empty()) {
       for (const std::string& service : services) {  // a longer one comes later
-        if (begins_with_word(without_cipher(each.config->data_id), service)) each.service = service;
+        if (starts_with_word(strip_cipher_prefix(entry.config->data_id), service)) entry.service = service;
       }
     }
   }
 }
 
 // Groups choose their names before services, and plain configs before encrypted ones.
-void choose_applications(std::vector<Placement>& all, const DivisionHints& hints) {
-  std::ranges::sort(all, {}, [](const Placement& each) {
-    return std::tuple(!each.service.empty(), each.config->group != kDefaultGroup,
-                      is_encrypted_in_nacos(each.config->data_id), std::string_view(each.config->group),
-                      std::string_view(each.config->data_id));
+void assign_applications(std::vector<Assignment>& assignments, const GroupSplitHints& hints) {
+  std::ranges::sort(assignments, {}, [](const Assignment& entry) {
+    return std::tuple(!entry.service.empty(), entry.config->group != kDefaultGroup,
+                      is_encrypted_in_nacos(entry.config->data_id), std::string_view(entry.config->group),
+                      std::string_view(entry.config->data_id));
   });
   // Two groups are never joined: a client that asks one of them for a missing dataId would get that of the other.
-  std::map<std::string, const GroupedConfig*> first_in;  // by application
+  std::map<std::string, const NacosConfigInfo*> first_by_application;  // by application
   std::set<std::string> groups;
-  for (const Placement& each : all)
-    groups.insert(each.config->group);
-  for (Placement& each : all) {
-    const GroupedConfig& config = *each.config;
-    each.application = free_name(each.service.empty() ? config.group : each.service, [&](const std::string& name) {
+  for (const Assignment& entry : assignments)
+    groups.insert(entry.config->group);
+  for (Assignment& entry : assignments) {
+    const NacosConfigInfo& config = *entry.config;
+    entry.application = make_unique_name(entry.service.empty() ? config.group : entry.service, [&](const std::string& name) {
       if (name == hints.shared_application || (name != config.group && groups.contains(name))) return false;
-      const GroupedConfig& first = *first_in.emplace(name, &config).first->second;
-      return first.group == config.group && first.rights == config.rights;
+      const NacosConfigInfo& first = *first_by_application.emplace(name, &config).first->second;
+      return first.group == config.group && first.grants == config.grants;
     });
   }
 }
 
 // Clients also ask for profiles that do not exist, and stop at a 403. So a service gets a pattern, if it can.
-std::string pattern_for(const Placement& place, const DivisionHints& hints) {
-  const GroupedConfig& config = *place.config;
-  if (place.service.empty()) return config.group;
-  const std::string_view name = without_cipher(config.data_id);
+std::string mapping_pattern(const Assignment& assignment, const GroupSplitHints& hints) {
+  const NacosConfigInfo& config = *assignment.config;
+  if (assignment.service.empty()) return config.group;
+  const std::string_view name = strip_cipher_prefix(config.data_id);
   const std::string stem =
-      begins_with_word(name, place.service) ? place.service : spring_service_of(config.data_id, hints);
+      starts_with_word(name, assignment.service) ? assignment.service : service_from_data_id(config.data_id, hints);
   if (stem.empty()) return fmt::format("{}/{}", config.group, config.data_id);
   return fmt::format("{}/{}{}*", config.group, config.data_id.substr(0, config.data_id.size() - name.size()), stem);
 }
 
 }  // namespace
 
-std::map<std::string, std::string> divide_groups(const std::vector<GroupedConfig>& configs,
-                                                 const DivisionHints& hints) {
-  std::map<std::string, std::vector<Placement>> groups;
-  for (const GroupedConfig& each : configs)
-    groups[each.group].push_back({.config = &each});
-  std::vector<Placement> all;
+std::map<std::string, std::string> split_groups_into_applications(const std::vector<NacosConfigInfo>& configs,
+                                                 const GroupSplitHints& hints) {
+  std::map<std::string, std::vector<Assignment>> groups;
+  for (const NacosConfigInfo& entry : configs)
+    groups[entry.group].push_back({.config = &entry});
+  std::vector<Assignment> assignments;
   for (auto& [name, group] : groups) {
-    find_services(group, hints);
-    all.insert(all.end(), group.begin(), group.end());
+    infer_services(group, hints);
+    assignments.insert(assignments.end(), group.begin(), group.end());
   }
-  choose_applications(all, hints);
+  assign_applications(assignments, hints);
 
   std::map<std::string, std::string> targets;
   std::vector<Mapping> patterns;
-  for (const Placement& each : all) {
-    if (const auto [added, is_new] = targets.emplace(pattern_for(each, hints), each.application); is_new)
+  for (const Assignment& entry : assignments) {
+    if (const auto [added, is_new] = targets.emplace(mapping_pattern(entry, hints), entry.application); is_new)
       patterns.push_back({MappingKind::nacos_group, added->first, added->second});
   }
   const NameMappings mappings(patterns);
-  for (const auto& [config, service, application] : all) {
-    if (mappings.application_of_nacos(config->group, config->data_id) != application)
+  for (const auto& [config, service, application] : assignments) {
+    if (mappings.resolve_nacos_application(config->group, config->data_id) != application)
       targets[fmt::format("{}/{}", config->group, config->data_id)] = application;
   }
-  std::erase_if(targets, [](const auto& each) { return each.first == each.second; });
+  std::erase_if(targets, [](const auto& entry) { return entry.first == entry.second; });
   return targets;
 }
 

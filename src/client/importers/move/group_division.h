@@ -13,20 +13,20 @@
 namespace cc::importers {
 
 // A role of Nacos may read, or also write, in a namespace.
-struct NacosRight {
+struct NacosGrant {
   std::string role, namespace_id;
-  bool writes = false;
-  auto operator<=>(const NacosRight&) const = default;
+  bool can_write = false;
+  auto operator<=>(const NacosGrant&) const = default;
 };
 
 // A group and a dataId, in all namespaces.
-struct GroupedConfig {
+struct NacosConfigInfo {
   std::string group, data_id;
   std::string app_name{};
-  std::set<NacosRight> rights{};
+  std::set<NacosGrant> grants{};
 };
 
-struct DivisionHints {
+struct GroupSplitHints {
   std::vector<NacosPermission> permissions{};
   std::set<std::string> profiles{};  // beside the usual ones, such as dev
   std::string shared_application = "application";
@@ -35,6 +35,6 @@ struct DivisionHints {
 // Returns mappings of groups: {"DEFAULT_GROUP/order*": "order"}. The appName decides, then a permission for some
 // dataIds, then in DEFAULT_GROUP the name. Configs with different rights never get the same application, no two get the
 // same address, and none gets the shared application.
-std::map<std::string, std::string> divide_groups(const std::vector<GroupedConfig>& configs, const DivisionHints& hints);
+std::map<std::string, std::string> split_groups_into_applications(const std::vector<NacosConfigInfo>& configs, const GroupSplitHints& hints);
 
 }  // namespace cc::importers

@@ -8,63 +8,63 @@
 namespace cc::importers {
 namespace {
 
-Result<OldEnvironment> list_apollo(const std::string& name, const Options& options) {
-  TRY(ApolloServer server, ApolloServer::connect(options));
-  OldEnvironment old{.source = name == kUnnamedEnvironment ? "apollo" : "apollo:" + name};
-  TRY(old.apollo_applications, server.applications());
-  old.configs = configs_of(old.apollo_applications, options.target.shared_application);
+Result<SourceEnvironment> list_apollo(const std::string& environment_name, const SourceOptions& options) {
+  TRY(ApolloClient server, ApolloClient::connect(options));
+  SourceEnvironment result{.source_id = environment_name == kUnnamedEnvironment ? "apollo" : "apollo:" + environment_name};
+  TRY(result.apollo_applications, server.list_applications());
+  result.configs = to_source_configs(result.apollo_applications, options.target.shared_application);
   bool is_any_open = false;
-  for (const ApolloApplication& each : old.apollo_applications) {
-    TRY(old.access[each.id], server.access_of(each.id));
-    is_any_open = is_any_open || !old.access[each.id].needs_credential;
+  for (const ApolloApplication& entry : result.apollo_applications) {
+    TRY(result.access_by_application[entry.id], server.fetch_client_auth(entry.id));
+    is_any_open = is_any_open || !result.access_by_application[entry.id].needs_credential;
   }
-  old.access[options.target.shared_application] = {.needs_credential = !is_any_open};
-  old.read = [shared = std::make_shared<ApolloServer>(std::move(server))](std::span<Config> configs,
-                                                                          const NeedsHistory& needs_history) {
-    return shared->read(configs, needs_history);
+  result.access_by_application[options.target.shared_application] = {.needs_credential = !is_any_open};
+  result.fetch_configs = [shared = std::make_shared<ApolloClient>(std::move(server))](std::span<SourceConfig> configs,
+                                                                          const HistoryFilter& needs_history) {
+    return shared->fetch_configs(configs, needs_history);
   };
-  return old;
+  return result;
 }
 
-Result<OldEnvironment> list_nacos(const MovePlan& plan, const Options& options, const NameMappings& mappings) {
+Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOptions& options, const NameMappings& mappings) {
   const std::string& id = options.environment;
-  TRY(NacosServer server, NacosServer::connect(options));
-  TRY(const std::vector<NacosName> names, server.list(id));
-  OldEnvironment old{.source = "nacos:" + id};
-  for (const NacosName& each : names) {
-    const ConfigKey key = mappings.key_of_nacos(id, each.group, each.data_id);
-    old.configs.push_back(
-        {.source = each.source(), .application = key.application, .cluster = key.cluster, .name = key.name});
+  TRY(NacosClient server, NacosClient::connect(options));
+  TRY(const std::vector<NacosConfigId> names, server.list_configs(id));
+  SourceEnvironment result{.source_id = "nacos:" + id};
+  for (const NacosConfigId& entry : names) {
+    const ConfigAddress address = mappings.resolve_nacos_address(id, entry.group, entry.data_id);
+    result.configs.push_back(
+        {.source_name = entry.source_name(), .application = address.application, .cluster = address.cluster, .name = address.name});
   }
   if (!names.empty()) {
-    TRY(const bool is_open, server.serves_without_login(names.front()));
+    TRY(const bool is_open, server.allows_anonymous_read(names.front()));
     for (const auto& [application, planned] : plan.applications)
-      old.access[application].needs_credential = !is_open;
+      result.access_by_application[application].needs_credential = !is_open;
   }
-  old.read = [id, shared = std::make_shared<NacosServer>(std::move(server))](std::span<Config> configs,
-                                                                             const NeedsHistory& needs_history) {
-    return shared->read(id, configs, needs_history);
+  result.fetch_configs = [id, shared = std::make_shared<NacosClient>(std::move(server))](std::span<SourceConfig> configs,
+                                                                             const HistoryFilter& needs_history) {
+    return shared->fetch_configs(id, configs, needs_history);
   };
-  return old;
+  return result;
 }
 
 }  // namespace
 
-Options options_for(const MovePlan& plan, const std::string& name, Options credentials) {
-  const PlannedEnvironment& environment = plan.environments.at(name);
-  const std::string& of_apollo =
-      environment.admin_service.empty() ? environment.config_service : environment.admin_service;
-  credentials.url = plan.kind == Kind::nacos ? plan.server : of_apollo;
+SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name, SourceOptions credentials) {
+  const PlannedEnvironment& environment = plan.environments.at(environment_name);
+  const std::string& apollo_url =
+      environment.admin_service_url.empty() ? environment.config_service_url : environment.admin_service_url;
+  credentials.url = plan.kind == SourceKind::nacos ? plan.server_url : apollo_url;
   credentials.environment = environment.nacos_namespace;
-  credentials.target.environment = environment.to;
+  credentials.target.environment = environment.target;
   credentials.target.shared_application = plan.shared_application;
   return credentials;
 }
 
-Result<OldEnvironment> list_environment(const MovePlan& plan, const std::string& name, const Options& credentials,
+Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name, const SourceOptions& credentials,
                                         const NameMappings& mappings) {
-  const Options options = options_for(plan, name, credentials);
-  return plan.kind == Kind::apollo ? list_apollo(name, options) : list_nacos(plan, options, mappings);
+  const SourceOptions options = make_source_options(plan, environment_name, credentials);
+  return plan.kind == SourceKind::apollo ? list_apollo(environment_name, options) : list_nacos(plan, options, mappings);
 }
 
 }  // namespace cc::importers

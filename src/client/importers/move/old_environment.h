@@ -16,19 +16,19 @@
 
 namespace cc::importers {
 
-struct OldEnvironment {
-  std::string source{};                          // model/migration.h
-  std::vector<Config> configs{};                 // without contents
-  std::map<std::string, ClientAccess> access{};  // by application here
+struct SourceEnvironment {
+  std::string source_id{};                          // model/migration.h
+  std::vector<SourceConfig> configs{};                 // without contents
+  std::map<std::string, ClientAuthInfo> access_by_application{};  // by application here
   std::vector<ApolloApplication> apollo_applications{};
   // Completes copies of `configs`.
-  std::function<Result<>(std::span<Config>, const NeedsHistory&)> read{};
+  std::function<Result<>(std::span<SourceConfig>, const HistoryFilter&)> fetch_configs{};
 };
 
 // `credentials`, with the address and the target of this environment of the plan.
-Options options_for(const MovePlan& plan, const std::string& name, Options credentials);
+SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name, SourceOptions credentials);
 
-Result<OldEnvironment> list_environment(const MovePlan& plan, const std::string& name, const Options& credentials,
+Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name, const SourceOptions& credentials,
                                         const NameMappings& mappings);
 
 }  // namespace cc::importers

@@ -5,20 +5,20 @@
 namespace cc::importers {
 namespace {
 
-std::string in_english(const ErrorValue& remark) {
-  return sentence_of(remark, ErrorLanguage::english);
+std::string to_english(const ErrorValue& remark) {
+  return format_message(remark, ErrorLanguage::english);
 }
 
 TEST(MovePlanFile, NoNameOfTheOldServerChangesItsStructure) {
   for (const std::string name :
        {"a, admin", "x]\nusers: {root: }", "null", "~", "*", "a: b # c", "\"'", "007", "订单", "a\rb"}) {
-    MovePlan plan;
-    plan.environments[name] = {.to = "dev", .config_service = "http://a", .remarks = {ErrorValue(name)}};
+    MigrationPlan plan;
+    plan.environments[name] = {.target = "dev", .config_service_url = "http://a", .comments = {ErrorValue(name)}};
     plan.users[name].display_name = name;
     plan.applications[name].team = name;
     plan.teams[name] = {.members = {name}, .roles = {{Role::viewer, {name, name}}}};
-    plan.left_behind.emplace_back(name);
-    const auto read = read_plan(write_plan(plan, in_english), "move.yaml");
+    plan.not_migrated.emplace_back(name);
+    const auto read = parse_plan(serialize_plan(plan, to_english), "move.yaml");
     ASSERT_TRUE(read) << read.error().message;
     EXPECT_EQ(read->users.size(), 1u);
     EXPECT_EQ(read->teams.at(name).members, plan.teams[name].members);
@@ -27,7 +27,7 @@ TEST(MovePlanFile, NoNameOfTheOldServerChangesItsStructure) {
 }
 
 TEST(MovePlanFile, AllMistakesAreNamedWithTheirLines) {
-  const auto read = read_plan(R"(from: nacos
+  const auto read = parse_plan(R"(from: nacos
 server: nacos
 environments: {dev: {to: dev, namespace: a}, other: {to: dev, namespace: b}}
 applications: {shop: {team: missing}}

@@ -11,12 +11,12 @@
 
 namespace cc::importers {
 
-// With Options::user, the URL is the portal, which has all environments, users and roles. Otherwise it is the config
-// service of one environment, or its admin service if `config_service` is not empty.
-Result<MovePlan> propose_apollo_move(const Options& options, const std::string& config_service);
+// With SourceOptions::user, the URL is the portal, which has all environments, users and roles. Otherwise it is the config
+// service of one environment, or its admin service if `config_service_url` is not empty.
+Result<MigrationPlan> plan_apollo_migration(const SourceOptions& options, const std::string& config_service_url);
 
 // `mappings` and `environments`: those of the cluster.
-Result<MovePlan> propose_nacos_move(const Options& options, const NameMappings& mappings,
+Result<MigrationPlan> plan_nacos_migration(const SourceOptions& options, const NameMappings& mappings,
                                     const std::set<std::string>& environments);
 
 }  // namespace cc::importers

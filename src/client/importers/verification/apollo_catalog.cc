@@ -14,25 +14,25 @@ namespace cc::verification {
 namespace {
 
 namespace json = boost::json;
-using importers::array_of;
-using importers::text_of;
+using importers::array_or_empty;
+using importers::string_field;
 
 constexpr auto kAdminAdvice = errors::ApolloAccessAdvice{};
-constexpr std::size_t kAdminPage = 500;
+constexpr std::size_t kAdminPageSize = 500;
 
 // The first of the source, and of the addresses that the config service names, that lists applications.
-Result<Server> find_admin_service(const Scope& scope) {
-  TRY(Server config_service, Server::make(scope.client_url(), scope.options.ca_file));
+Result<SourceClient> find_admin_service(const VerificationScope& scope) {
+  TRY(SourceClient config_service, SourceClient::make(scope.client_url(), scope.options.ca_file));
   TRY(const http::ClientResponse services, config_service.send("GET", "/services/admin"));
-  const json::value named = json_in(services.body);
-  if (!named.is_array() && scope.server.empty()) return fail(errors::VerificationNeedsConfigService{});
+  const json::value service_list = parse_json_or_null(services.body);
+  if (!service_list.is_array() && scope.server_url.empty()) return fail(errors::VerificationNeedsConfigService{});
   std::vector<std::string> urls;
-  if (!scope.server.empty() && !scope.options.url.empty()) urls.push_back(scope.options.url);
-  for (const json::value& each : array_of(named))
-    urls.push_back(text_of(each, "homepageUrl"));
+  if (!scope.server_url.empty() && !scope.options.url.empty()) urls.push_back(scope.options.url);
+  for (const json::value& entry : array_or_empty(service_list))
+    urls.push_back(string_field(entry, "homepageUrl"));
   Error cause = errors::ApolloAdminServiceMissing{};
   for (const std::string& url : urls) {
-    TRY(Server admin, Server::make(url, scope.options.ca_file));
+    TRY(SourceClient admin, SourceClient::make(url, scope.options.ca_file));
     if (!scope.options.token.empty()) admin.add_header("Authorization", scope.options.token);
     const Result<json::value> listed = admin.get_json("/apps?page=0&size=1", kAdminAdvice);
     if (listed) return admin;
@@ -42,96 +42,96 @@ Result<Server> find_admin_service(const Scope& scope) {
 }
 
 // null for 404, and for the empty response with which Apollo says that there is none.
-Result<json::value> read_if_any(Server& admin, const std::string& path) {
-  TRY(const std::optional<std::string> text, admin.find(path, kAdminAdvice));
+Result<json::value> fetch_optional_json(SourceClient& admin, const std::string& path) {
+  TRY(const std::optional<std::string> text, admin.try_get(path, kAdminAdvice));
   if (!text || trim(*text).empty()) return json::value();
-  json::value value = json_in(*text);
+  json::value value = parse_json_or_null(*text);
   if (value.is_null()) return fail(errors::ImportResponseNotJson{.url = path});
   return value;
 }
 
-std::string path_of(const ApolloNamespace& space, const std::string& cluster) {
-  return fmt::format("/apps/{}/clusters/{}/namespaces/{}", percent_encode(space.application), percent_encode(cluster),
-                     percent_encode(space.name));
+std::string namespace_path(const ApolloNamespace& ns, const std::string& cluster) {
+  return fmt::format("/apps/{}/clusters/{}/namespaces/{}", percent_encode(ns.application), percent_encode(cluster),
+                     percent_encode(ns.name));
 }
 
 // `cluster`: that of the namespace, or the name of its gray branch.
-Result<ApolloRelease> read_release(Server& admin, const ApolloNamespace& space, const std::string& cluster) {
-  const std::string path = path_of(space, cluster) + "/releases/latest";
-  TRY(const json::value latest, read_if_any(admin, path));
+Result<ApolloRelease> read_release(SourceClient& admin, const ApolloNamespace& ns, const std::string& cluster) {
+  const std::string path = namespace_path(ns, cluster) + "/releases/latest";
+  TRY(const json::value latest, fetch_optional_json(admin, path));
   if (latest.is_null()) return ApolloRelease{};
-  const json::value stored = json_in(text_of(latest, "configurations"));
+  const json::value stored = parse_json_or_null(string_field(latest, "configurations"));
   if (!stored.is_object()) return fail(errors::ImportResponseNotJson{.url = path});
   json::object keys;
-  for (const auto& each : stored.get_object())
-    keys[each.key()] = text_of(stored, each.key());
-  ApolloRelease release{.keys = std::make_shared<const json::object>(std::move(keys))};
+  for (const auto& entry : stored.get_object())
+    keys[entry.key()] = string_field(stored, entry.key());
+  ApolloRelease release{.values = std::make_shared<const json::object>(std::move(keys))};
   for (std::size_t page = 0;; ++page) {
     TRY(const json::value instances,
-        read_if_any(admin,
+        fetch_optional_json(admin,
                     fmt::format("/instances/by-namespace?appId={}&clusterName={}&namespaceName={}&page={}&size={}",
-                                percent_encode(space.application), percent_encode(cluster), percent_encode(space.name),
-                                page, kAdminPage)));
-    for (const json::value& each : array_of(instances, "content")) {
-      if (text_of(each, "ip") == kAddressOfVerification) continue;
-      release.instances.insert({.application = text_of(each, "appId"),
-                                .cluster = text_of(each, "clusterName"),
-                                .data_center = text_of(each, "dataCenter"),
-                                .address = text_of(each, "ip")});
+                                percent_encode(ns.application), percent_encode(cluster), percent_encode(ns.name),
+                                page, kAdminPageSize)));
+    for (const json::value& entry : array_or_empty(instances, "content")) {
+      if (string_field(entry, "ip") == kProbeClientIp) continue;
+      release.instances.insert({.application = string_field(entry, "appId"),
+                                .cluster = string_field(entry, "clusterName"),
+                                .data_center = string_field(entry, "dataCenter"),
+                                .ip = string_field(entry, "ip")});
     }
-    if ((page + 1) * kAdminPage >= parse_uint(text_of(instances, "total"), "total").value_or(0)) return release;
+    if ((page + 1) * kAdminPageSize >= parse_uint(string_field(instances, "total"), "total").value_or(0)) return release;
   }
 }
 
-Strings strings_of(const json::value& object, std::string_view member) {
-  Strings all;
-  for (const json::value& each : array_of(object, member)) {
-    if (each.is_string()) all.emplace(each.get_string());
+StringSet string_set_field(const json::value& object, std::string_view member) {
+  StringSet values;
+  for (const json::value& entry : array_or_empty(object, member)) {
+    if (entry.is_string()) values.emplace(entry.get_string());
   }
-  return all;
+  return values;
 }
 
-Result<> read_namespace(Server& admin, ApolloNamespace& space) {
-  TRY(space.main, read_release(admin, space, space.cluster));
-  const std::string branches = path_of(space, space.cluster) + "/branches";
-  TRY(const json::value branch, read_if_any(admin, branches));
+Result<> read_namespace(SourceClient& admin, ApolloNamespace& ns) {
+  TRY(ns.main_release, read_release(admin, ns, ns.cluster));
+  const std::string branches = namespace_path(ns, ns.cluster) + "/branches";
+  TRY(const json::value branch, fetch_optional_json(admin, branches));
   if (branch.is_null()) return {};
-  const std::string name = text_of(branch, "clusterName");
-  TRY(space.gray, read_release(admin, space, name));
-  if (!space.gray.keys) return {};
-  TRY(const json::value rules, read_if_any(admin, fmt::format("{}/{}/rules", branches, percent_encode(name))));
-  for (const json::value& each : array_of(rules, "ruleItems")) {
-    space.rules.push_back({.application = text_of(each, "clientAppId"),
-                           .addresses = strings_of(each, "clientIpList"),
-                           .labels = strings_of(each, "clientLabelList")});
+  const std::string name = string_field(branch, "clusterName");
+  TRY(ns.gray_release, read_release(admin, ns, name));
+  if (!ns.gray_release.values) return {};
+  TRY(const json::value rules, fetch_optional_json(admin, fmt::format("{}/{}/rules", branches, percent_encode(name))));
+  for (const json::value& entry : array_or_empty(rules, "ruleItems")) {
+    ns.gray_rules.push_back({.application = string_field(entry, "clientAppId"),
+                           .ips = string_set_field(entry, "clientIpList"),
+                           .labels = string_set_field(entry, "clientLabelList")});
   }
   return {};
 }
 
-Result<> list_application(Server& admin, ApolloApplication& application, bool selected) {
+Result<> list_application(SourceClient& admin, ApolloApplication& application, bool selected) {
   const std::string base = "/apps/" + percent_encode(application.name);
   TRY(const json::value defined, admin.get_json(base + "/appnamespaces", kAdminAdvice));
-  for (const json::value& each : array_of(defined)) {
-    const bool is_public = importers::flag_of(each, "isPublic", "public");
-    (is_public ? application.public_namespaces : application.private_namespaces).insert(text_of(each, "name"));
+  for (const json::value& entry : array_or_empty(defined)) {
+    const bool is_public = importers::bool_field(entry, "isPublic", "public");
+    (is_public ? application.public_namespaces : application.private_namespaces).insert(string_field(entry, "name"));
   }
   if (!selected && application.public_namespaces.empty()) return {};
-  TRY(const json::value keys, read_if_any(admin, base + "/accesskeys"));
-  for (const json::value& each : array_of(keys)) {
-    const bool enabled = text_of(each, "enabled") == "true";
-    application.keys.push_back({.id = text_of(each, "id"),
-                                .secret = text_of(each, "secret"),
+  TRY(const json::value keys, fetch_optional_json(admin, base + "/accesskeys"));
+  for (const json::value& entry : array_or_empty(keys)) {
+    const bool enabled = string_field(entry, "enabled") == "true";
+    application.access_keys.push_back({.id = string_field(entry, "id"),
+                                .secret = string_field(entry, "secret"),
 
-                                .enforced = enabled && text_of(each, "mode") != "1"});
+                                .enforced = enabled && string_field(entry, "mode") != "1"});
   }
   TRY(const json::value clusters, admin.get_json(base + "/clusters", kAdminAdvice));
-  for (const json::value& each : array_of(clusters)) {
-    const std::string cluster = text_of(each, "name");
+  for (const json::value& entry : array_or_empty(clusters)) {
+    const std::string cluster = string_field(entry, "name");
     application.clusters.insert(cluster);
     TRY(const json::value namespaces,
         admin.get_json(fmt::format("{}/clusters/{}/namespaces", base, percent_encode(cluster)), kAdminAdvice));
-    for (const json::value& one : array_of(namespaces)) {
-      const std::string name = text_of(one, "namespaceName");
+    for (const json::value& namespace_entry : array_or_empty(namespaces)) {
+      const std::string name = string_field(namespace_entry, "namespaceName");
       if (selected || application.public_namespaces.contains(name))
         application.namespaces.push_back({.application = application.name, .cluster = cluster, .name = name});
     }
@@ -140,50 +140,50 @@ Result<> list_application(Server& admin, ApolloApplication& application, bool se
 }
 
 // It depends on Apollo's database.
-Result<bool> ignores_capitals(Server& admin, const std::vector<ApolloApplication>& applications) {
-  for (const ApolloApplication& each : applications) {
-    const std::string other = in_other_capitals(each.name);
-    if (other == each.name) continue;
+Result<bool> detect_case_insensitivity(SourceClient& admin, const std::vector<ApolloApplication>& applications) {
+  for (const ApolloApplication& entry : applications) {
+    const std::string other = swap_case(entry.name);
+    if (other == entry.name) continue;
     TRY(const http::ClientResponse response, admin.send("GET", "/apps/" + percent_encode(other)));
-    return response.status == 200 && text_of(json_in(response.body), "appId") == each.name;
+    return response.status == 200 && string_field(parse_json_or_null(response.body), "appId") == entry.name;
   }
   return true;  // all names are numbers; MySQL is the usual database
 }
 
 }  // namespace
 
-std::string in_other_capitals(std::string name) {
+std::string swap_case(std::string name) {
   for (char& c : name)
-    c = c >= 'a' && c <= 'z' ? static_cast<char>(c - ('a' - 'A')) : lower(c);
+    c = c >= 'a' && c <= 'z' ? static_cast<char>(c - ('a' - 'A')) : to_ascii_lower(c);
   return name;
 }
 
-bool selects_application(const Scope& scope, const std::string& application) {
-  const auto is_it = [&](const std::string& each) { return equal_ignoring_case(each, application); };
-  if (!scope.options.applications.empty()) return std::ranges::any_of(scope.options.applications, is_it);
-  return scope.options.target.application.empty() || is_it(scope.options.target.application);
+bool is_application_in_scope(const VerificationScope& scope, const std::string& application) {
+  const auto matches = [&](const std::string& entry) { return equals_ignore_case(entry, application); };
+  if (!scope.options.applications.empty()) return std::ranges::any_of(scope.options.applications, matches);
+  return scope.options.target.application.empty() || matches(scope.options.target.application);
 }
 
-Result<ApolloCatalog> read_apollo_catalog(const Scope& scope) {
-  TRY(Server admin, find_admin_service(scope));
+Result<ApolloCatalog> read_apollo_catalog(const VerificationScope& scope) {
+  TRY(SourceClient admin, find_admin_service(scope));
   ApolloCatalog catalog;
-  std::vector<ApolloApplication>& all = catalog.applications;
-  for (std::size_t page = 0; all.size() == page * kAdminPage; ++page) {
-    TRY(const json::value some, admin.get_json(fmt::format("/apps?page={}&size={}", page, kAdminPage), kAdminAdvice));
-    for (const json::value& each : array_of(some))
-      all.push_back({.name = text_of(each, "appId")});
+  std::vector<ApolloApplication>& applications = catalog.applications;
+  for (std::size_t page = 0; applications.size() == page * kAdminPageSize; ++page) {
+    TRY(const json::value listed, admin.get_json(fmt::format("/apps?page={}&size={}", page, kAdminPageSize), kAdminAdvice));
+    for (const json::value& entry : array_or_empty(listed))
+      applications.push_back({.name = string_field(entry, "appId")});
   }
-  TRY(catalog.ignores_capitals, ignores_capitals(admin, all));
-  TRYV(read_in_parallel(admin, all.size(), [&](Server& own, std::size_t index) {
-    return list_application(own, all[index], selects_application(scope, all[index].name));
+  TRY(catalog.case_insensitive, detect_case_insensitivity(admin, applications));
+  TRYV(read_in_parallel(admin, applications.size(), [&](SourceClient& worker, std::size_t index) {
+    return list_application(worker, applications[index], is_application_in_scope(scope, applications[index].name));
   }));
   std::vector<ApolloNamespace*> namespaces;
-  for (ApolloApplication& application : all) {
-    for (ApolloNamespace& each : application.namespaces)
-      namespaces.push_back(&each);
+  for (ApolloApplication& application : applications) {
+    for (ApolloNamespace& entry : application.namespaces)
+      namespaces.push_back(&entry);
   }
   TRYV(read_in_parallel(admin, namespaces.size(),
-                        [&](Server& own, std::size_t index) { return read_namespace(own, *namespaces[index]); }));
+                        [&](SourceClient& worker, std::size_t index) { return read_namespace(worker, *namespaces[index]); }));
   return catalog;
 }
 

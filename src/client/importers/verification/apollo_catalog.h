@@ -14,30 +14,30 @@
 namespace cc::verification {
 
 // The address of reads that no real client has sent. Apollo lists it like any other.
-inline constexpr const char* kAddressOfVerification = "0.0.0.0";
+inline constexpr const char* kProbeClientIp = "0.0.0.0";
 
 // As the client spells it.
-struct ApolloClient {
+struct ApolloInstance {
   std::string application, cluster;
-  std::string data_center{}, address{}, label{};
-  auto operator<=>(const ApolloClient&) const = default;
+  std::string data_center{}, ip{}, label{};
+  auto operator<=>(const ApolloInstance&) const = default;
 };
 
 struct ApolloRelease {
-  std::shared_ptr<const boost::json::object> keys{};  // strings, in their order; null: never released
-  std::set<ApolloClient> instances{};                 // of the last 25 hours; Apollo does not record labels
+  std::shared_ptr<const boost::json::object> values{};  // strings, in their order; null: never released
+  std::set<ApolloInstance> instances{};                 // of the last 25 hours; Apollo does not record labels
 };
 
 struct ApolloGrayRule {
   std::string application;
-  Strings addresses, labels;  // "*": all
+  StringSet ips, labels;  // "*": all
 };
 
 // In one cluster.
 struct ApolloNamespace {
   std::string application, cluster, name;
-  ApolloRelease main{}, gray{};
-  std::vector<ApolloGrayRule> rules{};
+  ApolloRelease main_release{}, gray_release{};
+  std::vector<ApolloGrayRule> gray_rules{};
 };
 
 struct ApolloAccessKey {
@@ -47,20 +47,20 @@ struct ApolloAccessKey {
 
 struct ApolloApplication {
   std::string name;
-  Strings clusters{}, private_namespaces{}, public_namespaces{};
+  StringSet clusters{}, private_namespaces{}, public_namespaces{};
   std::vector<ApolloNamespace> namespaces{};
-  std::vector<ApolloAccessKey> keys{};
+  std::vector<ApolloAccessKey> access_keys{};
 };
 
 struct ApolloCatalog {
   std::vector<ApolloApplication> applications{};
-  bool ignores_capitals = false;  // as on MySQL
+  bool case_insensitive = false;  // as on MySQL
 };
 
 // Of applications that the scope does not select, only the public namespaces.
-Result<ApolloCatalog> read_apollo_catalog(const Scope& scope);
-bool selects_application(const Scope& scope, const std::string& application);
+Result<ApolloCatalog> read_apollo_catalog(const VerificationScope& scope);
+bool is_application_in_scope(const VerificationScope& scope, const std::string& application);
 // "shajq" for "SHAJQ", and "NORTH" for "north".
-std::string in_other_capitals(std::string name);
+std::string swap_case(std::string name);
 
 }  // namespace cc::verification

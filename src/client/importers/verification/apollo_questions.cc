@@ -1,6 +1,6 @@
 // Apollo's config service enters each reader into its lists of instances. So it gets the questions that add no entry:
 // those of the instances that it has recorded, and those that it answers with 401 or 404. For the others, the answer
-// is made from its releases, unless Scope::read_all.
+// is made from its releases, unless VerificationScope::read_all.
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -21,389 +21,389 @@ namespace {
 
 using importers::kDefaultCluster;
 
-constexpr std::string_view kPropertiesEnding = ".properties";
+constexpr std::string_view kPropertiesSuffix = ".properties";
 constexpr std::string_view kRawRoute = "/configfiles/raw";
-constexpr const char* kAnyAddress = "192.0.2.1";  // reserved for examples
+constexpr const char* kExampleIp = "192.0.2.1";  // reserved for examples
 constexpr const char* kNoSuchNamespace = "config-center-verification";
 
 // Whether the namespace is one text, in the key `content`.
 bool is_text_namespace(const std::string& name) {
   return std::ranges::any_of(std::initializer_list<std::string_view>{".xml", ".json", ".yml", ".yaml", ".txt"},
-                             [&](std::string_view ending) { return lower(name).ends_with(ending); });
+                             [&](std::string_view suffix) { return to_ascii_lower(name).ends_with(suffix); });
 }
 
-std::string namespace_of(const ConfigKey& key) {
-  return key.name.substr(0, key.name.size() - (key.name.ends_with(kPropertiesEnding) ? kPropertiesEnding.size() : 0));
+std::string to_namespace_name(const ConfigAddress& address) {
+  return address.name.substr(0, address.name.size() - (address.name.ends_with(kPropertiesSuffix) ? kPropertiesSuffix.size() : 0));
 }
 
 // Apollo's rules for the releases that a client gets. They share no code with those of our server.
-class ApolloLookup {
+class ApolloReleaseResolver {
  public:
-  struct Found {
-    const ApolloNamespace* space;
+  struct ReleaseMatch {
+    const ApolloNamespace* ns;
     const ApolloRelease* release;
-    auto operator<=>(const Found&) const = default;
+    auto operator<=>(const ReleaseMatch&) const = default;
   };
 
-  explicit ApolloLookup(const ApolloCatalog& catalog) : ignores_capitals_(catalog.ignores_capitals) {
+  explicit ApolloReleaseResolver(const ApolloCatalog& catalog) : case_insensitive_(catalog.case_insensitive) {
     for (const ApolloApplication& application : catalog.applications) {
-      applications_[folded(application.name)] = &application;
+      applications_[fold_case(application.name)] = &application;
       for (const std::string& name : application.public_namespaces)
-        owners_[lower(name)] = &application;
-      for (const ApolloNamespace& each : application.namespaces)
-        namespaces_[{folded(each.application), folded(each.cluster), lower(each.name)}] = &each;
+        owners_[to_ascii_lower(name)] = &application;
+      for (const ApolloNamespace& entry : application.namespaces)
+        namespaces_[{fold_case(entry.application), fold_case(entry.cluster), to_ascii_lower(entry.name)}] = &entry;
     }
   }
 
   // Null if Apollo has none of this name. Such a client can still read public namespaces.
-  const ApolloApplication* application(const std::string& name) const {
-    const auto found = applications_.find(folded(name));
+  const ApolloApplication* find_application(const std::string& name) const {
+    const auto found = applications_.find(fold_case(name));
     return found == applications_.end() ? nullptr : found->second;
   }
 
   // Null unless the reader gets a public namespace of another application under this name.
-  const ApolloApplication* owner(const std::string& reader, const std::string& name) const {
-    const ApolloApplication* const own = application(reader);
-    const auto found = owners_.find(lower(name));
+  const ApolloApplication* find_owner(const std::string& reader, const std::string& name) const {
+    const ApolloApplication* const own = find_application(reader);
+    const auto found = owners_.find(to_ascii_lower(name));
     if (found == owners_.end() || found->second == own) return nullptr;
-    const auto is_it = [&](const std::string& each) { return equal_ignoring_case(each, name); };
-    return own != nullptr && std::ranges::any_of(own->private_namespaces, is_it) ? nullptr : found->second;
+    const auto matches = [&](const std::string& entry) { return equals_ignore_case(entry, name); };
+    return own != nullptr && std::ranges::any_of(own->private_namespaces, matches) ? nullptr : found->second;
   }
 
   // A later one overrides the keys of an earlier one.
-  std::vector<Found> releases(const ApolloClient& client, const std::string& name) const {
-    std::vector<Found> all;
-    if (const ApolloApplication* const other = owner(client.application, name))
-      add_release(other->name, client, name, all);
-    add_release(client.application, client, name, all);
-    return all;
+  std::vector<ReleaseMatch> resolve(const ApolloInstance& client, const std::string& name) const {
+    std::vector<ReleaseMatch> out;
+    if (const ApolloApplication* const other = find_owner(client.application, name))
+      add_release(other->name, client, name, out);
+    add_release(client.application, client, name, out);
+    return out;
   }
 
  private:
-  std::string folded(const std::string& name) const { return ignores_capitals_ ? lower(name) : name; }
+  std::string fold_case(const std::string& name) const { return case_insensitive_ ? to_ascii_lower(name) : name; }
 
-  void add_release(const std::string& application, const ApolloClient& client, const std::string& name,
-                   std::vector<Found>& all) const {
+  void add_release(const std::string& application, const ApolloInstance& client, const std::string& name,
+                   std::vector<ReleaseMatch>& out) const {
     const auto selects_client = [&](const ApolloGrayRule& rule) {
-      return equal_ignoring_case(rule.application, client.application) &&
-             (rule.addresses.contains("*") || rule.addresses.contains(client.address) || rule.labels.contains("*") ||
+      return equals_ignore_case(rule.application, client.application) &&
+             (rule.ips.contains("*") || rule.ips.contains(client.ip) || rule.labels.contains("*") ||
               (!client.label.empty() && rule.labels.contains(client.label)));
     };
     const std::string first = client.cluster == kDefaultCluster ? "" : client.cluster;
     for (const std::string& cluster : {first, client.data_center, std::string(kDefaultCluster)}) {
-      const auto found = namespaces_.find({folded(application), folded(cluster), lower(name)});
+      const auto found = namespaces_.find({fold_case(application), fold_case(cluster), to_ascii_lower(name)});
       if (found == namespaces_.end()) continue;
-      const ApolloNamespace& space = *found->second;
-      const ApolloRelease& release = std::ranges::any_of(space.rules, selects_client) ? space.gray : space.main;
-      if (!release.keys) continue;
-      all.push_back({&space, &release});
+      const ApolloNamespace& ns = *found->second;
+      const ApolloRelease& release = std::ranges::any_of(ns.gray_rules, selects_client) ? ns.gray_release : ns.main_release;
+      if (!release.values) continue;
+      out.push_back({&ns, &release});
       return;
     }
   }
 
-  bool ignores_capitals_;
+  bool case_insensitive_;
   std::map<std::string, const ApolloApplication*> applications_, owners_;
   std::map<std::tuple<std::string, std::string, std::string>, const ApolloNamespace*> namespaces_;
 };
 
-std::function<Content()> answer_from(const std::vector<ApolloLookup::Found>& releases, Form form) {
+std::function<ObservedContent()> make_expected_content(const std::vector<ApolloReleaseResolver::ReleaseMatch>& releases, ResponseFormat format) {
   std::vector<std::shared_ptr<const boost::json::object>> layers;
   layers.reserve(releases.size());
-  for (const ApolloLookup::Found& each : releases)
-    layers.push_back(each.release->keys);
-  return [layers = std::move(layers), form]() -> Content {
+  for (const ApolloReleaseResolver::ReleaseMatch& entry : releases)
+    layers.push_back(entry.release->values);
+  return [layers = std::move(layers), format]() -> ObservedContent {
     boost::json::object keys;
     for (const auto& layer : layers) {
       for (const auto& [key, value] : *layer)
         keys[key] = value;
     }
-    if (form == Form::text) return {.exists = keys.contains("content"), .text = importers::text_of(keys, "content")};
-    return form == Form::properties ? content_of_properties(keys) : content_of_keys(keys);
+    if (format == ResponseFormat::text) return {.exists = keys.contains("content"), .text = importers::string_field(keys, "content")};
+    return format == ResponseFormat::properties ? content_from_properties(keys) : content_from_keys(keys);
   };
 }
 
-std::string query_of(const ApolloClient& client, const std::string& address) {
+std::string build_query(const ApolloInstance& client, const std::string& ip) {
   std::string query;
   for (const auto& [name, value] :
-       {std::pair{"dataCenter", client.data_center}, std::pair{"ip", address}, std::pair{"label", client.label}}) {
+       {std::pair{"dataCenter", client.data_center}, std::pair{"ip", ip}, std::pair{"label", client.label}}) {
     if (!value.empty()) query += fmt::format("{}{}={}", query.empty() ? '?' : '&', name, percent_encode(value));
   }
   return query;
 }
 
-class ApolloPlanner {
+class ApolloProbePlanner {
  public:
-  ApolloPlanner(const Scope& scope, const ApolloCatalog& catalog)
-      : scope_(scope), catalog_(catalog), lookup_(catalog) {}
+  ApolloProbePlanner(const VerificationScope& scope, const ApolloCatalog& catalog)
+      : scope_(scope), catalog_(catalog), resolver_(catalog) {}
 
-  Survey plan() && {
-    note_apollo();
-    note_configs_here();
-    add_readers_of_public_namespaces();
+  ProbePlan build() && {
+    collect_source_namespaces();
+    collect_target_configs();
+    add_public_namespace_readers();
     // First, because a later question that is equal to one of these is not added.
     for (const ApolloApplication& application : catalog_.applications) {
-      for (const ApolloNamespace& space : application.namespaces)
-        ask_as_instances(space);
+      for (const ApolloNamespace& ns : application.namespaces)
+        add_instance_probes(ns);
     }
-    survey_.limits.try_emplace(survey_.questions.empty() ? Limit::clients_unknown : Limit::apollo_old_clients);
+    plan_.limitations.try_emplace(plan_.probes.empty() ? Limitation::clients_unknown : Limitation::apollo_old_clients);
     for (const auto& [read, own] : reads_)
-      ask_in_all_clusters(read.first, read.second, own);
-    add_access_questions();
-    return std::move(survey_);
+      add_cluster_probes(read.first, read.second, own);
+    add_access_probes();
+    return std::move(plan_);
   }
 
  private:
   // Where a namespace can have content of its own, on either server.
-  struct Places {
-    Strings clusters{};
-    std::set<ApolloClient> gray_clients{};  // without an application
+  struct NamespaceVariants {
+    StringSet clusters{};
+    std::set<ApolloInstance> gray_clients{};  // without an application
   };
 
-  void note_apollo() {
+  void collect_source_namespaces() {
     for (const ApolloApplication& application : catalog_.applications) {
-      for (const ApolloNamespace& space : application.namespaces) {
-        Places& own = reads_[{application.name, space.name}];
-        Places& places = application.public_namespaces.contains(space.name) ? public_[space.name] : own;
-        if (space.main.keys || space.gray.keys) places.clusters.insert(space.cluster);
-        for (const ApolloGrayRule& rule : space.rules) {
-          reads_.try_emplace({rule.application, space.name});
-          note_gray(space.cluster, space.name, rule.addresses, rule.labels, places);
+      for (const ApolloNamespace& ns : application.namespaces) {
+        NamespaceVariants& own = reads_[{application.name, ns.name}];
+        NamespaceVariants& variants = application.public_namespaces.contains(ns.name) ? public_namespaces_[ns.name] : own;
+        if (ns.main_release.values || ns.gray_release.values) variants.clusters.insert(ns.cluster);
+        for (const ApolloGrayRule& rule : ns.gray_rules) {
+          reads_.try_emplace({rule.application, ns.name});
+          add_gray_clients(ns.cluster, ns.name, rule.ips, rule.labels, variants);
         }
       }
     }
   }
 
-  void note_gray(const std::string& cluster, const std::string& name, const Strings& addresses, const Strings& labels,
-                 Places& places) {
-    with_gray_.insert(name);
-    for (const std::string& each : addresses)
-      places.gray_clients.insert({.application = {}, .cluster = cluster, .address = each == "*" ? kAnyAddress : each});
-    for (const std::string& each : labels)
-      places.gray_clients.insert({.application = {}, .cluster = cluster, .label = each});
+  void add_gray_clients(const std::string& cluster, const std::string& name, const StringSet& ips, const StringSet& labels,
+                 NamespaceVariants& variants) {
+    gray_namespaces_.insert(name);
+    for (const std::string& entry : ips)
+      variants.gray_clients.insert({.application = {}, .cluster = cluster, .ip = entry == "*" ? kExampleIp : entry});
+    for (const std::string& entry : labels)
+      variants.gray_clients.insert({.application = {}, .cluster = cluster, .label = entry});
   }
 
-  void note_configs_here() {
-    for (const auto& [key, config] : scope_.here) {
-      const bool is_shared = key.application == scope_.options.target.shared_application;
-      if (!is_shared && !selects_application(scope_, key.application)) continue;
-      if (!is_shared && !config.imported && lookup_.application(key.application) == nullptr) {
-        survey_.limits[Limit::made_here].insert(key.application);
+  void collect_target_configs() {
+    for (const auto& [address, config] : scope_.target_configs) {
+      const bool is_shared = address.application == scope_.options.target.shared_application;
+      if (!is_shared && !is_application_in_scope(scope_, address.application)) continue;
+      if (!is_shared && !config.imported && resolver_.find_application(address.application) == nullptr) {
+        plan_.limitations[Limitation::target_only].insert(address.application);
         continue;
       }
-      if (key.name.contains('/')) continue;  // no client of Apollo can ask for it
-      const std::string name = namespace_of(key);
-      Places& places = is_shared ? public_[name] : reads_[{key.application, name}];
-      places.clusters.insert(key.cluster);
-      if (config.secret) secret_.emplace(key.application, name);
+      if (address.name.contains('/')) continue;  // no client of Apollo can ask for it
+      const std::string name = to_namespace_name(address);
+      NamespaceVariants& variants = is_shared ? public_namespaces_[name] : reads_[{address.application, name}];
+      variants.clusters.insert(address.cluster);
+      if (config.secret) secret_namespaces_.emplace(address.application, name);
       for (const GrayRule& rule : config.gray_rules)
-        note_gray_here(key, rule, places);
+        add_target_gray_clients(address, rule, variants);
     }
   }
 
-  void note_gray_here(const ConfigKey& key, const GrayRule& rule, Places& places) {
-    const std::string name = namespace_of(key);
-    if (!can_be_asked(rule)) {
-      if (selects(key.application, key.cluster, name))
-        survey_.findings.push_back({.request = key.to_string(), .kind = Finding::Kind::new_gray_release});
+  void add_target_gray_clients(const ConfigAddress& address, const GrayRule& rule, NamespaceVariants& variants) {
+    const std::string name = to_namespace_name(address);
+    if (!can_probe(rule)) {
+      if (is_selected(address.application, address.cluster, name))
+        plan_.findings.push_back({.request = address.to_string(), .kind = Finding::Kind::target_gray_release});
       return;
     }
-    Strings labels;
-    for (const std::string& each : rule.labels) {
-      if (each.starts_with(kApplicationLabel)) {
-        reads_.try_emplace({each.substr(kApplicationLabel.size()), name});
+    StringSet labels;
+    for (const std::string& entry : rule.labels) {
+      if (entry.starts_with(kApplicationLabelPrefix)) {
+        reads_.try_emplace({entry.substr(kApplicationLabelPrefix.size()), name});
       } else {
-        labels.insert(each);
+        labels.insert(entry);
       }
     }
-    note_gray(key.cluster, name, {rule.addresses.begin(), rule.addresses.end()}, labels, places);
+    add_gray_clients(address.cluster, name, {rule.ip_ranges.begin(), rule.ip_ranges.end()}, labels, variants);
   }
 
   // All applications that do not override a public namespace get the same keys, so one of them reads it. And each
   // application reads one, for its permission.
-  void add_readers_of_public_namespaces() {
+  void add_public_namespace_readers() {
     const auto add_reader = [&](const std::string& application, const std::string& name) {
-      return selects(application, kDefaultCluster, name) && reads_.try_emplace({application, name}).second;
+      return is_selected(application, kDefaultCluster, name) && reads_.try_emplace({application, name}).second;
     };
-    for (const auto& each : public_) {
+    for (const auto& entry : public_namespaces_) {
       for (const ApolloApplication& application : catalog_.applications) {
-        if (add_reader(application.name, each.first)) break;
+        if (add_reader(application.name, entry.first)) break;
       }
     }
-    const auto released = std::ranges::find_if(public_, [](const auto& each) { return !each.second.clusters.empty(); });
-    if (released == public_.end()) return;
+    const auto released = std::ranges::find_if(public_namespaces_, [](const auto& entry) { return !entry.second.clusters.empty(); });
+    if (released == public_namespaces_.end()) return;
     for (const ApolloApplication& application : catalog_.applications)
       add_reader(application.name, released->first);
   }
 
-  void ask_as_instances(const ApolloNamespace& space) {
-    for (const ApolloRelease* const release : {&space.main, &space.gray}) {
-      for (const ApolloClient& client : release->instances) {
+  void add_instance_probes(const ApolloNamespace& ns) {
+    for (const ApolloRelease* const release : {&ns.main_release, &ns.gray_release}) {
+      for (const ApolloInstance& client : release->instances) {
         // Instances that differ only in their address, and get the same releases, are one question.
-        const auto found = lookup_.releases(client, space.name);
-        if (!is_recorded(client, found) && release == &space.gray) continue;  // it has a label, which the rule names
+        const auto found = resolver_.resolve(client, ns.name);
+        if (!is_recorded(client, found) && release == &ns.gray_release) continue;  // it has a label, which the rule names
         if (!instances_.emplace(client.application, client.cluster, client.data_center, found).second) continue;
-        const Variant variant = variant_of(client, found);
-        add(client, space.name, variant);
-        add_files(client, space.name, variant == Variant::plain ? Variant::file : variant);
+        const ProbeVariant variant = classify_variant(client, found);
+        add_probe(client, ns.name, variant);
+        add_file_probes(client, ns.name, variant == ProbeVariant::plain ? ProbeVariant::file : variant);
       }
     }
   }
 
-  static bool is_recorded(const ApolloClient& client, const std::vector<ApolloLookup::Found>& found) {
-    return std::ranges::all_of(found, [&](const auto& each) { return each.release->instances.contains(client); });
+  static bool is_recorded(const ApolloInstance& client, const std::vector<ApolloReleaseResolver::ReleaseMatch>& found) {
+    return std::ranges::all_of(found, [&](const auto& entry) { return entry.release->instances.contains(client); });
   }
 
-  static Variant variant_of(const ApolloClient& client, const std::vector<ApolloLookup::Found>& found) {
-    const auto differs = [](const std::string& a, const std::string& b) { return a != b && equal_ignoring_case(a, b); };
-    for (const auto& [space, release] : found) {
-      if (release == &space->gray) return Variant::gray;
-      if (differs(client.application, space->application) || differs(client.cluster, space->cluster) ||
-          differs(client.data_center, space->cluster))
-        return Variant::capitals;
+  static ProbeVariant classify_variant(const ApolloInstance& client, const std::vector<ApolloReleaseResolver::ReleaseMatch>& found) {
+    const auto differs = [](const std::string& a, const std::string& b) { return a != b && equals_ignore_case(a, b); };
+    for (const auto& [ns, release] : found) {
+      if (release == &ns->gray_release) return ProbeVariant::gray;
+      if (differs(client.application, ns->application) || differs(client.cluster, ns->cluster) ||
+          differs(client.data_center, ns->cluster))
+        return ProbeVariant::letter_case;
     }
-    return client.data_center.empty() || client.data_center == client.cluster ? Variant::plain : Variant::data_center;
+    return client.data_center.empty() || client.data_center == client.cluster ? ProbeVariant::plain : ProbeVariant::data_center;
   }
 
-  void ask_in_all_clusters(const std::string& reader, const std::string& name, Places places) {
-    if (const auto shared = public_.find(name); shared != public_.end()) {
-      places.clusters.insert(shared->second.clusters.begin(), shared->second.clusters.end());
-      places.gray_clients.insert(shared->second.gray_clients.begin(), shared->second.gray_clients.end());
+  void add_cluster_probes(const std::string& reader, const std::string& name, NamespaceVariants variants) {
+    if (const auto shared = public_namespaces_.find(name); shared != public_namespaces_.end()) {
+      variants.clusters.insert(shared->second.clusters.begin(), shared->second.clusters.end());
+      variants.gray_clients.insert(shared->second.gray_clients.begin(), shared->second.gray_clients.end());
     }
-    add({reader, kDefaultCluster}, name, Variant::plain);
-    if (const ApolloApplication* const application = lookup_.application(reader)) {
+    add_probe({reader, kDefaultCluster}, name, ProbeVariant::plain);
+    if (const ApolloApplication* const application = resolver_.find_application(reader)) {
       for (const std::string& cluster : application->clusters)
-        add({reader, cluster}, name, Variant::plain);
+        add_probe({reader, cluster}, name, ProbeVariant::plain);
     }
     std::string previous;
-    for (const std::string& cluster : places.clusters) {
-      add({reader, cluster}, name, Variant::plain);
-      add_files({reader, cluster}, name, Variant::file);
+    for (const std::string& cluster : variants.clusters) {
+      add_probe({reader, cluster}, name, ProbeVariant::plain);
+      add_file_probes({reader, cluster}, name, ProbeVariant::file);
       if (cluster == kDefaultCluster) continue;
-      add({reader, kDefaultCluster, cluster}, name, Variant::data_center);
-      add({reader, cluster, std::exchange(previous, cluster)}, name, Variant::data_center);
-      if (!catalog_.ignores_capitals || !selects(reader, cluster, name)) continue;
-      add({reader, in_other_capitals(cluster)}, name, Variant::capitals);
-      add({reader, kDefaultCluster, in_other_capitals(cluster)}, name, Variant::capitals);
+      add_probe({reader, kDefaultCluster, cluster}, name, ProbeVariant::data_center);
+      add_probe({reader, cluster, std::exchange(previous, cluster)}, name, ProbeVariant::data_center);
+      if (!catalog_.case_insensitive || !is_selected(reader, cluster, name)) continue;
+      add_probe({reader, swap_case(cluster)}, name, ProbeVariant::letter_case);
+      add_probe({reader, kDefaultCluster, swap_case(cluster)}, name, ProbeVariant::letter_case);
     }
-    for (ApolloClient client : places.gray_clients) {
+    for (ApolloInstance client : variants.gray_clients) {
       client.application = reader;
-      add(client, name, Variant::gray);
+      add_probe(client, name, ProbeVariant::gray);
     }
   }
 
-  void add_files(const ApolloClient& client, const std::string& name, Variant variant) {
-    add(client, name, variant, "/configfiles", Form::properties);
-    add(client, name, variant, "/configfiles/json", Form::json_keys);
-    add(client, name, variant, kRawRoute, is_text_namespace(name) ? Form::text : Form::properties);
+  void add_file_probes(const ApolloInstance& client, const std::string& name, ProbeVariant variant) {
+    add_probe(client, name, variant, "/configfiles", ResponseFormat::properties);
+    add_probe(client, name, variant, "/configfiles/json", ResponseFormat::json_keys);
+    add_probe(client, name, variant, kRawRoute, is_text_namespace(name) ? ResponseFormat::text : ResponseFormat::properties);
   }
 
-  bool selects(const std::string& application, const std::string& cluster, const std::string& name) const {
-    const std::string config = name + std::string(is_text_namespace(name) ? "" : kPropertiesEnding);
+  bool is_selected(const std::string& application, const std::string& cluster, const std::string& name) const {
+    const std::string config = name + std::string(is_text_namespace(name) ? "" : kPropertiesSuffix);
     const std::string& only_cluster = scope_.options.target.cluster;
-    return (selects_application(scope_, application) || application == scope_.options.target.shared_application) &&
+    return (is_application_in_scope(scope_, application) || application == scope_.options.target.shared_application) &&
            (only_cluster.empty() || cluster == only_cluster) &&
-           scope_.selects(fmt::format("{}+{}+{}", application, cluster, scope_.options.url.empty() ? config : name),
+           scope_.filter(fmt::format("{}+{}+{}", application, cluster, scope_.options.url.empty() ? config : name),
                           config);
   }
 
-  void add(const ApolloClient& client, const std::string& name, Variant variant, std::string_view route = "/configs",
-           Form form = Form::apollo_namespace) {
-    const ApolloApplication* const application = lookup_.application(client.application);
+  void add_probe(const ApolloInstance& client, const std::string& name, ProbeVariant variant, std::string_view route = "/configs",
+           ResponseFormat format = ResponseFormat::apollo_namespace) {
+    const ApolloApplication* const application = resolver_.find_application(client.application);
     const std::string& reader = application != nullptr ? application->name : client.application;
-    if (!selects_application(scope_, reader)) return;
-    const auto found = lookup_.releases(client, name);
+    if (!is_application_in_scope(scope_, reader)) return;
+    const auto found = resolver_.resolve(client, name);
     // An excluded public namespace of another application is still asked for: its readers lose it.
-    const bool has_own = !found.empty() && found.back().space->application == reader;
-    if (!selects(reader, client.cluster, name) || (has_own && !selects(reader, found.back().space->cluster, name))) {
-      survey_.limits[Limit::excluded].insert(fmt::format("{}+{}", reader, name));
+    const bool has_own = !found.empty() && found.back().ns->application == reader;
+    if (!is_selected(reader, client.cluster, name) || (has_own && !is_selected(reader, found.back().ns->cluster, name))) {
+      plan_.limitations[Limitation::excluded].insert(fmt::format("{}+{}", reader, name));
       return;
     }
     const std::string path = fmt::format("{}/{}/{}/{}", route, percent_encode(client.application),
                                          percent_encode(client.cluster), percent_encode(name));
     // Without the address where it cannot matter, so that the client is not listed here before it has moved.
-    const std::string query = query_of(client, with_gray_.contains(name) ? client.address : "");
+    const std::string query = build_query(client, gray_namespaces_.contains(name) ? client.ip : "");
     if (!targets_.insert(path + query).second) return;
-    Question question{
+    Probe probe{
         .name = fmt::format("{}+{}+{}{}", client.application, client.cluster, name, query),
         .application = reader,
-        .config = fmt::format("{}+{}", reader, name),
+        .config_id = fmt::format("{}+{}", reader, name),
         .variant = variant,
-        .form = form,
-        .old_target = path + query_of(client, client.address.empty() ? kAddressOfVerification : client.address),
-        .new_target = fmt::format("/apollo/{}{}{}", percent_encode(scope_.options.target.environment), path, query),
-        .credential = credential_of(reader),
-        .secret_here =
-            secret_.contains({reader, name}) || secret_.contains({scope_.options.target.shared_application, name})};
-    if (form != Form::apollo_namespace) question.name += fmt::format(" ({})", route.substr(1));
+        .format = format,
+        .source_path = path + build_query(client, client.ip.empty() ? kProbeClientIp : client.ip),
+        .target_path = fmt::format("/apollo/{}{}{}", percent_encode(scope_.options.target.environment), path, query),
+        .credential = get_credential(reader),
+        .is_secret_in_target =
+            secret_namespaces_.contains({reader, name}) || secret_namespaces_.contains({scope_.options.target.shared_application, name})};
+    if (format != ResponseFormat::apollo_namespace) probe.name += fmt::format(" ({})", route.substr(1));
     // An older Apollo has no raw files, and would answer 404.
-    const bool may_lack_route = route == kRawRoute && !found.empty();
-    if (!scope_.read_all && (may_lack_route || !is_recorded(client, found))) {
-      question.known = answer_from(found, form);
-      survey_.limits[Limit::apollo_from_releases].insert(question.new_target);
+    const bool route_is_optional = route == kRawRoute && !found.empty();
+    if (!scope_.read_all && (route_is_optional || !is_recorded(client, found))) {
+      probe.expected_content = make_expected_content(found, format);
+      plan_.limitations[Limitation::apollo_responses_derived].insert(probe.target_path);
     }
-    if (!found.empty() && !question.secret_here) {
-      const bool is_public = public_.contains(name);
-      probes_.try_emplace({reader, is_public}, question);
+    if (!found.empty() && !probe.is_secret_in_target) {
+      const bool is_public = public_namespaces_.contains(name);
+      access_probes_.try_emplace({reader, is_public}, probe);
     }
-    survey_.questions.push_back(std::move(question));
+    plan_.probes.push_back(std::move(probe));
   }
 
-  static std::shared_ptr<const Credential> signing_with(const std::string& reader, const ApolloAccessKey& key) {
+  static std::shared_ptr<const Credential> make_signing_credential(const std::string& reader, const ApolloAccessKey& key) {
     return std::make_shared<const Credential>(
         Credential{.name = fmt::format("{} #{}", reader, key.id), .apollo_secret = key.secret});
   }
 
-  std::shared_ptr<const Credential> credential_of(const std::string& reader) {
-    const auto [place, is_new] = credentials_.try_emplace(reader, no_credential());
-    if (!is_new) return place->second;
-    if (const auto given = scope_.old_secrets.find(reader); given != scope_.old_secrets.end()) {
-      place->second = std::make_shared<const Credential>(Credential{.name = reader, .apollo_secret = given->second});
-    } else if (const ApolloApplication* const application = lookup_.application(reader)) {
-      const auto key = std::ranges::find_if(application->keys, &ApolloAccessKey::enforced);
-      if (key != application->keys.end()) place->second = signing_with(reader, *key);
+  std::shared_ptr<const Credential> get_credential(const std::string& reader) {
+    const auto [it, is_new] = credentials_.try_emplace(reader, anonymous_credential());
+    if (!is_new) return it->second;
+    if (const auto supplied = scope_.source_secrets.find(reader); supplied != scope_.source_secrets.end()) {
+      it->second = std::make_shared<const Credential>(Credential{.name = reader, .apollo_secret = supplied->second});
+    } else if (const ApolloApplication* const application = resolver_.find_application(reader)) {
+      const auto key = std::ranges::find_if(application->access_keys, &ApolloAccessKey::enforced);
+      if (key != application->access_keys.end()) it->second = make_signing_credential(reader, *key);
     }
-    return place->second;
+    return it->second;
   }
 
   // Without a credential, and with each access key, also the disabled ones. Apollo checks the signature before it looks
   // for the namespace, so a namespace that does not exist shows whom it admits.
-  void add_access_questions() {
-    for (auto& [read, probe] : probes_) {
+  void add_access_probes() {
+    for (auto& [read, probe] : access_probes_) {
       const std::string& reader = read.first;
-      probe.only_access = true;
-      probe.old_target = fmt::format("/configs/{}/{}/{}", percent_encode(reader), kDefaultCluster, kNoSuchNamespace);
-      probe.credential = no_credential();
-      survey_.questions.push_back(probe);
-      const ApolloApplication* const application = lookup_.application(reader);
+      probe.access_only = true;
+      probe.source_path = fmt::format("/configs/{}/{}/{}", percent_encode(reader), kDefaultCluster, kNoSuchNamespace);
+      probe.credential = anonymous_credential();
+      plan_.probes.push_back(probe);
+      const ApolloApplication* const application = resolver_.find_application(reader);
       if (application == nullptr) continue;
-      for (const ApolloAccessKey& key : application->keys) {
-        probe.credential = signing_with(reader, key);
-        survey_.questions.push_back(probe);
+      for (const ApolloAccessKey& key : application->access_keys) {
+        probe.credential = make_signing_credential(reader, key);
+        plan_.probes.push_back(probe);
       }
     }
   }
 
-  const Scope& scope_;
+  const VerificationScope& scope_;
   const ApolloCatalog& catalog_;
-  ApolloLookup lookup_;
-  std::map<std::pair<std::string, std::string>, Places> reads_;  // by the reading application and the namespace
-  std::map<std::string, Places> public_;                         // by namespace
-  std::set<std::pair<std::string, std::string>> secret_;         // applications and namespaces
-  Strings with_gray_;                                            // namespaces
-  Strings targets_;
-  std::set<std::tuple<std::string, std::string, std::string, std::vector<ApolloLookup::Found>>> instances_;
+  ApolloReleaseResolver resolver_;
+  std::map<std::pair<std::string, std::string>, NamespaceVariants> reads_;  // by the reading application and the namespace
+  std::map<std::string, NamespaceVariants> public_namespaces_;                         // by namespace
+  std::set<std::pair<std::string, std::string>> secret_namespaces_;         // applications and namespaces
+  StringSet gray_namespaces_;                                            // namespaces
+  StringSet targets_;
+  std::set<std::tuple<std::string, std::string, std::string, std::vector<ApolloReleaseResolver::ReleaseMatch>>> instances_;
   std::map<std::string, std::shared_ptr<const Credential>> credentials_;  // by application
-  std::map<std::pair<std::string, bool>, Question> probes_;  // by application, for an own and a public namespace
-  Survey survey_;
+  std::map<std::pair<std::string, bool>, Probe> access_probes_;  // by application, for an own and a public namespace
+  ProbePlan plan_;
 };
 
 }  // namespace
 
-Result<Survey> apollo_questions(const Scope& scope) {
+Result<ProbePlan> plan_apollo_probes(const VerificationScope& scope) {
   TRY(const ApolloCatalog catalog, read_apollo_catalog(scope));
-  Survey survey = ApolloPlanner(scope, catalog).plan();
-  TRY(survey.old_server, Server::make(scope.client_url(), scope.options.ca_file));
-  return survey;
+  ProbePlan plan = ApolloProbePlanner(scope, catalog).build();
+  TRY(plan.source_client, SourceClient::make(scope.client_url(), scope.options.ca_file));
+  return plan;
 }
 
 }  // namespace cc::verification

@@ -12,174 +12,174 @@
 namespace cc::verification {
 namespace {
 
-constexpr int kAttemptsWhileLimited = 60;
-constexpr std::chrono::milliseconds kPauseWhileLimited{500};
+constexpr int kMaxRateLimitAttempts = 60;
+constexpr std::chrono::milliseconds kRateLimitDelay{500};
 
 // Both servers may limit the rate of requests.
-Result<http::ClientResponse> within_rate_limit(const std::function<Result<http::ClientResponse>()>& send) {
+Result<http::ClientResponse> retry_if_rate_limited(const std::function<Result<http::ClientResponse>()>& send) {
   for (int attempt = 1;; ++attempt) {
     TRY(http::ClientResponse response, send());
     if (response.status != 429) return response;
-    if (attempt == kAttemptsWhileLimited) return fail(http::error_of(response));
-    std::this_thread::sleep_for(kPauseWhileLimited);
+    if (attempt == kMaxRateLimitAttempts) return fail(http::parse_response_error(response));
+    std::this_thread::sleep_for(kRateLimitDelay);
   }
 }
 
-void append(Headers& headers, const Headers& more) {
-  headers.insert(headers.end(), more.begin(), more.end());
+void append_headers(Headers& headers, const Headers& extra) {
+  headers.insert(headers.end(), extra.begin(), extra.end());
 }
 
 // Only the status, because the body of an error may quote a config.
-Finding failure_of(Finding::Kind kind, const http::ClientResponse& response) {
+Finding failure_finding(Finding::Kind kind, const http::ClientResponse& response) {
   return {.request = {}, .kind = kind, .detail = std::to_string(response.status)};
 }
 
-Finding refusal_of(const Credential& credential) {
+Finding denial_finding(const Credential& credential) {
   return {.request = {},
-          .kind = credential.name.empty() ? Finding::Kind::anonymous_refused : Finding::Kind::credential_refused,
+          .kind = credential.name.empty() ? Finding::Kind::anonymous_denied : Finding::Kind::credential_denied,
           .detail = credential.name};
 }
 
-class Asker {
+class ProbeRunner {
  public:
-  Asker(const Scope& scope, const Survey& survey, const std::vector<NewServer>& new_servers, const Sign& sign)
-      : scope_(scope), survey_(survey), new_servers_(new_servers), sign_(sign) {
-    if (survey.old_server) old_servers_ = connections_to(*survey.old_server);
+  ProbeRunner(const VerificationScope& scope, const ProbePlan& plan, const std::vector<TargetConnection>& targets, const ApolloSigner& sign)
+      : scope_(scope), plan_(plan), targets_(targets), sign_(sign) {
+    if (plan.source_client) sources_ = clone_per_thread(*plan.source_client);
   }
 
-  Result<Answers> compare_access(const Question& question, std::size_t thread) {
+  Result<ProbeResults> compare_access(const Probe& probe, std::size_t thread) {
     using enum Finding::Kind;
-    const auto is_answer = [](const auto& each) {
-      return each.status == 200 || each.status == 404 || is_refusal(each);
+    const auto is_conclusive = [](const auto& response) {
+      return response.status == 200 || response.status == 404 || is_access_denied(response);
     };
-    TRY(const http::ClientResponse before, ask_old(question, thread));
-    if (!is_answer(before)) return Answers{.findings = {failure_of(old_server_failed, before)}};
-    TRY(const http::ClientResponse now, ask_new(question, question.credential.get(), thread));
-    if (!is_answer(now)) return Answers{.findings = {failure_of(new_server_failed, now)}};
-    if (is_refusal(before) && now.status == 200)
-      return Answers{.findings = {{.request = {}, .kind = open, .detail = question.credential->name}}};
-    if (!is_refusal(before) && is_refusal(now) && !scope_.new_keys.contains(question.application))
-      return Answers{.findings = {refusal_of(*question.credential)}};
-    return Answers{};
+    TRY(const http::ClientResponse expected, send_to_source(probe, thread));
+    if (!is_conclusive(expected)) return ProbeResults{.findings = {failure_finding(source_failed, expected)}};
+    TRY(const http::ClientResponse actual, send_to_target(probe, probe.credential.get(), thread));
+    if (!is_conclusive(actual)) return ProbeResults{.findings = {failure_finding(target_failed, actual)}};
+    if (is_access_denied(expected) && actual.status == 200)
+      return ProbeResults{.findings = {{.request = {}, .kind = access_widened, .detail = probe.credential->name}}};
+    if (!is_access_denied(expected) && is_access_denied(actual) && !scope_.target_access_keys.contains(probe.application))
+      return ProbeResults{.findings = {denial_finding(*probe.credential)}};
+    return ProbeResults{};
   }
 
-  Result<Answers> compare_content(const Question& question, std::size_t thread) {
-    std::optional<Content> before;
-    if (question.known) {
-      before = question.known();
+  Result<ProbeResults> compare_content(const Probe& probe, std::size_t thread) {
+    std::optional<ObservedContent> expected;
+    if (probe.expected_content) {
+      expected = probe.expected_content();
     } else {
-      TRY(const http::ClientResponse response, ask_old(question, thread));
-      before = content_of(question.form, response);
-      if (!before) return Answers{.findings = {failure_of(Finding::Kind::old_server_failed, response)}};
+      TRY(const http::ClientResponse response, send_to_source(probe, thread));
+      expected = parse_content(probe.format, response);
+      if (!expected) return ProbeResults{.findings = {failure_finding(Finding::Kind::source_failed, response)}};
     }
-    Answers out{.contents = before->exists ? 1u : 0u,
-                .keys = question.form == Form::consul_entry ? 0 : before->keys.size()};
-    TRY(const http::ClientResponse response, read_here(question, thread, out.findings));
-    if (const std::optional<Content> now = content_of(question.form, response)) {
-      std::ranges::move(compare(*before, *now), std::back_inserter(out.findings));
+    ProbeResults out{.content_count = expected->exists ? 1u : 0u,
+                .key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->keys.size()};
+    TRY(const http::ClientResponse response, read_from_target(probe, thread, out.findings));
+    if (const std::optional<ObservedContent> actual = parse_content(probe.format, response)) {
+      std::ranges::move(compare_contents(*expected, *actual), std::back_inserter(out.findings));
     } else {
-      out.findings.push_back(failure_of(Finding::Kind::new_server_failed, response));
+      out.findings.push_back(failure_finding(Finding::Kind::target_failed, response));
     }
     return out;
   }
 
  private:
   // As the client. If it is refused, as the user, so that one run shows all differences.
-  Result<http::ClientResponse> read_here(const Question& question, std::size_t thread, std::vector<Finding>& findings) {
-    const std::optional<Credential> credential = credential_here(question);
-    if (credential && !was_refused(question)) {
-      TRY(http::ClientResponse response, ask_new(question, &*credential, thread));
-      if (!is_refusal(response)) return response;
+  Result<http::ClientResponse> read_from_target(const Probe& probe, std::size_t thread, std::vector<Finding>& findings) {
+    const std::optional<Credential> credential = target_credential(probe);
+    if (credential && !was_denied(probe)) {
+      TRY(http::ClientResponse response, send_to_target(probe, &*credential, thread));
+      if (!is_access_denied(response)) return response;
       const std::scoped_lock lock(mutex_);
-      if (refused_.emplace(question.application, question.secret_here).second)
-        findings.push_back(refusal_of(*credential));
+      if (denied_.emplace(probe.application, probe.is_secret_in_target).second)
+        findings.push_back(denial_finding(*credential));
     }
-    return ask_new(question, nullptr, thread);
+    return send_to_target(probe, nullptr, thread);
   }
 
   // Each refusal is an audit record, so an application is not refused again for each of its configs.
-  bool was_refused(const Question& question) {
+  bool was_denied(const Probe& probe) {
     const std::scoped_lock lock(mutex_);
-    return refused_.contains({question.application, question.secret_here});
+    return denied_.contains({probe.application, probe.is_secret_in_target});
   }
 
-  std::optional<Credential> credential_here(const Question& question) const {
-    const auto key = scope_.new_keys.find(question.application);
-    if (key == scope_.new_keys.end()) return question.credential ? std::optional(*question.credential) : std::nullopt;
-    if (question.new_target.starts_with("/apollo/"))
+  std::optional<Credential> target_credential(const Probe& probe) const {
+    const auto key = scope_.target_access_keys.find(probe.application);
+    if (key == scope_.target_access_keys.end()) return probe.credential ? std::optional(*probe.credential) : std::nullopt;
+    if (probe.target_path.starts_with("/apollo/"))
       return Credential{.name = key->first, .apollo_secret = key->second};
-    return Credential{.name = key->first, .new_headers = {{"Authorization", "Bearer " + key->second}}};
+    return Credential{.name = key->first, .target_headers = {{"Authorization", "Bearer " + key->second}}};
   }
 
-  Result<http::ClientResponse> ask_old(const Question& question, std::size_t thread) {
-    Server& server = old_servers_[thread];
-    const Credential* const credential = question.credential.get();
-    Headers headers = question.old_headers;
-    append(headers, credential != nullptr ? credential->old_headers : survey_.old_login);
+  Result<http::ClientResponse> send_to_source(const Probe& probe, std::size_t thread) {
+    SourceClient& server = sources_[thread];
+    const Credential* const credential = probe.credential.get();
+    Headers headers = probe.source_headers;
+    append_headers(headers, credential != nullptr ? credential->source_headers : plan_.source_auth_headers);
     if (credential != nullptr && !credential->apollo_secret.empty())
-      append(headers, sign_(question.application, credential->apollo_secret, server.base() + question.old_target));
-    return within_rate_limit([&] { return server.send("GET", question.old_target, {}, headers); });
+      append_headers(headers, sign_(probe.application, credential->apollo_secret, server.base_path() + probe.source_path));
+    return retry_if_rate_limited([&] { return server.send("GET", probe.source_path, {}, headers); });
   }
 
-  Result<http::ClientResponse> ask_new(const Question& question, const Credential* credential, std::size_t thread) {
-    http::ClientRequest request{.target = question.new_target, .headers = question.new_headers, .body = {}};
-    if (credential == nullptr) return within_rate_limit([&] { return new_servers_[thread].as_user(request); });
-    append(request.headers, credential->new_headers);
+  Result<http::ClientResponse> send_to_target(const Probe& probe, const Credential* credential, std::size_t thread) {
+    http::ClientRequest request{.target = probe.target_path, .headers = probe.target_headers, .body = {}};
+    if (credential == nullptr) return retry_if_rate_limited([&] { return targets_[thread].send_as_user(request); });
+    append_headers(request.headers, credential->target_headers);
     if (!credential->apollo_secret.empty())
-      append(request.headers, sign_(question.application, credential->apollo_secret, question.new_target));
-    return within_rate_limit([&] { return new_servers_[thread].as_client(request); });
+      append_headers(request.headers, sign_(probe.application, credential->apollo_secret, probe.target_path));
+    return retry_if_rate_limited([&] { return targets_[thread].send_as_client(request); });
   }
 
-  const Scope& scope_;
-  const Survey& survey_;
-  const std::vector<NewServer>& new_servers_;
-  const Sign& sign_;
-  std::vector<Server> old_servers_;
+  const VerificationScope& scope_;
+  const ProbePlan& plan_;
+  const std::vector<TargetConnection>& targets_;
+  const ApolloSigner& sign_;
+  std::vector<SourceClient> sources_;
   std::mutex mutex_;
-  std::set<std::pair<std::string, bool>> refused_;  // applications, and whether it was for a secret config
+  std::set<std::pair<std::string, bool>> denied_;  // applications, and whether it was for a secret config
 };
 
 // If the plain read of a config differs, its variants differ for the same cause, and are left out.
-Answers combine(const std::vector<Question>& questions, std::vector<Answers> answers) {
-  Strings different;
-  for (std::size_t index = 0; index < questions.size(); ++index) {
-    if (questions[index].variant == Variant::plain &&
-        std::ranges::any_of(answers[index].findings, &Finding::is_about_content))
-      different.insert(questions[index].config);
+ProbeResults merge_results(const std::vector<Probe>& probes, std::vector<ProbeResults> results) {
+  StringSet different;
+  for (std::size_t index = 0; index < probes.size(); ++index) {
+    if (probes[index].variant == ProbeVariant::plain &&
+        std::ranges::any_of(results[index].findings, &Finding::is_content_mismatch))
+      different.insert(probes[index].config_id);
   }
-  Answers all;
-  for (std::size_t index = 0; index < questions.size(); ++index) {
-    const Question& question = questions[index];
-    all.contents += answers[index].contents;
-    all.keys += answers[index].keys;
-    for (Finding& each : answers[index].findings) {
-      if (each.is_about_content()) each.variant = question.variant;
-      if (each.variant != Variant::plain && different.contains(question.config)) continue;
-      each.request = question.name;
-      each.application = question.application;
-      all.findings.push_back(std::move(each));
+  ProbeResults merged;
+  for (std::size_t index = 0; index < probes.size(); ++index) {
+    const Probe& probe = probes[index];
+    merged.content_count += results[index].content_count;
+    merged.key_count += results[index].key_count;
+    for (Finding& finding : results[index].findings) {
+      if (finding.is_content_mismatch()) finding.variant = probe.variant;
+      if (finding.variant != ProbeVariant::plain && different.contains(probe.config_id)) continue;
+      finding.request = probe.name;
+      finding.application = probe.application;
+      merged.findings.push_back(std::move(finding));
     }
   }
-  return all;
+  return merged;
 }
 
 }  // namespace
 
-Result<Answers> ask(const Scope& scope, const Survey& survey, const std::vector<NewServer>& new_servers,
-                    const Sign& sign, const std::function<void()>& on_answer) {
-  Asker asker(scope, survey, new_servers, sign);
-  std::vector<Answers> answers(survey.questions.size());
+Result<ProbeResults> run_probes(const VerificationScope& scope, const ProbePlan& plan, const std::vector<TargetConnection>& targets,
+                    const ApolloSigner& sign, const std::function<void()>& on_progress) {
+  ProbeRunner runner(scope, plan, targets, sign);
+  std::vector<ProbeResults> results(plan.probes.size());
   std::mutex progress;
-  const auto ask_one = [&](std::size_t index, std::size_t thread) -> Result<> {
-    const Question& question = survey.questions[index];
-    TRY(answers[index],
-        question.only_access ? asker.compare_access(question, thread) : asker.compare_content(question, thread));
+  const auto run_one = [&](std::size_t index, std::size_t thread) -> Result<> {
+    const Probe& probe = plan.probes[index];
+    TRY(results[index],
+        probe.access_only ? runner.compare_access(probe, thread) : runner.compare_content(probe, thread));
     const std::scoped_lock lock(progress);
-    on_answer();
+    on_progress();
     return {};
   };
-  TRYV(importers::for_each_index(answers.size(), ask_one));
-  return combine(survey.questions, std::move(answers));
+  TRYV(importers::parallel_for(results.size(), run_one));
+  return merge_results(plan.probes, std::move(results));
 }
 
 }  // namespace cc::verification

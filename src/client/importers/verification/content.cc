@@ -17,90 +17,90 @@ namespace cc::verification {
 namespace {
 
 namespace json = boost::json;
-using importers::array_of;
-using importers::text_of;
+using importers::array_or_empty;
+using importers::string_field;
 
 // "hosts" for "hosts[1].name", and for "hosts".
-std::string_view outside_of_lists(std::string_view key) {
-  for (std::size_t at = key.find('['); at != std::string_view::npos; at = key.find('[', at + 1)) {
-    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
-    if (end != std::string_view::npos && end != at + 1 && key[end] == ']') return key.substr(0, at);
+std::string_view strip_list_index(std::string_view key) {
+  for (std::size_t pos = key.find('['); pos != std::string_view::npos; pos = key.find('[', pos + 1)) {
+    const std::size_t end = key.find_first_not_of("0123456789", pos + 1);
+    if (end != std::string_view::npos && end != pos + 1 && key[end] == ']') return key.substr(0, pos);
   }
   return key;
 }
 
 // As Spring Boot binds them: the first source with a key wins, and a list comes from one source. This does not use the
 // merge of the server, which it must check.
-std::optional<Content> spring_content(const json::value& body) {
-  if (!member_in(body, "propertySources").is_array()) return std::nullopt;
-  Content content{.exists = true};
+std::optional<ObservedContent> parse_spring_content(const json::value& body) {
+  if (!member_or_null(body, "propertySources").is_array()) return std::nullopt;
+  ObservedContent content{.exists = true};
   // spring.profiles selects a document and is no value. Our server leaves it out, because Spring Boot 3 refuses it.
   std::set<std::string_view> taken{"spring.profiles"}, overridden;
-  for (const json::value& source : array_of(body, "propertySources")) {
-    const json::object* const keys = member_in(source, "source").if_object();
+  for (const json::value& source : array_or_empty(body, "propertySources")) {
+    const json::object* const keys = member_or_null(source, "source").if_object();
     if (keys == nullptr) return std::nullopt;
-    std::vector<std::string>& order = content.orders.emplace_back();
+    std::vector<std::string>& order = content.key_orders.emplace_back();
     for (const auto& [key, value] : *keys) {
-      if (taken.contains(outside_of_lists(key))) {
-        overridden.insert(outside_of_lists(key));
+      if (taken.contains(strip_list_index(key))) {
+        overridden.insert(strip_list_index(key));
       } else {
         content.keys.emplace(key, value);
         order.emplace_back(key);
       }
     }
     for (const auto& member : *keys)
-      taken.insert(outside_of_lists(member.key()));
+      taken.insert(strip_list_index(member.key()));
   }
   // Their position depends on how a server divides a file into sources.
-  for (std::vector<std::string>& order : content.orders)
-    std::erase_if(order, [&](const std::string& key) { return overridden.contains(outside_of_lists(key)); });
+  for (std::vector<std::string>& order : content.key_orders)
+    std::erase_if(order, [&](const std::string& key) { return overridden.contains(strip_list_index(key)); });
   return content;
 }
 
-std::optional<Content> object_content(const json::value& keys) {
-  return keys.is_object() ? std::optional(content_of_keys(keys.get_object())) : std::nullopt;
+std::optional<ObservedContent> parse_object_content(const json::value& keys) {
+  return keys.is_object() ? std::optional(content_from_keys(keys.get_object())) : std::nullopt;
 }
 
 // Without an order: Apollo writes these files from a hash table.
-Content properties_content(const std::string& text) {
-  Content content{.exists = true};
+ObservedContent parse_properties_content(const std::string& text) {
+  ObservedContent content{.exists = true};
   if (!check_format(Format::properties, text)) return {.exists = true, .text = text};
   const Result<FlatDocuments> documents = flatten(Format::properties, text);
   if (!documents) return {.exists = true, .text = text};
   for (const FlatDocument& document : *documents) {
-    for (const FlatKey& each : document.keys)
-      content.keys[each.key] = each.value;
+    for (const FlatKey& entry : document.keys)
+      content.keys[entry.key] = entry.value;
   }
   return content;
 }
 
 // A server with the encryption plugin sends the decrypted text, but the key and the MD5 of the encrypted one.
-Content nacos_content(const http::ClientResponse& response) {
+ObservedContent parse_nacos_content(const http::ClientResponse& response) {
   const std::string_view stored_md5 = response.header("Content-MD5");
   const bool is_decrypted = !stored_md5.empty() && stored_md5 != md5_hex(response.body);
   return {.exists = true,
           .text = response.body,
-          .type = std::string(response.header("Config-Type")),
-          .data_key = std::string(is_decrypted ? "" : response.header("Encrypted-Data-Key"))};
+          .config_type = std::string(response.header("Config-Type")),
+          .encrypted_data_key = std::string(is_decrypted ? "" : response.header("Encrypted-Data-Key"))};
 }
 
-std::optional<Content> nacos_3_content(const json::value& body) {
+std::optional<ObservedContent> parse_nacos_v3_content(const json::value& body) {
   constexpr std::string_view kCodeNotFound = "20004";
-  if (text_of(body, "code") == kCodeNotFound) return Content{};
-  const json::value data = member_in(body, "data");
-  if (!member_in(data, "content").is_string()) return std::nullopt;
-  return Content{.exists = true,
-                 .text = text_of(data, "content"),
-                 .type = text_of(data, "contentType"),
-                 .data_key = text_of(data, "encryptedDataKey")};
+  if (string_field(body, "code") == kCodeNotFound) return ObservedContent{};
+  const json::value data = member_or_null(body, "data");
+  if (!member_or_null(data, "content").is_string()) return std::nullopt;
+  return ObservedContent{.exists = true,
+                 .text = string_field(data, "content"),
+                 .config_type = string_field(data, "contentType"),
+                 .encrypted_data_key = string_field(data, "encryptedDataKey")};
 }
 
-std::optional<Content> consul_content(const json::value& body) {
-  if (array_of(body).size() != 1) return std::nullopt;
-  const json::value& entry = array_of(body).front();
-  std::optional<std::string> value = from_base64(text_of(entry, "Value"));
+std::optional<ObservedContent> parse_consul_content(const json::value& body) {
+  if (array_or_empty(body).size() != 1) return std::nullopt;
+  const json::value& entry = array_or_empty(body).front();
+  std::optional<std::string> value = from_base64(string_field(entry, "Value"));
   if (!value) return std::nullopt;
-  return Content{.exists = true, .keys = {{"Flags", json::value(text_of(entry, "Flags"))}}, .text = *std::move(value)};
+  return ObservedContent{.exists = true, .keys = {{"Flags", json::value(string_field(entry, "Flags"))}}, .text = *std::move(value)};
 }
 
 std::string_view json_type(const json::value& value) {
@@ -113,13 +113,13 @@ std::size_t first_different_line(std::string_view a, std::string_view b) {
 }
 
 // The first key that now comes before the one that it followed.
-std::optional<std::string> first_moved_key(const Content& before, const Content& now) {
+std::optional<std::string> first_moved_key(const ObservedContent& expected, const ObservedContent& actual) {
   std::map<std::string_view, std::size_t> positions;
-  for (const std::vector<std::string>& order : now.orders) {
+  for (const std::vector<std::string>& order : actual.key_orders) {
     for (const std::string& key : order)
       positions.emplace(key, positions.size());
   }
-  for (const std::vector<std::string>& order : before.orders) {
+  for (const std::vector<std::string>& order : expected.key_orders) {
     std::size_t last = 0;
     for (const std::string& key : order) {
       const auto found = positions.find(key);
@@ -131,20 +131,20 @@ std::optional<std::string> first_moved_key(const Content& before, const Content&
 
 }  // namespace
 
-json::value json_in(std::string_view text) {
-  boost::system::error_code broken;
-  return json::parse(text, broken);
+json::value parse_json_or_null(std::string_view text) {
+  boost::system::error_code parse_error;
+  return json::parse(text, parse_error);
 }
 
-const json::value& member_in(const json::value& object, std::string_view member) {
+const json::value& member_or_null(const json::value& object, std::string_view member) {
   static const json::value kNull;
   const json::value* const value = object.is_object() ? object.get_object().if_contains(member) : nullptr;
   return value != nullptr ? *value : kNull;
 }
 
-Content content_of_keys(const json::object& keys) {
-  Content content{.exists = true};
-  std::vector<std::string>& order = content.orders.emplace_back();
+ObservedContent content_from_keys(const json::object& keys) {
+  ObservedContent content{.exists = true};
+  std::vector<std::string>& order = content.key_orders.emplace_back();
   for (const auto& [key, value] : keys) {
     content.keys.emplace(key, value);
     order.emplace_back(key);
@@ -152,62 +152,62 @@ Content content_of_keys(const json::object& keys) {
   return content;
 }
 
-Content content_of_properties(const json::object& keys) {
+ObservedContent content_from_properties(const json::object& keys) {
   FlatKeys flat;
   flat.reserve(keys.size());
   for (const auto& [key, value] : keys)
     flat.push_back({.key = std::string(key), .value = std::string(value.as_string())});
-  return properties_content(properties_text(flat));
+  return parse_properties_content(format_properties(flat));
 }
 
-std::optional<Content> content_of(Form form, const http::ClientResponse& response) {
-  if (response.status == 404) return Content{};
+std::optional<ObservedContent> parse_content(ResponseFormat format, const http::ClientResponse& response) {
+  if (response.status == 404) return ObservedContent{};
   if (response.status != 200) return std::nullopt;
-  switch (form) {
-    case Form::properties:
-      return properties_content(response.body);
-    case Form::json_keys:
-      return object_content(json_in(response.body));
-    case Form::apollo_namespace:
-      return object_content(member_in(json_in(response.body), "configurations"));
-    case Form::consul_entry:
-      return consul_content(json_in(response.body));
-    case Form::nacos_config:
-      return nacos_content(response);
-    case Form::nacos_3_config:
-      return nacos_3_content(json_in(response.body));
-    case Form::spring_environment:
-      return spring_content(json_in(response.body));
-    case Form::text:
+  switch (format) {
+    case ResponseFormat::properties:
+      return parse_properties_content(response.body);
+    case ResponseFormat::json_keys:
+      return parse_object_content(parse_json_or_null(response.body));
+    case ResponseFormat::apollo_namespace:
+      return parse_object_content(member_or_null(parse_json_or_null(response.body), "configurations"));
+    case ResponseFormat::consul_entry:
+      return parse_consul_content(parse_json_or_null(response.body));
+    case ResponseFormat::nacos_config:
+      return parse_nacos_content(response);
+    case ResponseFormat::nacos_v3_config:
+      return parse_nacos_v3_content(parse_json_or_null(response.body));
+    case ResponseFormat::spring_environment:
+      return parse_spring_content(parse_json_or_null(response.body));
+    case ResponseFormat::text:
       break;
   }
-  return Content{.exists = true, .text = response.body};
+  return ObservedContent{.exists = true, .text = response.body};
 }
 
-std::vector<Finding> compare(const Content& before, const Content& now) {
+std::vector<Finding> compare_contents(const ObservedContent& expected, const ObservedContent& actual) {
   using enum Finding::Kind;
-  if (before.exists != now.exists) return {{.request = {}, .kind = before.exists ? missing : extra}};
+  if (expected.exists != actual.exists) return {{.request = {}, .kind = expected.exists ? missing : extra}};
   std::vector<Finding> out;
   const auto add = [&](Finding::Kind kind, const std::string& key, std::string detail = {}) {
     out.push_back({.request = {}, .kind = kind, .key = key, .detail = std::move(detail)});
   };
-  if (before.text != now.text) add(text, "", std::to_string(first_different_line(before.text, now.text)));
-  if (!before.type.empty() && before.type != now.type) add(type, "", fmt::format("{} -> {}", before.type, now.type));
-  if (before.data_key != now.data_key) add(data_key, "");
-  for (const auto& [key, old_value] : before.keys) {
-    const auto found = now.keys.find(key);
-    if (found == now.keys.end()) {
+  if (expected.text != actual.text) add(text_mismatch, "", std::to_string(first_different_line(expected.text, actual.text)));
+  if (!expected.config_type.empty() && expected.config_type != actual.config_type) add(type_mismatch, "", fmt::format("{} -> {}", expected.config_type, actual.config_type));
+  if (expected.encrypted_data_key != actual.encrypted_data_key) add(data_key_mismatch, "");
+  for (const auto& [key, old_value] : expected.keys) {
+    const auto found = actual.keys.find(key);
+    if (found == actual.keys.end()) {
       add(missing, key);
     } else if (json_type(old_value) != json_type(found->second)) {
-      add(type, key, fmt::format("{} -> {}", json_type(old_value), json_type(found->second)));
+      add(type_mismatch, key, fmt::format("{} -> {}", json_type(old_value), json_type(found->second)));
     } else if (old_value != found->second) {
-      add(value, key);
+      add(value_mismatch, key);
     }
   }
-  for (const auto& each : now.keys) {
-    if (!before.keys.contains(each.first)) add(extra, each.first);
+  for (const auto& entry : actual.keys) {
+    if (!expected.keys.contains(entry.first)) add(extra, entry.first);
   }
-  if (const auto moved = first_moved_key(before, now)) add(order, *moved);
+  if (const auto moved = first_moved_key(expected, actual)) add(order_mismatch, *moved);
   return out;
 }
 

@@ -9,7 +9,7 @@
 namespace cc::verification {
 
 // What a question adds to the plain read of a config.
-enum class Variant : std::uint8_t { plain, data_center, capitals, file, gray };
+enum class ProbeVariant : std::uint8_t { plain, data_center, letter_case, file, gray };
 
 // Each one makes the verification fail.
 struct Finding {
@@ -17,52 +17,52 @@ struct Finding {
   enum class Kind : std::uint8_t {
     namespace_not_mapped,
     shared_environment,  // clients of another namespace read the same environment
-    namespace_not_moved,
-    open,  // only the old server refuses the request
-    anonymous_refused,
-    credential_refused,
+    namespace_not_migrated,
+    access_widened,  // only the old server refuses the request
+    anonymous_denied,
+    credential_denied,
     missing,  // only the old server has it
     extra,    // only we have it
-    data_key,
-    value,
-    text,
-    type,
-    order,
+    data_key_mismatch,
+    value_mismatch,
+    text_mismatch,
+    type_mismatch,
+    order_mismatch,
     // The following ones mean that it could not be compared.
-    old_server_failed,
-    new_server_failed,
-    old_gray_release,
-    new_gray_release,
+    source_failed,
+    target_failed,
+    source_gray_release,
+    target_gray_release,
     encrypted_in_export,
     incomplete_list,
   };
   std::string request;  // Question::name, the key of a config, or a namespace
-  Kind kind = Kind::value;
+  Kind kind = Kind::value_mismatch;
   std::string key{};     // inside the config; empty: the whole config
   std::string detail{};  // type: "boolean -> string"; text: the first line that differs; failed: the status
   std::string environment{}, application{};
-  Variant variant = Variant::plain;  // another one only if the plain reads of the config are equal
+  ProbeVariant variant = ProbeVariant::plain;  // another one only if the plain reads of the config are equal
 
-  bool is_unchecked() const { return kind >= Kind::old_server_failed; }
-  bool is_about_content() const { return kind >= Kind::missing && kind <= Kind::order; }
+  bool is_inconclusive() const { return kind >= Kind::source_failed; }
+  bool is_content_mismatch() const { return kind >= Kind::missing && kind <= Kind::order_mismatch; }
 };
 
 // What a verification cannot know, or was told to leave out. It is reported, and is no failure.
-enum class Limit : std::uint8_t {
+enum class Limitation : std::uint8_t {
   excluded,
-  made_here,  // applications that the source never had
+  target_only,  // applications that the source never had
   other_namespaces,
-  credentials,
+  credentials_untested,
   clients_unknown,
   export_only,
-  apollo_from_releases,
+  apollo_responses_derived,
   apollo_old_clients,
   nacos_unlisted,
-  consul_names,
-  spring_requests,
+  consul_keys_renamed,
+  spring_requests_inferred,
   spring_without_repository,
-  only_reads,
+  reads_only,
 };
-using Limits = std::map<Limit, std::set<std::string>>;  // with the names that each is about, if it has any
+using Limitations = std::map<Limitation, std::set<std::string>>;  // with the names that each is about, if it has any
 
 }  // namespace cc::verification

@@ -9,32 +9,32 @@
 
 namespace cc::verification {
 
-struct NacosName {
+struct NacosConfigName {
   std::string group, data_id;
-  auto operator<=>(const NacosName&) const = default;
+  auto operator<=>(const NacosConfigName&) const = default;
 
-  std::string text() const { return group + "/" + data_id; }
+  std::string to_string() const { return group + "/" + data_id; }
 };
 
 struct NacosConfig {
   bool listed = false;  // otherwise clients only listen to it
-  Strings beta_addresses{};
-  Strings tags{};  // for which it may have another content
+  StringSet beta_ips{};
+  StringSet tags{};  // for which it may have another content
   bool gray_unknown = false;
 };
 
 struct NacosCatalog {
   std::string tenant{};  // the namespace, as this server's clients send it
-  bool is_version_3 = false;
-  std::map<NacosName, NacosConfig> configs{};
-  Strings other_namespaces{};  // with configs
-  bool knows_clients = false;
+  bool is_v3 = false;
+  std::map<NacosConfigName, NacosConfig> configs{};
+  StringSet other_namespaces{};  // with configs
+  bool has_client_list = false;
 
-  std::string query_1(const NacosName& name) const;  // "dataId=…&group=…&tenant=…"
-  std::string query_3(const NacosName& name) const;
+  std::string v1_query(const NacosConfigName& name) const;  // "dataId=…&group=…&tenant=…"
+  std::string v3_query(const NacosConfigName& name) const;
 };
 
-// `server` is logged in. `id`: of the namespace; "public" for the one without an ID.
-Result<NacosCatalog> read_nacos_catalog(Server& server, const std::string& id);
+// `server` is logged in. `namespace_id`: of the namespace; "public" for the one without an ID.
+Result<NacosCatalog> read_nacos_catalog(SourceClient& server, const std::string& namespace_id);
 
 }  // namespace cc::verification

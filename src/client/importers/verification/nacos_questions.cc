@@ -24,228 +24,228 @@ constexpr const char* kTagHeader = "Vipserver-Tag";
 constexpr std::string_view kTagLabel = "Vipserver-Tag=";
 
 // The files GROUP/dataId, and the configs that .metadata.yml lists.
-std::map<NacosName, Content> contents_of_export(std::span<const ZipEntry> files) {
-  std::map<NacosName, Content> all;
-  std::map<std::string, std::map<std::string, std::string>> described;  // by "metadata[0]", then by member
+std::map<NacosConfigName, ObservedContent> parse_export_contents(std::span<const ZipEntry> files) {
+  std::map<NacosConfigName, ObservedContent> contents;
+  std::map<std::string, std::map<std::string, std::string>> metadata;  // by "metadata[0]", then by member
   for (const ZipEntry& file : files) {
     if (const std::size_t slash = file.name.find('/'); slash != std::string::npos)
-      all[{file.name.substr(0, slash), file.name.substr(slash + 1)}] = {.exists = true, .text = file.content};
+      contents[{file.name.substr(0, slash), file.name.substr(slash + 1)}] = {.exists = true, .text = file.content};
     if (file.name != ".metadata.yml") continue;
-    for (const FlatDocument& document : importers::documents_of("metadata.yml", file.content)) {
-      for (const FlatKey& each : document.keys) {
-        const std::size_t point = each.key.find('.');
-        if (point != std::string::npos) described[each.key.substr(0, point)][each.key.substr(point + 1)] = each.value;
+    for (const FlatDocument& document : importers::parse_spring_documents("metadata.yml", file.content)) {
+      for (const FlatKey& entry : document.keys) {
+        const std::size_t dot = entry.key.find('.');
+        if (dot != std::string::npos) metadata[entry.key.substr(0, dot)][entry.key.substr(dot + 1)] = entry.value;
       }
     }
   }
-  for (auto& [item, members] : described) {
-    Content& content = all[{members["group"], members["dataId"]}];
+  for (auto& [item, members] : metadata) {
+    ObservedContent& content = contents[{members["group"], members["dataId"]}];
     content.exists = true;
-    content.type = members["type"];
+    content.config_type = members["type"];
   }
-  return all;
+  return contents;
 }
 
-class NacosPlanner {
+class NacosProbePlanner {
  public:
-  NacosPlanner(const Scope& scope, NameMappings mappings, const std::string& id)
-      : scope_(scope), mappings_(std::move(mappings)), id_(id) {}
+  NacosProbePlanner(const VerificationScope& scope, NameMappings mappings, const std::string& namespace_id)
+      : scope_(scope), mappings_(std::move(mappings)), namespace_id_(namespace_id) {}
 
-  Survey of_export() && {
-    catalog_.tenant = id_;
-    for (auto& [name, content] : contents_of_export(scope_.export_files)) {
+  ProbePlan build_from_export() && {
+    catalog_.tenant = namespace_id_;
+    for (auto& [name, content] : parse_export_contents(scope_.export_files)) {
       if (!select(name, true)) continue;
-      survey_.questions.push_back(question_for(name));
-      survey_.questions.back().known = [known = std::move(content)] { return known; };
-      report_gray_releases(scope_, key_of(name), survey_);
-      if (is_encrypted_in_nacos(name.data_id)) report(name.text(), Finding::Kind::encrypted_in_export);
+      plan_.probes.push_back(make_probe(name));
+      plan_.probes.back().expected_content = [expected = std::move(content)] { return expected; };
+      report_gray_releases(scope_, to_address(name), plan_);
+      if (is_encrypted_in_nacos(name.data_id)) add_finding(name.to_string(), Finding::Kind::encrypted_in_export);
     }
-    report_extra_configs(scope_, listed_, survey_);
-    survey_.limits.try_emplace(Limit::export_only);
-    return std::move(survey_);
+    report_extra_configs(scope_, listed_, plan_);
+    plan_.limitations.try_emplace(Limitation::export_only);
+    return std::move(plan_);
   }
 
-  Result<Survey> of_server(const Send& to_new_server) && {
-    TRY(Server admin, importers::connect_to_nacos(scope_.options));
-    TRY(catalog_, read_nacos_catalog(admin, id_));
-    survey_.old_login = admin.headers();
-    TRY(Server anonymous, connect_as("", ""));
-    TRYV(find_client_api(admin, anonymous));
-    survey_.old_server = std::move(anonymous);
-    Strings listed;
+  Result<ProbePlan> build_from_server(const RequestSender& send_to_target) && {
+    TRY(SourceClient admin, importers::connect_to_nacos(scope_.options));
+    TRY(catalog_, read_nacos_catalog(admin, namespace_id_));
+    plan_.source_auth_headers = admin.headers();
+    TRY(SourceClient anonymous, connect_as("", ""));
+    TRYV(detect_client_api(admin, anonymous));
+    plan_.source_client = std::move(anonymous);
+    StringSet listed;
     for (const auto& [name, config] : catalog_.configs) {
       if (!select(name, config.listed)) continue;
-      if (config.listed) listed.insert(name.text());
-      survey_.questions.push_back(question_for(name));
-      if (!has_version_1_ && config.listed && is_encrypted_in_nacos(name.data_id))
-        TRYV(expect_decrypted(admin, name, survey_.questions.back()));
-      ask_as_gray_clients(name, config);
+      if (config.listed) listed.insert(name.to_string());
+      plan_.probes.push_back(make_probe(name));
+      if (!has_v1_api_ && config.listed && is_encrypted_in_nacos(name.data_id))
+        TRYV(expect_decrypted(admin, name, plan_.probes.back()));
+      add_gray_probes(name, config);
     }
-    const std::size_t reads = survey_.questions.size();
-    add_anonymous_probes(scope_, survey_,
-                         [&](const Question& each) { return !is_open_ && listed.contains(each.name); });
-    for (const auto& [user, password] : scope_.old_secrets)
-      TRYV(ask_as_user(user, password, reads, to_new_server));
-    report_extra_configs(scope_, listed_, survey_);
+    const std::size_t reads = plan_.probes.size();
+    add_anonymous_probes(scope_, plan_,
+                         [&](const Probe& entry) { return !allows_anonymous_ && listed.contains(entry.name); });
+    for (const auto& [user, password] : scope_.source_secrets)
+      TRYV(add_user_probes(user, password, reads, send_to_target));
+    report_extra_configs(scope_, listed_, plan_);
     report_other_namespaces();
-    survey_.limits.try_emplace(Limit::nacos_unlisted);
-    if (!catalog_.knows_clients) survey_.limits.try_emplace(Limit::clients_unknown);
-    return std::move(survey_);
+    plan_.limitations.try_emplace(Limitation::nacos_unlisted);
+    if (!catalog_.has_client_list) plan_.limitations.try_emplace(Limitation::clients_unknown);
+    return std::move(plan_);
   }
 
  private:
-  ConfigKey key_of(const NacosName& name) const { return mappings_.key_of_nacos(id_, name.group, name.data_id); }
-  void report(const std::string& what, Finding::Kind kind) {
-    survey_.findings.push_back({.request = what, .kind = kind});
+  ConfigAddress to_address(const NacosConfigName& name) const { return mappings_.resolve_nacos_address(namespace_id_, name.group, name.data_id); }
+  void add_finding(const std::string& subject, Finding::Kind kind) {
+    plan_.findings.push_back({.request = subject, .kind = kind});
   }
 
-  Result<Server> connect_as(const std::string& user, const std::string& password) const {
-    importers::Options options = scope_.options;
+  Result<SourceClient> connect_as(const std::string& user, const std::string& password) const {
+    importers::SourceOptions options = scope_.options;
     options.user = user;
     options.password = password;
     return importers::connect_to_nacos(options);
   }
 
   // Nacos 3 can turn off the reads of version 1. It may need a login for its lists, and none for its clients.
-  Result<> find_client_api(Server& admin, Server& anonymous) {
-    const auto first = std::ranges::find_if(catalog_.configs, [](const auto& each) { return each.second.listed; });
+  Result<> detect_client_api(SourceClient& admin, SourceClient& anonymous) {
+    const auto first = std::ranges::find_if(catalog_.configs, [](const auto& entry) { return entry.second.listed; });
     if (first == catalog_.configs.end()) return {};
-    if (catalog_.is_version_3) {
-      TRY(const http::ClientResponse response, admin.send("GET", question_for(first->first).old_target));
-      has_version_1_ = response.status == 200;
+    if (catalog_.is_v3) {
+      TRY(const http::ClientResponse response, admin.send("GET", make_probe(first->first).source_path));
+      has_v1_api_ = response.status == 200;
     }
-    TRY(const http::ClientResponse response, anonymous.send("GET", question_for(first->first).old_target));
-    is_open_ = !is_refusal(response);
+    TRY(const http::ClientResponse response, anonymous.send("GET", make_probe(first->first).source_path));
+    allows_anonymous_ = !is_access_denied(response);
     return {};
   }
 
   // Returns whether the config is to be compared.
-  bool select(const NacosName& name, bool is_listed) {
-    const importers::Options& options = scope_.options;
-    const ConfigKey key = key_of(name);
-    const bool is_wanted = !options.applications.empty()
+  bool select(const NacosConfigName& name, bool is_listed) {
+    const importers::SourceOptions& options = scope_.options;
+    const ConfigAddress address = to_address(name);
+    const bool is_selected = !options.applications.empty()
                                ? std::ranges::count(options.applications, name.group) > 0
-                               : options.target.application.empty() || key.application == options.target.application;
-    if (is_wanted && is_listed) listed_.insert(key);
-    if (is_wanted && scope_.selects(name.text(), key.name)) return true;
-    survey_.limits[Limit::excluded].insert(name.text());
+                               : options.target.application.empty() || address.application == options.target.application;
+    if (is_selected && is_listed) listed_.insert(address);
+    if (is_selected && scope_.filter(name.to_string(), address.name)) return true;
+    plan_.limitations[Limitation::excluded].insert(name.to_string());
     return false;
   }
 
-  Question question_for(const NacosName& name) const {
-    const ConfigKey key = key_of(name);
-    const std::string target = "/v1/cs/configs?" + catalog_.query_1(name);
-    const std::string path = has_version_1_ ? target : "/v3/client/cs/config?" + catalog_.query_3(name);
-    return {.name = name.text(),
-            .application = key.application,
-            .config = name.text(),
-            .form = has_version_1_ ? Form::nacos_config : Form::nacos_3_config,
-            .old_target = path,
-            .new_target = "/nacos" + path,
-            .credential = is_open_ ? no_credential() : nullptr,
-            .secret_here = scope_.config_here(key).secret};
+  Probe make_probe(const NacosConfigName& name) const {
+    const ConfigAddress address = to_address(name);
+    const std::string target = "/v1/cs/configs?" + catalog_.v1_query(name);
+    const std::string path = has_v1_api_ ? target : "/v3/client/cs/config?" + catalog_.v3_query(name);
+    return {.name = name.to_string(),
+            .application = address.application,
+            .config_id = name.to_string(),
+            .format = has_v1_api_ ? ResponseFormat::nacos_config : ResponseFormat::nacos_v3_config,
+            .source_path = path,
+            .target_path = "/nacos" + path,
+            .credential = allows_anonymous_ ? anonymous_credential() : nullptr,
+            .is_secret_in_target = scope_.target_config(address).secret};
   }
 
   // A read of version 3 is always encrypted. If Nacos can decrypt it, it shows what the client makes of it.
-  Result<> expect_decrypted(Server& admin, const NacosName& name, Question& question) const {
-    TRY(const boost::json::value response, admin.get_json("/v3/admin/cs/config?" + catalog_.query_3(name)));
-    const boost::json::value details = member_in(response, "data");
-    Content content{
-        .exists = true, .text = importers::text_of(details, "content"), .type = importers::text_of(details, "type")};
-    if (md5_hex(content.text) != importers::text_of(details, "md5"))
-      question.known = [known = std::move(content)] { return known; };
+  Result<> expect_decrypted(SourceClient& admin, const NacosConfigName& name, Probe& probe) const {
+    TRY(const boost::json::value response, admin.get_json("/v3/admin/cs/config?" + catalog_.v3_query(name)));
+    const boost::json::value details = member_or_null(response, "data");
+    ObservedContent content{
+        .exists = true, .text = importers::string_field(details, "content"), .config_type = importers::string_field(details, "type")};
+    if (md5_hex(content.text) != importers::string_field(details, "md5"))
+      probe.expected_content = [expected = std::move(content)] { return expected; };
     return {};
   }
 
   // With the addresses and tags of the gray releases of both servers.
-  void ask_as_gray_clients(const NacosName& name, NacosConfig config) {
-    const ConfigKey key = key_of(name);
+  void add_gray_probes(const NacosConfigName& name, NacosConfig config) {
+    const ConfigAddress address = to_address(name);
     const auto is_tag = [](const std::string& label) { return label.starts_with(kTagLabel); };
-    for (const GrayRule& rule : scope_.config_here(key).gray_rules) {
-      if (!can_be_asked(rule) || !std::ranges::all_of(rule.labels, is_tag)) {
-        report(key.to_string(), Finding::Kind::new_gray_release);
+    for (const GrayRule& rule : scope_.target_config(address).gray_rules) {
+      if (!can_probe(rule) || !std::ranges::all_of(rule.labels, is_tag)) {
+        add_finding(address.to_string(), Finding::Kind::target_gray_release);
         continue;
       }
-      config.beta_addresses.insert(rule.addresses.begin(), rule.addresses.end());
+      config.beta_ips.insert(rule.ip_ranges.begin(), rule.ip_ranges.end());
       for (const std::string& label : rule.labels)
         config.tags.insert(label.substr(kTagLabel.size()));
     }
-    const auto add = [&](std::string_view what, const char* old_header, const char* new_header,
+    const auto add = [&](std::string_view subject, const char* source_header, const char* target_header,
                          const std::string& value) {
-      Question& question = survey_.questions.emplace_back(question_for(name));
-      question.name += fmt::format("?{}={}", what, value);
-      question.variant = Variant::gray;
+      Probe& probe = plan_.probes.emplace_back(make_probe(name));
+      probe.name += fmt::format("?{}={}", subject, value);
+      probe.variant = ProbeVariant::gray;
       // Any client of Nacos chooses its tag, which must not end the header.
-      question.old_headers = {{old_header, printable(value)}};
-      question.new_headers = {{new_header, printable(value)}};
+      probe.source_headers = {{source_header, escape_unprintable(value)}};
+      probe.target_headers = {{target_header, escape_unprintable(value)}};
     };
-    for (const std::string& address : config.beta_addresses)
-      add("ip", "X-Forwarded-For", "X-Config-Instance", address);
+    for (const std::string& ip : config.beta_ips)
+      add("ip", "X-Forwarded-For", "X-Config-Instance", ip);
     // A read of version 3 has no tag.
-    if (config.gray_unknown || (!has_version_1_ && !config.tags.empty()))
-      report(name.text(), Finding::Kind::old_gray_release);
-    if (!has_version_1_) return;
+    if (config.gray_unknown || (!has_v1_api_ && !config.tags.empty()))
+      add_finding(name.to_string(), Finding::Kind::source_gray_release);
+    if (!has_v1_api_) return;
     for (const std::string& tag : config.tags)
       add("tag", kTagHeader, kTagHeader, tag);
   }
 
   // For each config, because a permission of Nacos can name any pattern.
-  Result<> ask_as_user(const std::string& user, const std::string& password, std::size_t reads,
-                       const Send& to_new_server) {
-    TRY(const Server logged_in, connect_as(user, password));
+  Result<> add_user_probes(const std::string& user, const std::string& password, std::size_t reads,
+                       const RequestSender& send_to_target) {
+    TRY(const SourceClient logged_in, connect_as(user, password));
     const http::ClientRequest login{
         .method = "POST",
         .target = "/nacos/v1/auth/login",
         .headers = {{"Content-Type", "application/x-www-form-urlencoded"}},
         .body = fmt::format("username={}&password={}", percent_encode(user), percent_encode(password))};
-    TRY(const http::ClientResponse response, to_new_server(login));
-    const std::string token = importers::text_of(json_in(response.body), "accessToken");
+    TRY(const http::ClientResponse response, send_to_target(login));
+    const std::string token = importers::string_field(parse_json_or_null(response.body), "accessToken");
     if (token.empty()) {
-      survey_.findings.push_back({.request = login.target, .kind = Finding::Kind::credential_refused, .detail = user});
+      plan_.findings.push_back({.request = login.target, .kind = Finding::Kind::credential_denied, .detail = user});
       return {};
     }
     const auto credential = std::make_shared<const Credential>(
-        Credential{.name = user, .old_headers = logged_in.headers(), .new_headers = {{"accessToken", token}}});
+        Credential{.name = user, .source_headers = logged_in.headers(), .target_headers = {{"accessToken", token}}});
     for (std::size_t index = 0; index < reads; ++index) {
-      Question question = survey_.questions[index];
-      if (question.variant != Variant::plain) continue;
-      question.credential = credential;
-      question.only_access = true;
-      survey_.questions.push_back(std::move(question));
+      Probe probe = plan_.probes[index];
+      if (probe.variant != ProbeVariant::plain) continue;
+      probe.credential = credential;
+      probe.access_only = true;
+      plan_.probes.push_back(std::move(probe));
     }
     return {};
   }
 
   void report_other_namespaces() {
     for (const std::string& other : catalog_.other_namespaces) {
-      const bool shares = mappings_.target_of(MappingKind::nacos_namespace, other) == scope_.options.target.environment;
-      if (shares && !scope_.left_behind.contains(other)) {
-        report(other, Finding::Kind::shared_environment);
+      const bool shares = mappings_.resolve(MappingKind::nacos_namespace, other) == scope_.options.target.environment;
+      if (shares && !scope_.skipped_namespaces.contains(other)) {
+        add_finding(other, Finding::Kind::shared_environment);
       } else {
-        survey_.limits[Limit::other_namespaces].insert(other);
+        plan_.limitations[Limitation::other_namespaces].insert(other);
       }
     }
   }
 
-  const Scope& scope_;
+  const VerificationScope& scope_;
   NameMappings mappings_;
-  const std::string& id_;
+  const std::string& namespace_id_;
   NacosCatalog catalog_;
-  bool has_version_1_ = true, is_open_ = false;
-  std::set<ConfigKey> listed_;
-  Survey survey_;
+  bool has_v1_api_ = true, allows_anonymous_ = false;
+  std::set<ConfigAddress> listed_;
+  ProbePlan plan_;
 };
 
 }  // namespace
 
-Result<Survey> nacos_questions(const Scope& scope, const std::string& id, const Send& to_new_server) {
-  TRY(NameMappings mappings, scope.options.target.mappings());
+Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::string& namespace_id, const RequestSender& send_to_target) {
+  TRY(NameMappings mappings, scope.options.target.load_mappings());
   // Each config would differ for this one cause.
-  if (mappings.target_of(MappingKind::nacos_namespace, id) != scope.options.target.environment)
-    return Survey{.findings = {{.request = id, .kind = Finding::Kind::namespace_not_mapped}}};
-  NacosPlanner planner(scope, std::move(mappings), id);
-  if (scope.options.url.empty()) return std::move(planner).of_export();
-  return std::move(planner).of_server(to_new_server);
+  if (mappings.resolve(MappingKind::nacos_namespace, namespace_id) != scope.options.target.environment)
+    return ProbePlan{.findings = {{.request = namespace_id, .kind = Finding::Kind::namespace_not_mapped}}};
+  NacosProbePlanner planner(scope, std::move(mappings), namespace_id);
+  if (scope.options.url.empty()) return std::move(planner).build_from_export();
+  return std::move(planner).build_from_server(send_to_target);
 }
 
 }  // namespace cc::verification

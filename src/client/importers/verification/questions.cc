@@ -7,71 +7,71 @@
 
 namespace cc::verification {
 
-std::shared_ptr<const Credential> no_credential() {
+std::shared_ptr<const Credential> anonymous_credential() {
   static const auto kNone = std::make_shared<const Credential>();
   return kNone;
 }
 
-bool Scope::selects_here(const ConfigKey& key) const {
+bool VerificationScope::is_selected(const ConfigAddress& address) const {
   const ImportTarget& target = options.target;
-  const bool is_in_target = (target.application.empty() || key.application == target.application) &&
-                            (target.cluster.empty() || key.cluster == target.cluster);
-  return (is_in_target || key.application == target.shared_application) &&
-         selects(key.application + "/" + key.name, key.name);
+  const bool is_in_target = (target.application.empty() || address.application == target.application) &&
+                            (target.cluster.empty() || address.cluster == target.cluster);
+  return (is_in_target || address.application == target.shared_application) &&
+         filter(address.application + "/" + address.name, address.name);
 }
 
-const ConfigHere& Scope::config_here(const ConfigKey& key) const {
-  static const ConfigHere kNone;
-  const auto found = here.find(key);
-  return found == here.end() ? kNone : found->second;
+const TargetConfig& VerificationScope::target_config(const ConfigAddress& address) const {
+  static const TargetConfig kNone;
+  const auto found = target_configs.find(address);
+  return found == target_configs.end() ? kNone : found->second;
 }
 
-bool is_refusal(const http::ClientResponse& response) {
+bool is_access_denied(const http::ClientResponse& response) {
   return response.status == 401 || response.status == 403 || response.status == 302;
 }
 
-void add_anonymous_probes(const Scope& scope, Survey& survey, const std::function<bool(const Question&)>& is_closed) {
-  std::map<std::string, Question> probes;  // by application
-  for (const Question& each : survey.questions) {
-    if (!is_closed(each)) continue;
-    if (!scope.new_keys.contains(each.application)) survey.limits[Limit::credentials].insert(each.application);
+void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan, const std::function<bool(const Probe&)>& requires_auth) {
+  std::map<std::string, Probe> probes;  // by application
+  for (const Probe& entry : plan.probes) {
+    if (!requires_auth(entry)) continue;
+    if (!scope.target_access_keys.contains(entry.application)) plan.limitations[Limitation::credentials_untested].insert(entry.application);
     // A secret config is also refused in an open application.
-    if (!each.secret_here) probes.try_emplace(each.application, each);
+    if (!entry.is_secret_in_target) probes.try_emplace(entry.application, entry);
   }
   for (auto& [application, probe] : probes) {
-    probe.credential = no_credential();
-    probe.known = nullptr;
-    probe.only_access = true;
-    survey.questions.push_back(std::move(probe));
+    probe.credential = anonymous_credential();
+    probe.expected_content = nullptr;
+    probe.access_only = true;
+    plan.probes.push_back(std::move(probe));
   }
 }
 
-void report_extra_configs(const Scope& scope, const std::set<ConfigKey>& listed, Survey& survey) {
+void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& listed, ProbePlan& plan) {
   std::set<std::pair<std::string, std::string>> clusters;
-  for (const ConfigKey& key : listed)
-    clusters.emplace(key.application, key.cluster);
-  const importers::Options& options = scope.options;
+  for (const ConfigAddress& address : listed)
+    clusters.emplace(address.application, address.cluster);
+  const importers::SourceOptions& options = scope.options;
   const bool is_whole_source = options.applications.empty() && options.target.application.empty();
-  for (const auto& [key, config] : scope.here) {
-    if (listed.contains(key) || !scope.selects_here(key)) continue;
-    const bool is_wanted = is_whole_source || key.application == options.target.application ||
-                           std::ranges::count(options.applications, key.application) > 0;
-    if (clusters.contains({key.application, key.cluster}) || (config.imported && is_wanted)) {
-      survey.findings.push_back({.request = key.to_string(), .kind = Finding::Kind::extra});
-    } else if (is_wanted) {
-      survey.limits[Limit::made_here].insert(key.application);
+  for (const auto& [address, config] : scope.target_configs) {
+    if (listed.contains(address) || !scope.is_selected(address)) continue;
+    const bool in_scope = is_whole_source || address.application == options.target.application ||
+                           std::ranges::count(options.applications, address.application) > 0;
+    if (clusters.contains({address.application, address.cluster}) || (config.imported && in_scope)) {
+      plan.findings.push_back({.request = address.to_string(), .kind = Finding::Kind::extra});
+    } else if (in_scope) {
+      plan.limitations[Limitation::target_only].insert(address.application);
     }
   }
 }
 
-void report_gray_releases(const Scope& scope, const ConfigKey& key, Survey& survey) {
-  if (scope.selects_here(key) && !scope.config_here(key).gray_rules.empty())
-    survey.findings.push_back({.request = key.to_string(), .kind = Finding::Kind::new_gray_release});
+void report_gray_releases(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan) {
+  if (scope.is_selected(address) && !scope.target_config(address).gray_rules.empty())
+    plan.findings.push_back({.request = address.to_string(), .kind = Finding::Kind::target_gray_release});
 }
 
-bool can_be_asked(const GrayRule& rule) {
-  return rule.share() == kSlots && rule.members.empty() &&
-         std::ranges::all_of(rule.addresses, [](const std::string& each) { return parse_ip(each).has_value(); });
+bool can_probe(const GrayRule& rule) {
+  return rule.slot_count() == kGraySlotCount && rule.members.empty() &&
+         std::ranges::all_of(rule.ip_ranges, [](const std::string& entry) { return parse_ip(entry).has_value(); });
 }
 
 }  // namespace cc::verification

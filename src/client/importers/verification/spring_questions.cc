@@ -13,21 +13,21 @@
 namespace cc::verification {
 namespace {
 
-using importers::Config;
+using importers::SourceConfig;
 
 // With the shared configs that the target leaves out: its application has read them, too.
-std::vector<const Config*> readable_configs(const importers::ImportedConfigs& source) {
-  std::vector<const Config*> all;
+std::vector<const SourceConfig*> readable_configs(const importers::ImportedConfigs& source) {
+  std::vector<const SourceConfig*> result;
   for (const auto* configs : {&source.configs, &source.skipped}) {
-    for (const Config& each : *configs)
-      all.push_back(&each);
+    for (const SourceConfig& entry : *configs)
+      result.push_back(&entry);
   }
-  return all;
+  return result;
 }
 
 // The profiles that a document has a condition for, or defines as a group. For "dev & eu" also both together.
-void add_profiles_in(const FlatDocument& document, Strings& profiles) {
-  for (std::string expression : document.on_profile) {
+void collect_profiles(const FlatDocument& document, StringSet& profiles) {
+  for (std::string expression : document.profile_expressions) {
     std::ranges::replace_if(expression, [](char c) { return std::string_view("!&|(), ").contains(c); }, ' ');
     std::vector<std::string_view> names = split(expression, ' ');
     std::erase(names, "");
@@ -36,153 +36,153 @@ void add_profiles_in(const FlatDocument& document, Strings& profiles) {
     if (!names.empty()) profiles.insert(fmt::format("{}", fmt::join(names, ",")));
   }
   constexpr std::string_view kGroup = "spring.profiles.group.";
-  for (const FlatKey& each : document.keys) {
-    if (each.key.starts_with(kGroup))
-      profiles.insert(each.key.substr(kGroup.size(), each.key.find('[') - kGroup.size()));
+  for (const FlatKey& entry : document.keys) {
+    if (entry.key.starts_with(kGroup))
+      profiles.insert(entry.key.substr(kGroup.size(), entry.key.find('[') - kGroup.size()));
   }
 }
 
-class SpringPlanner {
+class SpringProbePlanner {
  public:
-  SpringPlanner(const Scope& scope, const importers::ImportedConfigs& source)
+  SpringProbePlanner(const VerificationScope& scope, const importers::ImportedConfigs& source)
       : options_(scope.options), configs_(readable_configs(source)) {
-    for (const Config* const config : configs_) {
-      add_profile_of(config->application, config->name);
-      if (options_.url.empty()) add_profiles_of_folders(*config);
-      for (const FlatDocument& document : importers::documents_of(config->name, config->content))
-        add_profiles_in(document, profiles_[config->application]);
+    for (const SourceConfig* const config : configs_) {
+      add_config_profile(config->application, config->name);
+      if (options_.url.empty()) add_directory_profiles(*config);
+      for (const FlatDocument& document : importers::parse_spring_documents(config->name, config->content))
+        collect_profiles(document, profiles_[config->application]);
     }
-    for (const auto& [key, config] : scope.here) {
-      if (!scope.selects_here(key) || (key.cluster != importers::kDefaultCluster && key.cluster != options_.label))
+    for (const auto& [address, config] : scope.target_configs) {
+      if (!scope.is_selected(address) || (address.cluster != importers::kDefaultCluster && address.cluster != options_.label))
         continue;
-      add_profile_of(key.application, key.name);
-      if (config.imported && key.application != shared()) imported_.insert(key.application);
-      here_.push_back(
-          {.source = {}, .application = key.application, .cluster = key.cluster, .name = key.name, .content = {}});
+      add_config_profile(address.application, address.name);
+      if (config.imported && address.application != shared_application()) imported_.insert(address.application);
+      target_configs_.push_back(
+          {.source_name = {}, .application = address.application, .cluster = address.cluster, .name = address.name, .content = {}});
     }
   }
 
-  std::vector<Question> plan() && {
+  std::vector<Probe> build() && {
     for (const std::string& application : applications()) {
-      for (const std::string& profile : profiles_of(application)) {
-        add(Form::spring_environment, application, profile, "");
-        for (const Config* const config : configs_)
+      for (const std::string& profile : application_profiles(application)) {
+        add_probe(ResponseFormat::spring_environment, application, profile, "");
+        for (const SourceConfig* const config : configs_)
           add_plain_file(application, profile, *config);
-        for (const Config& config : here_)
+        for (const SourceConfig& config : target_configs_)
           add_plain_file(application, profile, config);
       }
     }
-    return std::move(questions_);
+    return std::move(probes_);
   }
 
  private:
-  const std::string& shared() const { return options_.target.shared_application; }
+  const std::string& shared_application() const { return options_.target.shared_application; }
 
-  void add_profile_of(const std::string& application, std::string_view name) {
-    const auto profile = importers::profile_of_config(name);
+  void add_config_profile(const std::string& application, std::string_view name) {
+    const auto profile = importers::parse_spring_profile(name);
     if (profile && !profile->empty()) profiles_[application].emplace(*profile);
   }
 
   // The old server may search a folder for all applications, or choose it by the profile: search-paths: '{profile}'.
-  void add_profiles_of_folders(const Config& config) {
-    const std::size_t slash = config.source.rfind('/');
-    if (slash == std::string::npos || importers::document_name_of(config.source).stem.empty()) return;
-    for (const std::string_view folder : split(std::string_view(config.source).substr(0, slash), '/'))
-      profiles_[shared()].emplace(folder);
-    add_profile_of(shared(), config.name);
+  void add_directory_profiles(const SourceConfig& config) {
+    const std::size_t slash = config.source_name.rfind('/');
+    if (slash == std::string::npos || importers::parse_document_name(config.source_name).stem.empty()) return;
+    for (const std::string_view directory : split(std::string_view(config.source_name).substr(0, slash), '/'))
+      profiles_[shared_application()].emplace(directory);
+    add_config_profile(shared_application(), config.name);
   }
 
-  Strings applications() const {
+  StringSet applications() const {
     if (!options_.target.application.empty()) return {options_.target.application};
     if (!options_.applications.empty()) return {options_.applications.begin(), options_.applications.end()};
-    Strings all{std::string(importers::kAllApplications)};  // stands for the applications without a file of their own
-    all.insert(imported_.begin(), imported_.end());
-    for (const Config* const config : configs_) {
-      if (config->application != shared()) all.insert(config->application);
+    StringSet result{std::string(importers::kSpringSharedApplication)};  // stands for the applications without a file of their own
+    result.insert(imported_.begin(), imported_.end());
+    for (const SourceConfig* const config : configs_) {
+      if (config->application != shared_application()) result.insert(config->application);
       // The old server may search this folder for documents.
-      const std::string_view stem = importers::document_name_of(config->name).stem;
-      if (!stem.empty() && !importers::profile_of_config(config->name)) all.emplace(stem);
+      const std::string_view stem = importers::parse_document_name(config->name).stem;
+      if (!stem.empty() && !importers::parse_spring_profile(config->name)) result.emplace(stem);
     }
-    return all;
+    return result;
   }
 
-  Strings profiles_of(const std::string& application) {
-    Strings all(options_.profiles.begin(), options_.profiles.end());
-    all.emplace(importers::kDefaultProfile);
-    for (const std::string& owner : {application, shared()})
-      all.insert(profiles_[owner].begin(), profiles_[owner].end());
-    return all;
+  StringSet application_profiles(const std::string& application) {
+    StringSet result(options_.profiles.begin(), options_.profiles.end());
+    result.emplace(importers::kDefaultProfile);
+    for (const std::string& owner : {application, shared_application()})
+      result.insert(profiles_[owner].begin(), profiles_[owner].end());
+    return result;
   }
 
   // The response depends on the application only if the file is its own, or has placeholders.
-  void add_plain_file(const std::string& application, const std::string& profile, const Config& config) {
+  void add_plain_file(const std::string& application, const std::string& profile, const SourceConfig& config) {
     const bool is_own = config.application == application;
-    if (importers::profile_of_config(config.name) || (!is_own && config.application != shared())) return;
+    if (importers::parse_spring_profile(config.name) || (!is_own && config.application != shared_application())) return;
     std::vector<std::string> names{config.name};
-    const std::size_t point = std::min(config.name.rfind('.'), config.name.size());
-    if (config.name.substr(0, point).ends_with("-" + profile))  // logback-dev.xml is also served as logback.xml
-      names.push_back(config.name.substr(0, point - profile.size() - 1) + config.name.substr(point));
+    const std::size_t dot = std::min(config.name.rfind('.'), config.name.size());
+    if (config.name.substr(0, dot).ends_with("-" + profile))  // logback-dev.xml is also served as logback.xml
+      names.push_back(config.name.substr(0, dot - profile.size() - 1) + config.name.substr(dot));
     for (const std::string& name : names) {
       const std::string reader = is_own || config.content.contains("${") ? application : "";
       if (files_.insert(fmt::format("{}/{}/{}", reader, profile, name)).second)
-        add(Form::text, application, profile, name);
+        add_probe(ResponseFormat::text, application, profile, name);
     }
   }
 
-  void add(Form form, const std::string& application, const std::string& profile, const std::string& file) {
+  void add_probe(ResponseFormat format, const std::string& application, const std::string& profile, const std::string& file) {
     std::string name = fmt::format("{}/{}", application, profile);
     std::string target = fmt::format("/{}/{}", percent_encode(application), percent_encode(profile));
-    if (!options_.label.empty()) target += "/" + importers::label_in_path(options_.label);
+    if (!options_.label.empty()) target += "/" + importers::encode_spring_label(options_.label);
     if (!file.empty()) {
       name += "/" + file;
       target += fmt::format("/{}{}", percent_encode(file, true), options_.label.empty() ? "?useDefaultLabel" : "");
     }
-    questions_.push_back(
+    probes_.push_back(
         {.name = std::move(name),
          .application = application,
-         .form = form,
-         .old_target = target,
-         .new_target = fmt::format("/spring/{}{}", percent_encode(options_.target.environment), target)});
+         .format = format,
+         .source_path = target,
+         .target_path = fmt::format("/spring/{}{}", percent_encode(options_.target.environment), target)});
   }
 
-  const importers::Options& options_;
-  std::vector<const Config*> configs_;
-  std::map<std::string, Strings> profiles_;  // by application
-  std::vector<Config> here_;                 // without contents
-  Strings imported_;                         // applications, which the source may no longer have
-  Strings files_;
-  std::vector<Question> questions_;
+  const importers::SourceOptions& options_;
+  std::vector<const SourceConfig*> configs_;
+  std::map<std::string, StringSet> profiles_;  // by application
+  std::vector<SourceConfig> target_configs_;                 // without contents
+  StringSet imported_;                         // applications, which the source may no longer have
+  StringSet files_;
+  std::vector<Probe> probes_;
 };
 
 }  // namespace
 
-Result<Survey> spring_questions(const Scope& scope, const importers::ImportedConfigs& source) {
-  TRY(const Server logged_in, importers::connect_to_spring(scope.client_url(), scope.options));
-  Survey survey{.questions = SpringPlanner(scope, source).plan(), .old_login = logged_in.headers()};
-  TRY(Server anonymous, Server::make(scope.client_url(), scope.options.ca_file));
-  std::map<std::string, bool> is_open;  // by application
-  for (Question& each : survey.questions) {
-    if (!is_open.contains(each.application)) {
-      TRY(const http::ClientResponse response, anonymous.send("GET", each.old_target));
-      is_open[each.application] = !is_refusal(response);
+Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source) {
+  TRY(const SourceClient logged_in, importers::connect_to_spring(scope.client_url(), scope.options));
+  ProbePlan plan{.probes = SpringProbePlanner(scope, source).build(), .source_auth_headers = logged_in.headers()};
+  TRY(SourceClient anonymous, SourceClient::make(scope.client_url(), scope.options.ca_file));
+  std::map<std::string, bool> allows_anonymous;  // by application
+  for (Probe& probe : plan.probes) {
+    if (!allows_anonymous.contains(probe.application)) {
+      TRY(const http::ClientResponse response, anonymous.send("GET", probe.source_path));
+      allows_anonymous[probe.application] = !is_access_denied(response);
     }
     // No client has the name that stands for all applications.
-    if (is_open[each.application] && each.application != importers::kAllApplications) each.credential = no_credential();
+    if (allows_anonymous[probe.application] && probe.application != importers::kSpringSharedApplication) probe.credential = anonymous_credential();
   }
-  add_anonymous_probes(scope, survey, [&](const Question& each) { return !is_open[each.application]; });
-  survey.old_server = std::move(anonymous);
-  survey.limits.try_emplace(Limit::spring_requests);
-  if (!scope.options.url.empty()) survey.limits.try_emplace(Limit::spring_without_repository);
-  for (const auto& [key, config] : scope.here) {
-    if (scope.selects_here(key) && !config.imported && scope.options.applications.empty() &&
-        !is_open.contains(key.application))
-      survey.limits[Limit::made_here].insert(key.application);
+  add_anonymous_probes(scope, plan, [&](const Probe& probe) { return !allows_anonymous[probe.application]; });
+  plan.source_client = std::move(anonymous);
+  plan.limitations.try_emplace(Limitation::spring_requests_inferred);
+  if (!scope.options.url.empty()) plan.limitations.try_emplace(Limitation::spring_without_repository);
+  for (const auto& [address, config] : scope.target_configs) {
+    if (scope.is_selected(address) && !config.imported && scope.options.applications.empty() &&
+        !allows_anonymous.contains(address.application))
+      plan.limitations[Limitation::target_only].insert(address.application);
   }
-  for (const auto& [key, config] : scope.here) {
-    if (is_open.contains(key.application) || key.application == scope.options.target.shared_application)
-      report_gray_releases(scope, key, survey);
+  for (const auto& [address, config] : scope.target_configs) {
+    if (allows_anonymous.contains(address.application) || address.application == scope.options.target.shared_application)
+      report_gray_releases(scope, address, plan);
   }
-  return survey;
+  return plan;
 }
 
 }  // namespace cc::verification

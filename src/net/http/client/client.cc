@@ -48,20 +48,20 @@ namespace beast = boost::beast;
 namespace beast_http = boost::beast::http;
 namespace ssl = boost::asio::ssl;
 using boost::system::error_code;
-using Plain = beast::tcp_stream;
-using Tls = beast::ssl_stream<beast::tcp_stream>;
-using OnBytes = std::function<bool(std::string_view)>;
+using PlainStream = beast::tcp_stream;
+using TlsStream = beast::ssl_stream<beast::tcp_stream>;
+using BodyCallback = std::function<bool(std::string_view)>;
 
-constexpr std::uint32_t kMaxHeader = 64u << 10;
+constexpr std::uint32_t kMaxHeaderBytes = 64u << 10;
 
-bool may_be_repeated(const ClientRequest& request) {
+bool is_idempotent(const ClientRequest& request) {
   if (request.method == "GET" || request.method == "HEAD") return true;
   return std::ranges::any_of(request.headers,
-                             [](const auto& header) { return equal_ignoring_case(header.first, "Idempotency-Key"); });
+                             [](const auto& header) { return equals_ignore_case(header.first, "Idempotency-Key"); });
 }
 
 // The server refused the connection because the client's certificate is missing or not trusted.
-bool wants_certificate(const error_code& error) {
+bool is_client_certificate_error(const error_code& error) {
   if (error.category() != asio::error::get_ssl_category()) return false;
   const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
   return reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED || reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||
@@ -69,65 +69,65 @@ bool wants_certificate(const error_code& error) {
 }
 
 // The response to the TLS handshake was not TLS.
-bool speaks_no_tls(const error_code& error) {
+bool is_not_tls_error(const error_code& error) {
   if (error.category() != asio::error::get_ssl_category()) return false;
   const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
   return reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_PACKET_LENGTH_TOO_LONG || reason == SSL_R_HTTP_REQUEST;
 }
 
 // The server closed the connection without a response.
-bool is_hung_up(const error_code& error) {
+bool is_connection_closed(const error_code& error) {
   return error == asio::error::connection_reset || error == asio::error::broken_pipe || error == asio::error::eof ||
          error == beast_http::error::end_of_stream;
 }
 
 // The reason why the server is not trusted: the invalid certificate, which is its own or that of a CA.
-struct Distrust {
+struct VerifyFailure {
   int reason = X509_V_OK;
-  bool of_authority = false;
-  CertificateInfo facts;
+  bool is_ca = false;
+  CertificateInfo certificate;
 };
 
-ErrorValue time_text(std::optional<Wall> time) {
+ErrorValue time_or_unknown(std::optional<Timestamp> time) {
   return time ? ErrorValue(format_time(*time)) : ErrorValue(errors::DistrustUnknownTime{});
 }
 
 // The reason, and the solution: renew the certificate, use the right CA, or correct a clock.
-Phrase explain(const Distrust& why, const ClientOptions& options, const std::string& host) {
-  const std::string now = format_time(SystemClock().wall());
-  switch (why.reason) {
+LocalizedMessage describe_verify_failure(const VerifyFailure& failure, const ClientOptions& options, const std::string& host) {
+  const std::string now = format_time(SystemClock().wall_time());
+  switch (failure.reason) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      if (why.of_authority) return errors::DistrustCaExpired{.time = time_text(why.facts.until), .now = now};
-      return errors::DistrustExpired{.time = time_text(why.facts.until), .now = now};
+      if (failure.is_ca) return errors::DistrustCaExpired{.time = time_or_unknown(failure.certificate.not_after), .now = now};
+      return errors::DistrustExpired{.time = time_or_unknown(failure.certificate.not_after), .now = now};
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      if (why.of_authority) return errors::DistrustCaNotYetValid{.time = time_text(why.facts.from), .now = now};
-      return errors::DistrustNotYetValid{.time = time_text(why.facts.from), .now = now};
+      if (failure.is_ca) return errors::DistrustCaNotYetValid{.time = time_or_unknown(failure.certificate.not_before), .now = now};
+      return errors::DistrustNotYetValid{.time = time_or_unknown(failure.certificate.not_before), .now = now};
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return errors::DistrustOtherName{
-          .names = why.facts.names.empty() ? ErrorValue(errors::DistrustNoName{}) : ErrorValue(why.facts.names),
+          .names = failure.certificate.alt_names.empty() ? ErrorValue(errors::DistrustNoName{}) : ErrorValue(failure.certificate.alt_names),
           .host = host};
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      return options.ca_file.empty() ? Phrase(errors::DistrustUnknownCa{})
-                                     : Phrase(errors::DistrustOtherCa{.file = options.ca_file});
+      return options.ca_file.empty() ? LocalizedMessage(errors::DistrustUnknownCa{})
+                                     : LocalizedMessage(errors::DistrustOtherCa{.file = options.ca_file});
     default:
-      return errors::DistrustOtherCause{.cause = X509_verify_cert_error_string(why.reason)};
+      return errors::DistrustOtherCause{.cause = X509_verify_cert_error_string(failure.reason)};
   }
 }
 
 // Requires the certificate to be valid for this name or address.
-bool expect_name(SSL* session, const std::string& host) {
+bool set_expected_host(SSL* session, const std::string& host) {
   error_code no_address;
   asio::ip::make_address(host, no_address);
   if (no_address) return SSL_set1_host(session, host.c_str()) == 1;
   return X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(session), host.c_str()) == 1;
 }
 
-Result<> use_certificate(ssl::context& context, const ClientOptions& options) {
+Result<> load_client_certificate(ssl::context& context, const ClientOptions& options) {
   if (options.cert_file.empty() && options.key_file.empty()) return {};
   if (options.cert_file.empty() || options.key_file.empty()) return fail(errors::ClientCertificateIncomplete{});
   error_code error;
@@ -139,7 +139,7 @@ Result<> use_certificate(ssl::context& context, const ClientOptions& options) {
 }
 
 // Values come from variables and files. A line break would begin another header.
-Result<> check_header_value(std::string_view name, std::string_view value) {
+Result<> validate_header_value(std::string_view name, std::string_view value) {
   if (value.find_first_of("\r\n") == std::string_view::npos) return {};
   return fail(errors::HeaderValueHasLineBreak{.name = name});
 }
@@ -152,8 +152,8 @@ struct Client::Impl {
   asio::io_context io{1};
   std::atomic<bool> interrupted{false};
   std::optional<ssl::context> tls_context;
-  std::unique_ptr<Plain> plain;  // one of the two is set while connected
-  std::unique_ptr<Tls> tls;
+  std::unique_ptr<PlainStream> plain;  // one of the two is set while connected
+  std::unique_ptr<TlsStream> tls;
   beast::flat_buffer buffer;
 
   bool connected() const { return plain || tls; }
@@ -162,7 +162,7 @@ struct Client::Impl {
     tls.reset();
     buffer.clear();
   }
-  beast::tcp_stream& lowest() { return tls ? tls->next_layer() : *plain; }
+  beast::tcp_stream& lowest_layer() { return tls ? tls->next_layer() : *plain; }
 
   // Runs one asynchronous operation to its end. The timeout of the stream limits it.
   template <class Start>
@@ -177,59 +177,59 @@ struct Client::Impl {
     return result;
   }
 
-  Error failure(const error_code& error, const Phrase& doing) const;
-  bool server_closed();
-  Result<> connect(Mono deadline);
-  std::string channel();
-  void choose_bearer();
-  Result<ClientResponse> once(const ClientRequest& request, const OnBytes& on_bytes, bool& nothing_received);
-  Result<ClientResponse> repeat_if_stale(const ClientRequest& request, const OnBytes& on_bytes);
-  Result<ClientResponse> repeat_if_renewed(const ClientRequest& request, const OnBytes& on_bytes);
+  Error connection_error(const error_code& error, const LocalizedMessage& operation) const;
+  bool is_closed_by_server();
+  Result<> connect(SteadyTime deadline);
+  std::string get_channel_binding();
+  void select_token();
+  Result<ClientResponse> send_once(const ClientRequest& request, const BodyCallback& on_bytes, bool& nothing_received);
+  Result<ClientResponse> send_with_reconnect(const ClientRequest& request, const BodyCallback& on_bytes);
+  Result<ClientResponse> send_with_token_refresh(const ClientRequest& request, const BodyCallback& on_bytes);
   template <class Stream>
-  Result<ClientResponse> exchange(Stream& stream, const ClientRequest& request, const OnBytes& on_bytes,
+  Result<ClientResponse> exchange(Stream& stream, const ClientRequest& request, const BodyCallback& on_bytes,
                                   bool& nothing_received);
-  std::string head_of(const ClientRequest& request) const;
+  std::string format_request_head(const ClientRequest& request) const;
 };
 
-Error Client::Impl::failure(const error_code& error, const Phrase& doing) const {
+Error Client::Impl::connection_error(const error_code& error, const LocalizedMessage& operation) const {
   if (error == beast::error::timeout) {
     return errors::ServerResponseTimedOut{
-        .operation = doing, .url = options.url, .milliseconds = options.timeout.count()};
+        .operation = operation, .url = options.url, .milliseconds = options.timeout.count()};
   }
-  if (wants_certificate(error)) {
-    return errors::ServerRequiresClientCertificate{.operation = doing, .url = options.url, .cause = error.message()};
+  if (is_client_certificate_error(error)) {
+    return errors::ServerRequiresClientCertificate{.operation = operation, .url = options.url, .cause = error.message()};
   }
-  Phrase advice = errors::HttpCheckServerAndUrl{};
-  if (speaks_no_tls(error)) {
+  LocalizedMessage advice = errors::HttpCheckServerAndUrl{};
+  if (is_not_tls_error(error)) {
     advice = errors::HttpServerHasNoHttps{};
   } else if (error.category() == asio::error::get_ssl_category()) {
     advice = errors::HttpTryPlain{};
-  } else if (!url.tls && doing.reason == errors::HttpAsk::kReason && is_hung_up(error)) {
+  } else if (!url.tls && operation.reason == errors::HttpAsk::kReason && is_connection_closed(error)) {
     advice = errors::HttpTryHttps{};
   } else if (error == beast_http::error::bad_version || error == beast_http::error::end_of_stream) {
     advice = errors::HttpCheckScheme{};
   }
   return errors::ServerConnectionFailed{
-      .operation = doing, .url = options.url, .cause = error.message(), .remedy = advice};
+      .operation = operation, .url = options.url, .cause = error.message(), .remedy = advice};
 }
 
 // Whether the server has closed a kept-alive connection.
-bool Client::Impl::server_closed() {
+bool Client::Impl::is_closed_by_server() {
   char byte = 0;
-  const ssize_t got = ::recv(lowest().socket().native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
-  if (tls) return got == 0 || (got < 0 && errno != EAGAIN);  // pending bytes may be TLS messages, not a response
-  return got >= 0 || errno != EAGAIN;
+  const ssize_t bytes_read = ::recv(lowest_layer().socket().native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+  if (tls) return bytes_read == 0 || (bytes_read < 0 && errno != EAGAIN);  // pending bytes may be TLS messages, not a response
+  return bytes_read >= 0 || errno != EAGAIN;
 }
 
-Result<> Client::Impl::connect(Mono deadline) {
+Result<> Client::Impl::connect(SteadyTime deadline) {
   error_code error;
   asio::ip::tcp::resolver resolver(io);
   const auto addresses = resolver.resolve(url.host, url.port, error);
-  if (error) return fail(failure(error, errors::HttpFind{}));
-  auto stream = std::make_unique<Plain>(io);
+  if (error) return fail(connection_error(error, errors::HttpFind{}));
+  auto stream = std::make_unique<PlainStream>(io);
   stream->expires_at(deadline);
   error = run([&](auto done) { stream->async_connect(addresses, done); });
-  if (error) return fail(failure(error, errors::HttpConnect{}));
+  if (error) return fail(connection_error(error, errors::HttpConnect{}));
   ::fcntl(stream->socket().native_handle(), F_SETFD, FD_CLOEXEC);  // not inherited by child processes
   stream->socket().set_option(asio::ip::tcp::no_delay(true), error);
   buffer.clear();
@@ -237,57 +237,57 @@ Result<> Client::Impl::connect(Mono deadline) {
     plain = std::move(stream);
     return {};
   }
-  auto secure = std::make_unique<Tls>(std::move(*stream), *tls_context);
+  auto secure = std::make_unique<TlsStream>(std::move(*stream), *tls_context);
   if (SSL_set_tlsext_host_name(secure->native_handle(), url.host.c_str()) != 1 ||
-      !expect_name(secure->native_handle(), url.host))
+      !set_expected_host(secure->native_handle(), url.host))
     return fail(Code::internal, "OpenSSL refused the server's name");
   secure->next_layer().expires_at(deadline);
-  Distrust distrust;
-  secure->set_verify_callback([&distrust](bool trusted, ssl::verify_context& context) {
+  VerifyFailure verify_failure;
+  secure->set_verify_callback([&verify_failure](bool trusted, ssl::verify_context& context) {
     if (trusted) return true;
     X509_STORE_CTX* const store = context.native_handle();
     const X509* const certificate = X509_STORE_CTX_get_current_cert(store);
-    distrust = {.reason = X509_STORE_CTX_get_error(store),
-                .of_authority = X509_STORE_CTX_get_error_depth(store) > 0,
-                .facts = certificate != nullptr ? certificate_info(certificate) : CertificateInfo{}};
+    verify_failure = {.reason = X509_STORE_CTX_get_error(store),
+                .is_ca = X509_STORE_CTX_get_error_depth(store) > 0,
+                .certificate = certificate != nullptr ? certificate_info(certificate) : CertificateInfo{}};
     return false;
   });
   error = run([&](auto done) { secure->async_handshake(ssl::stream_base::client, done); });
-  if (error && distrust.reason != X509_V_OK) {
-    return fail(errors::ServerNotTrusted{.url = options.url, .cause = explain(distrust, options, url.host)});
+  if (error && verify_failure.reason != X509_V_OK) {
+    return fail(errors::ServerNotTrusted{.url = options.url, .cause = describe_verify_failure(verify_failure, options, url.host)});
   }
   secure->set_verify_callback([](bool trusted, ssl::verify_context&) { return trusted; });
-  if (error) return fail(failure(error, errors::HttpSpeakTls{}));
+  if (error) return fail(connection_error(error, errors::HttpSpeakTls{}));
   tls = std::move(secure);
   return {};
 }
 
-std::string Client::Impl::channel() {
+std::string Client::Impl::get_channel_binding() {
   error_code error;
-  const auto server = lowest().socket().remote_endpoint(error);
+  const auto server = lowest_layer().socket().remote_endpoint(error);
   if (error) return "";
   const std::unique_ptr<X509, void (*)(X509*)> certificate(
       tls ? SSL_get1_peer_certificate(tls->native_handle()) : nullptr, X509_free);
-  return channel_binding(certificate.get(), server);
+  return compute_channel_binding(certificate.get(), server);
 }
 
-void Client::Impl::choose_bearer() {
-  options.bearer.clear();
-  const auto ask = [this](const ClientRequest& request) {
+void Client::Impl::select_token() {
+  options.bearer_token.clear();
+  const auto send_request = [this](const ClientRequest& request) {
     bool nothing_received = false;
     auto response =
         tls ? exchange(*tls, request, {}, nothing_received) : exchange(*plain, request, {}, nothing_received);
     if (!response) disconnect();
     return response;
   };
-  std::string chosen = options.choose_bearer(ask, channel());
-  if (connected()) options.bearer = std::move(chosen);
+  std::string chosen = options.token_selector(send_request, get_channel_binding());
+  if (connected()) options.bearer_token = std::move(chosen);
 }
 
-std::string Client::Impl::head_of(const ClientRequest& request) const {
+std::string Client::Impl::format_request_head(const ClientRequest& request) const {
   std::string out =
       fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\n", request.method, url.path, request.target, url.authority());
-  if (!options.bearer.empty()) out += fmt::format("Authorization: Bearer {}\r\n", options.bearer);
+  if (!options.bearer_token.empty()) out += fmt::format("Authorization: Bearer {}\r\n", options.bearer_token);
   for (const auto* const headers : {&options.headers, &request.headers}) {
     for (const auto& [name, value] : *headers)
       out += fmt::format("{}: {}\r\n", name, value);
@@ -299,23 +299,23 @@ std::string Client::Impl::head_of(const ClientRequest& request) const {
 }
 
 template <class Stream>
-Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientRequest& request, const OnBytes& on_bytes,
+Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientRequest& request, const BodyCallback& on_bytes,
                                               bool& nothing_received) {
-  const Mono deadline = Mono::clock::now() + options.timeout + request.wait;
-  lowest().expires_at(deadline);
-  const std::string head = head_of(request);
+  const SteadyTime deadline = SteadyTime::clock::now() + options.timeout + request.long_poll_timeout;
+  lowest_layer().expires_at(deadline);
+  const std::string head = format_request_head(request);
   // Not a std::array of two: Asio would continue after an empty first buffer, but Beast's TLS stream stops there.
-  const std::vector<asio::const_buffer> pieces{asio::buffer(head), asio::buffer(request.body)};
+  const std::vector<asio::const_buffer> buffers{asio::buffer(head), asio::buffer(request.body)};
   // A server that refuses a large body responds before reading it: the response counts, not the write error.
-  const error_code unsent = run([&](auto done) { asio::async_write(stream, pieces, done); });
+  const error_code write_error = run([&](auto done) { asio::async_write(stream, buffers, done); });
 
   beast_http::response_parser<beast_http::buffer_body> parser;
-  parser.header_limit(kMaxHeader);
+  parser.header_limit(kMaxHeaderBytes);
   parser.body_limit(boost::none);
   parser.skip(request.method == "HEAD");
   error_code error = run([&](auto done) { beast_http::async_read_header(stream, buffer, parser, done); });
   nothing_received = !parser.got_some();
-  if (error) return fail(failure(unsent && !wants_certificate(error) ? unsent : error, errors::HttpAsk{}));
+  if (error) return fail(connection_error(write_error && !is_client_certificate_error(error) ? write_error : error, errors::HttpAsk{}));
 
   ClientResponse response;
   response.status = parser.get().result_int();
@@ -323,14 +323,14 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
     response.headers.emplace_back(std::string_view(field.name_string().data(), field.name_string().size()),
                                   std::string_view(field.value().data(), field.value().size()));
   }
-  std::array<char, 16384> piece;
+  std::array<char, 16384> chunk;
   while (!parser.is_done()) {
-    parser.get().body().data = piece.data();
-    parser.get().body().size = piece.size();
-    if (on_bytes) lowest().expires_after(options.timeout + request.wait);
+    parser.get().body().data = chunk.data();
+    parser.get().body().size = chunk.size();
+    if (on_bytes) lowest_layer().expires_after(options.timeout + request.long_poll_timeout);
     error = run([&](auto done) { beast_http::async_read_some(stream, buffer, parser, done); });
     if (error == beast_http::error::need_buffer) error = {};
-    const std::string_view bytes(piece.data(), piece.size() - parser.get().body().size);
+    const std::string_view bytes(chunk.data(), chunk.size() - parser.get().body().size);
     if (!on_bytes || response.status >= 400) {
       response.body += bytes;
     } else if (!bytes.empty() && !on_bytes(bytes)) {
@@ -338,28 +338,28 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
       return response;
     }
     // The stream's timeout does not end a read that always receives some bytes.
-    if (!error && !on_bytes && Mono::clock::now() >= deadline) error = beast::error::timeout;
-    if (error) return fail(failure(error, errors::HttpReceive{}));
-    if (response.body.size() > options.max_body)
-      return fail(errors::ServerResponseTooLarge{.url = options.url, .limit = options.max_body});
+    if (!error && !on_bytes && SteadyTime::clock::now() >= deadline) error = beast::error::timeout;
+    if (error) return fail(connection_error(error, errors::HttpReceive{}));
+    if (response.body.size() > options.max_body_bytes)
+      return fail(errors::ServerResponseTooLarge{.url = options.url, .limit = options.max_body_bytes});
   }
-  if (!parser.get().keep_alive() || unsent) disconnect();
+  if (!parser.get().keep_alive() || write_error) disconnect();
   return response;
 }
 
-Result<ClientResponse> Client::Impl::once(const ClientRequest& request, const OnBytes& on_bytes,
+Result<ClientResponse> Client::Impl::send_once(const ClientRequest& request, const BodyCallback& on_bytes,
                                           bool& nothing_received) {
   nothing_received = false;
   if (!connected()) {
-    TRYV(connect(Mono::clock::now() + options.timeout));
-    if (options.choose_bearer) choose_bearer();
+    TRYV(connect(SteadyTime::clock::now() + options.timeout));
+    if (options.token_selector) select_token();
     // The server closed the connection while the token was chosen.
-    if (!connected()) TRYV(connect(Mono::clock::now() + options.timeout));
+    if (!connected()) TRYV(connect(SteadyTime::clock::now() + options.timeout));
   }
-  TRYV(check_header_value("Authorization", options.bearer));
+  TRYV(validate_header_value("Authorization", options.bearer_token));
   for (const auto* const headers : {&std::as_const(options.headers), &request.headers}) {
     for (const auto& [name, value] : *headers)
-      TRYV(check_header_value(name, value));
+      TRYV(validate_header_value(name, value));
   }
   auto response =
       tls ? exchange(*tls, request, on_bytes, nothing_received) : exchange(*plain, request, on_bytes, nothing_received);
@@ -368,30 +368,30 @@ Result<ClientResponse> Client::Impl::once(const ClientRequest& request, const On
 }
 
 // The server may close a kept-alive connection at the moment of the next request.
-Result<ClientResponse> Client::Impl::repeat_if_stale(const ClientRequest& request, const OnBytes& on_bytes) {
-  if (connected() && server_closed()) disconnect();
-  const bool kept = connected();
+Result<ClientResponse> Client::Impl::send_with_reconnect(const ClientRequest& request, const BodyCallback& on_bytes) {
+  if (connected() && is_closed_by_server()) disconnect();
+  const bool reused = connected();
   bool nothing_received = false;
-  auto response = once(request, on_bytes, nothing_received);
-  if (response || !kept || !nothing_received || response.error().code == Code::timeout || !may_be_repeated(request))
+  auto response = send_once(request, on_bytes, nothing_received);
+  if (response || !reused || !nothing_received || response.error().code == Code::timeout || !is_idempotent(request))
     return response;
-  return once(request, on_bytes, nothing_received);
+  return send_once(request, on_bytes, nothing_received);
 }
 
-Result<ClientResponse> Client::Impl::repeat_if_renewed(const ClientRequest& request, const OnBytes& on_bytes) {
-  if (!options.current_bearer) return repeat_if_stale(request, on_bytes);
-  TRY(options.bearer, options.current_bearer());
-  auto response = repeat_if_stale(request, on_bytes);
+Result<ClientResponse> Client::Impl::send_with_token_refresh(const ClientRequest& request, const BodyCallback& on_bytes) {
+  if (!options.token_provider) return send_with_reconnect(request, on_bytes);
+  TRY(options.bearer_token, options.token_provider());
+  auto response = send_with_reconnect(request, on_bytes);
   if (!response || response->status != 401) return response;
-  TRY(std::string renewed, options.current_bearer());
-  if (renewed == options.bearer) return response;
-  options.bearer = std::move(renewed);
-  return repeat_if_stale(request, on_bytes);
+  TRY(std::string renewed, options.token_provider());
+  if (renewed == options.bearer_token) return response;
+  options.bearer_token = std::move(renewed);
+  return send_with_reconnect(request, on_bytes);
 }
 
 std::string_view ClientResponse::header(std::string_view name) const {
   const auto found =
-      std::ranges::find_if(headers, [name](const auto& header) { return equal_ignoring_case(header.first, name); });
+      std::ranges::find_if(headers, [name](const auto& header) { return equals_ignore_case(header.first, name); });
   return found == headers.end() ? std::string_view{} : std::string_view(found->second);
 }
 
@@ -400,17 +400,17 @@ Client::Client(Client&&) noexcept = default;
 Client& Client::operator=(Client&&) noexcept = default;
 Client::~Client() = default;
 
-Result<Client> Client::make(ClientOptions options) {
+Result<Client> Client::create(ClientOptions options) {
   auto impl = std::make_unique<Impl>();
   TRY(impl->url, parse_server_url(options.url));
   impl->options = std::move(options);
   if (impl->url.tls) {
     auto& context = impl->tls_context.emplace(ssl::context::tls_client);
     SSL_CTX_set_min_proto_version(context.native_handle(), TLS1_2_VERSION);
-    SSL_CTX_set_cipher_list(context.native_handle(), kCiphersOfTls12);
+    SSL_CTX_set_cipher_list(context.native_handle(), kTls12Ciphers);
     context.set_verify_mode(ssl::verify_peer);
     error_code error;
-    if (const std::string system = other_ca_file(); impl->options.ca_file.empty() && !system.empty()) {
+    if (const std::string system = find_system_ca_bundle(); impl->options.ca_file.empty() && !system.empty()) {
       context.load_verify_file(system, error);
     } else if (impl->options.ca_file.empty()) {
       context.set_default_verify_paths(error);
@@ -425,38 +425,38 @@ Result<Client> Client::make(ClientOptions options) {
       context.load_verify_file(kInstalledCaFile, error);
     // As in curl: the file may have an intermediate CA, or the server's own certificate, instead of a root.
     X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
-    TRYV(use_certificate(context, impl->options));
+    TRYV(load_client_certificate(context, impl->options));
   }
   return Client(std::move(impl));
 }
 
 Result<ClientResponse> Client::send(const ClientRequest& request) {
-  return impl_->repeat_if_renewed(request, {});
+  return impl_->send_with_token_refresh(request, {});
 }
 
-Result<ClientResponse> Client::stream(const ClientRequest& request, const OnBytes& on_bytes) {
-  return impl_->repeat_if_renewed(request, on_bytes);
+Result<ClientResponse> Client::stream(const ClientRequest& request, const BodyCallback& on_bytes) {
+  return impl_->send_with_token_refresh(request, on_bytes);
 }
 
-Result<std::string> Client::send_bytes(std::string_view bytes, std::size_t expected) {
+Result<std::string> Client::exchange_raw(std::string_view bytes, std::size_t response_bytes) {
   impl_->disconnect();
-  TRYV(impl_->connect(Mono::clock::now() + impl_->options.timeout));
+  TRYV(impl_->connect(SteadyTime::clock::now() + impl_->options.timeout));
   std::string received;
   const auto exchange = [&](auto& stream) {
-    const error_code unsent = impl_->run([&](auto done) { asio::async_write(stream, asio::buffer(bytes), done); });
-    if (unsent) return unsent;
-    return impl_->run([&](auto done) { asio::async_read(stream, asio::dynamic_buffer(received, expected), done); });
+    const error_code write_error = impl_->run([&](auto done) { asio::async_write(stream, asio::buffer(bytes), done); });
+    if (write_error) return write_error;
+    return impl_->run([&](auto done) { asio::async_read(stream, asio::dynamic_buffer(received, response_bytes), done); });
   };
   const error_code error = impl_->tls ? exchange(*impl_->tls) : exchange(*impl_->plain);
   impl_->disconnect();
   if (!error || !received.empty()) return received;
-  return fail(impl_->failure(error, errors::HttpReceive{}));
+  return fail(impl_->connection_error(error, errors::HttpReceive{}));
 }
 
 std::string Client::local_endpoint() const {
   error_code error;
-  const auto here = impl_->connected() ? impl_->lowest().socket().local_endpoint(error) : asio::ip::tcp::endpoint();
-  return error || !impl_->connected() ? "" : fmt::format("{}:{}", text_of(here.address()), here.port());
+  const auto endpoint = impl_->connected() ? impl_->lowest_layer().socket().local_endpoint(error) : asio::ip::tcp::endpoint();
+  return error || !impl_->connected() ? "" : fmt::format("{}:{}", format_ip(endpoint.address()), endpoint.port());
 }
 
 void Client::set_timeout(std::chrono::milliseconds timeout) {
@@ -468,20 +468,20 @@ void Client::interrupt() {
   impl_->io.stop();
 }
 
-Error error_of(const ClientResponse& response) {
-  boost::system::error_code broken;
-  const auto body = boost::json::parse(response.body, broken);
-  const boost::json::object* const object = broken ? nullptr : body.if_object();
+Error parse_response_error(const ClientResponse& response) {
+  boost::system::error_code parse_error;
+  const auto body = boost::json::parse(response.body, parse_error);
+  const boost::json::object* const object = parse_error ? nullptr : body.if_object();
   const boost::json::value* const member = object != nullptr ? object->if_contains("error") : nullptr;
   if (auto error = member != nullptr ? error_from_json(*member) : std::nullopt) return *std::move(error);
   if (response.status == 413) return errors::ProxyRefusesSize{};
   if (response.status >= 502 && response.status <= 504) {
-    return fail(code_of_status(response.status),
-                errors::ProxyWithoutServer{.status = response.status, .status_text = reason_of(response.status)})
+    return fail(status_to_error_code(response.status),
+                errors::ProxyWithoutServer{.status = response.status, .status_text = reason_phrase(response.status)})
         .error();
   }
-  return fail(code_of_status(response.status),
-              errors::ResponseNotFromConfigCenter{.status = response.status, .status_text = reason_of(response.status)})
+  return fail(status_to_error_code(response.status),
+              errors::ResponseNotFromConfigCenter{.status = response.status, .status_text = reason_phrase(response.status)})
       .error();
 }
 

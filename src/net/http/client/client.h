@@ -20,7 +20,7 @@ struct ClientRequest {
   std::string target = "/";
   std::vector<std::pair<std::string, std::string>> headers;
   std::string body;
-  std::chrono::milliseconds wait{0};  // how long the server may wait before it responds (long poll)
+  std::chrono::milliseconds long_poll_timeout{0};  // how long the server may wait before it responds (long poll)
 };
 
 struct ClientResponse {
@@ -31,22 +31,22 @@ struct ClientResponse {
 };
 
 // Sends a request without a token over the new connection. `channel`: see net/http/transport/channel_binding.h.
-using AskFirst = std::function<Result<ClientResponse>(const ClientRequest&)>;
-using ChooseBearer = std::function<std::string(const AskFirst& ask, const std::string& channel)>;
+using UnauthenticatedSender = std::function<Result<ClientResponse>(const ClientRequest&)>;
+using TokenSelector = std::function<std::string(const UnauthenticatedSender& send_request, const std::string& channel)>;
 
 struct ClientOptions {
   std::string url = "http://127.0.0.1:8848";  // see url.h; its path is put before each target
-  std::string bearer;                         // token or access key; empty: none
-  ChooseBearer choose_bearer;                 // called for each new connection, instead of `bearer`
-  // Called before each request, instead of `bearer`. After status 401, the request is repeated once if the token has
+  std::string bearer_token;                         // token or access key; empty: none
+  TokenSelector token_selector;                 // called for each new connection, instead of `bearer_token`
+  // Called before each request, instead of `bearer_token`. After status 401, the request is repeated once if the token has
   // changed: it may have expired during a long poll. Its errors are those of the request.
-  std::function<Result<std::string>()> current_bearer{};
+  std::function<Result<std::string>()> token_provider{};
   std::string ca_file;              // PEM; empty: the system's authorities
   std::string cert_file, key_file;  // PEM; certificate of the client; empty: none
-  // For each request, in addition to `wait`. Slightly longer than the server's own time limit, whose error message has
+  // For each request, in addition to `long_poll_timeout`. Slightly longer than the server's own time limit, whose error message has
   // more details.
   std::chrono::milliseconds timeout{35'000};
-  std::size_t max_body = std::numeric_limits<std::size_t>::max();  // a larger response is an error: unavailable
+  std::size_t max_body_bytes = std::numeric_limits<std::size_t>::max();  // a larger response is an error: unavailable
   std::vector<std::pair<std::string, std::string>> headers;        // of each request
 };
 
@@ -57,7 +57,7 @@ std::vector<std::pair<std::string, std::string>> instance_headers();
 class Client {
  public:
   // invalid_argument for an invalid url, or a file that cannot be used
-  static Result<Client> make(ClientOptions options);
+  static Result<Client> create(ClientOptions options);
   Client(Client&&) noexcept;
   Client& operator=(Client&&) noexcept;
   ~Client();
@@ -67,9 +67,9 @@ class Client {
   Result<ClientResponse> send(const ClientRequest& request);
   // For event streams: `on_bytes` gets the body in pieces. It returns false to stop.
   Result<ClientResponse> stream(const ClientRequest& request, const std::function<bool(std::string_view)>& on_bytes);
-  // For a greeting in another protocol: sends the bytes on a new connection, and returns the first `expected` bytes of
+  // For a greeting in another protocol: sends the bytes on a new connection, and returns the first `response_bytes` bytes of
   // the reply; fewer if the server stops earlier.
-  Result<std::string> send_bytes(std::string_view bytes, std::size_t expected);
+  Result<std::string> exchange_raw(std::string_view bytes, std::size_t response_bytes);
   // This end of the open connection, as Request::peer() has it at the server; "" without a connection.
   std::string local_endpoint() const;
   // Replaces ClientOptions::timeout for the following requests.
@@ -84,6 +84,6 @@ class Client {
 };
 
 // The error in the JSON body of a response with status >= 400, otherwise one for its status.
-Error error_of(const ClientResponse& response);
+Error parse_response_error(const ClientResponse& response);
 
 }  // namespace cc::http

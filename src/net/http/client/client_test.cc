@@ -66,7 +66,7 @@ TEST(ServerUrl, RejectsInvalidUrls) {
     const auto url = parse_server_url(text);
     ASSERT_FALSE(url) << text;
     EXPECT_EQ(url.error().code, Code::invalid_argument);
-    EXPECT_FALSE(Client::make({.url = text}));
+    EXPECT_FALSE(Client::create({.url = text}));
   }
 }
 
@@ -74,7 +74,7 @@ TEST(ErrorOf, ReturnsTheErrorOfTheServer) {
   ClientResponse response{.status = 412,
                           .headers = {},
                           .body = R"({"error":{"code":"conflict","message":"it changed","details":{"revision":9}}})"};
-  Error error = error_of(response);
+  Error error = parse_response_error(response);
   EXPECT_EQ(error.code, Code::conflict);
   EXPECT_EQ(error.message, "it changed");
   EXPECT_EQ(error.details, R"({"revision":9})");
@@ -82,25 +82,25 @@ TEST(ErrorOf, ReturnsTheErrorOfTheServer) {
 
 TEST(ErrorOf, DerivesAnErrorFromTheStatusOfOtherServers) {
   for (const char* body : {"", "<html>", "[]", "{}", R"({"error":"no"})", R"({"error":{"code":7,"message":"no"}})"}) {
-    const Error error = error_of({.status = 502, .headers = {}, .body = body});
+    const Error error = parse_response_error({.status = 502, .headers = {}, .body = body});
     EXPECT_EQ(error.code, Code::unavailable) << body;
     EXPECT_THAT(error.message, HasSubstr("502 Bad Gateway"));
   }
-  EXPECT_EQ(error_of({.status = 404, .headers = {}, .body = ""}).code, Code::not_found);
-  EXPECT_THAT(error_of({.status = 404, .headers = {}, .body = ""}).message,
+  EXPECT_EQ(parse_response_error({.status = 404, .headers = {}, .body = ""}).code, Code::not_found);
+  EXPECT_THAT(parse_response_error({.status = 404, .headers = {}, .body = ""}).message,
               HasReason("response_not_from_config_center"));
-  EXPECT_THAT(error_of({.status = 503, .headers = {}, .body = ""}).message, HasReason("proxy_without_server"));
+  EXPECT_THAT(parse_response_error({.status = 503, .headers = {}, .body = ""}).message, HasReason("proxy_without_server"));
 }
 
 struct HttpClient : ServerTest {
   HttpClient() {
-    add(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
-    add(Method::get, "/header/{name}",
-        [](Request& request) { return Response::text(200, std::string(request.header(request.captures[0]))); });
-    add(Method::put, "/echo", [](Request& request) { return Response::text(201, request.body); });
-    add(Method::post, "/echo", [](Request& request) { return Response::text(200, request.body); });
-    add(Method::get, "/close", [](Request&) { return Response(204); });
-    add(Method::get, "/fails",
+    add_route(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
+    add_route(Method::get, "/header/{name}",
+        [](Request& request) { return Response::text(200, std::string(request.header(request.path_params[0]))); });
+    add_route(Method::put, "/echo", [](Request& request) { return Response::text(201, request.body); });
+    add_route(Method::post, "/echo", [](Request& request) { return Response::text(200, request.body); });
+    add_route(Method::get, "/close", [](Request&) { return Response(204); });
+    add_route(Method::get, "/fails",
         [](Request& request) { return Response::error({Code::not_found, "no such thing"}, request.request_id); });
     router.add(Method::get, "/never", [this](Request&) -> Task<Response> {
       asio::steady_timer never(io, asio::steady_timer::time_point::max());
@@ -117,76 +117,76 @@ struct HttpClient : ServerTest {
   }
   Client client(ClientOptions options = {}) {
     options.url = "http://127.0.0.1:" + std::to_string(port());
-    return *Client::make(std::move(options));
+    return *Client::create(std::move(options));
   }
 };
 
 TEST_F(HttpClient, SendsRequestsAndReadsResponses) {
   start();
-  Client asking = client();
-  const auto hello = asking.send({.target = "/hello"});
+  Client http_client = client();
+  const auto hello = http_client.send({.target = "/hello"});
   ASSERT_TRUE(hello) << hello.error().message;
   EXPECT_EQ(hello->status, 200U);
   EXPECT_EQ(hello->body, "hello");
   EXPECT_EQ(hello->header("content-type"), "text/plain; charset=utf-8");
   EXPECT_EQ(hello->header("absent"), "");
   const std::string large(3'000'000, 'x');
-  EXPECT_EQ(asking.send({.method = "PUT", .target = "/echo", .body = large})->body, large);
-  const auto head = asking.send({.method = "HEAD", .target = "/hello"});
+  EXPECT_EQ(http_client.send({.method = "PUT", .target = "/echo", .body = large})->body, large);
+  const auto head = http_client.send({.method = "HEAD", .target = "/hello"});
   ASSERT_TRUE(head);
   EXPECT_EQ(head->body, "");
   EXPECT_EQ(head->header("Content-Length"), "5");
-  EXPECT_EQ(asking.send({.target = "/close"})->status, 204U);
-  EXPECT_EQ(asking.send({.method = "POST", .target = "/echo"})->body, "");
-  EXPECT_EQ(connections(), 1U);
+  EXPECT_EQ(http_client.send({.target = "/close"})->status, 204U);
+  EXPECT_EQ(http_client.send({.method = "POST", .target = "/echo"})->body, "");
+  EXPECT_EQ(connection_count(), 1U);
 }
 
 TEST_F(HttpClient, SendsHeadersAndToken) {
   start();
-  Client asking = client({.bearer = "secret"});
-  EXPECT_EQ(asking.send({.target = "/header/authorization"})->body, "Bearer secret");
-  EXPECT_EQ(asking.send({.target = "/header/x-thing", .headers = {{"X-Thing", "value"}}})->body, "value");
-  EXPECT_EQ(asking.send({.target = "/header/host"})->body, "127.0.0.1:" + std::to_string(port()));
+  Client http_client = client({.bearer_token = "secret"});
+  EXPECT_EQ(http_client.send({.target = "/header/authorization"})->body, "Bearer secret");
+  EXPECT_EQ(http_client.send({.target = "/header/x-thing", .headers = {{"X-Thing", "value"}}})->body, "value");
+  EXPECT_EQ(http_client.send({.target = "/header/host"})->body, "127.0.0.1:" + std::to_string(port()));
 }
 
 TEST_F(HttpClient, ReturnsErrorResponses) {
   start();
-  Client asking = client();
-  const auto answer = asking.send({.target = "/fails"});
-  ASSERT_TRUE(answer);
-  EXPECT_EQ(answer->status, 404U);
-  EXPECT_EQ(error_of(*answer).message, "no such thing");
+  Client http_client = client();
+  const auto response = http_client.send({.target = "/fails"});
+  ASSERT_TRUE(response);
+  EXPECT_EQ(response->status, 404U);
+  EXPECT_EQ(parse_response_error(*response).message, "no such thing");
 }
 
 TEST_F(HttpClient, ReconnectsWhenTheServerHasClosed) {
-  options.limits.idle_time = milliseconds(40);
+  options.limits.idle_timeout = milliseconds(40);
   start();
-  Client asking = client();
+  Client http_client = client();
   for (int i = 0; i < 3; ++i) {
-    EXPECT_EQ(asking.send({.method = "POST", .target = "/echo", .body = "x"})->body, "x");
+    EXPECT_EQ(http_client.send({.method = "POST", .target = "/echo", .body = "x"})->body, "x");
     wait_until([&] {
       clock.advance(milliseconds(20));
-      return connections() == 0;
+      return connection_count() == 0;
     });
   }
-  EXPECT_EQ(asking.send({.target = "/hello", .headers = {{"Connection", "close"}}})->body, "hello");
-  EXPECT_EQ(asking.send({.target = "/hello"})->body, "hello");
+  EXPECT_EQ(http_client.send({.target = "/hello", .headers = {{"Connection", "close"}}})->body, "hello");
+  EXPECT_EQ(http_client.send({.target = "/hello"})->body, "hello");
 }
 
 TEST_F(HttpClient, ReceivesTheResponseToARejectedLargeBody) {
-  options.limits.body = 1000;
+  options.limits.max_body_bytes = 1000;
   start();
-  Client asking = client();
-  const auto refused = asking.send({.method = "PUT", .target = "/echo", .body = std::string(20'000'000, 'x')});
+  Client http_client = client();
+  const auto refused = http_client.send({.method = "PUT", .target = "/echo", .body = std::string(20'000'000, 'x')});
   ASSERT_TRUE(refused) << refused.error().message;
   EXPECT_EQ(refused->status, 413U);
-  EXPECT_EQ(asking.send({.target = "/hello"})->status, 200U);
+  EXPECT_EQ(http_client.send({.target = "/hello"})->status, 200U);
 }
 
 TEST_F(HttpClient, StopsAtItsTimeout) {
   start();
-  Client asking = client({.timeout = milliseconds(30)});
-  const auto late = asking.send({.target = "/never", .wait = milliseconds(20)});
+  Client http_client = client({.timeout = milliseconds(30)});
+  const auto late = http_client.send({.target = "/never", .long_poll_timeout = milliseconds(20)});
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, Code::timeout);
   EXPECT_THAT(late.error().message, HasSubstr(std::to_string(port())));
@@ -194,18 +194,18 @@ TEST_F(HttpClient, StopsAtItsTimeout) {
 
 TEST_F(HttpClient, CanBeInterruptedByAnotherThread) {
   start();
-  Client asking = client();
-  ASSERT_TRUE(asking.send({.target = "/hello"}));
-  std::jthread other([&] { asking.interrupt(); });
-  EXPECT_EQ(asking.send({.target = "/never"}).error().code, Code::unavailable);
-  EXPECT_EQ(asking.send({.target = "/hello"}).error().code, Code::unavailable);
+  Client http_client = client();
+  ASSERT_TRUE(http_client.send({.target = "/hello"}));
+  std::jthread other([&] { http_client.interrupt(); });
+  EXPECT_EQ(http_client.send({.target = "/never"}).error().code, Code::unavailable);
+  EXPECT_EQ(http_client.send({.target = "/hello"}).error().code, Code::unavailable);
 }
 
 TEST_F(HttpClient, NamesTheAddressThatRefusesConnections) {
   start();
-  Client asking = client();
+  Client http_client = client();
   stop(seconds(0));
-  const auto refused = asking.send({.target = "/hello"});
+  const auto refused = http_client.send({.target = "/hello"});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
   EXPECT_THAT(refused.error().message, HasSubstr("Connection refused"));
@@ -213,9 +213,9 @@ TEST_F(HttpClient, NamesTheAddressThatRefusesConnections) {
 
 TEST_F(HttpClient, StreamsUntilStopped) {
   start();
-  Client asking = client();
+  Client http_client = client();
   std::string all;
-  const auto whole = asking.stream({.target = "/stream"}, [&](std::string_view bytes) {
+  const auto whole = http_client.stream({.target = "/stream"}, [&](std::string_view bytes) {
     all += bytes;
     return true;
   });
@@ -223,20 +223,20 @@ TEST_F(HttpClient, StreamsUntilStopped) {
   EXPECT_TRUE(all.starts_with("line 0\nline 1\n"));
   EXPECT_TRUE(all.ends_with("line 999\n"));
   int calls = 0;
-  EXPECT_TRUE(asking.stream({.target = "/stream"}, [&](std::string_view) {
+  EXPECT_TRUE(http_client.stream({.target = "/stream"}, [&](std::string_view) {
     ++calls;
     return false;
   }));
   EXPECT_EQ(calls, 1);
-  EXPECT_EQ(asking.send({.target = "/hello"})->body, "hello");
+  EXPECT_EQ(http_client.send({.target = "/hello"})->body, "hello");
 }
 
 TEST_F(HttpClient, ReadsTheErrorOfARejectedStream) {
   start();
-  Client asking = client();
-  const auto refused = asking.stream({.target = "/fails"}, [](std::string_view) { return true; });
+  Client http_client = client();
+  const auto refused = http_client.stream({.target = "/fails"}, [](std::string_view) { return true; });
   ASSERT_TRUE(refused);
-  EXPECT_EQ(error_of(*refused).code, Code::not_found);
+  EXPECT_EQ(parse_response_error(*refused).code, Code::not_found);
 }
 
 struct Https : HttpClient {
@@ -247,51 +247,51 @@ struct Https : HttpClient {
   Client secure(ClientOptions with = {}) {
     with.url = "https://127.0.0.1:" + std::to_string(port());
     if (with.ca_file.empty()) with.ca_file = authority.ca_file();
-    return *Client::make(std::move(with));
+    return *Client::create(std::move(with));
   }
 
   TempDirectory directory;
-  TestAuthority authority{directory.path()};
+  TestCertificateAuthority authority{directory.path()};
 };
 
 TEST_F(Https, ReturnsAnErrorThatNamesHttpsToPlainHttp) {
   start();
-  Client asking = client();
-  const auto refused = asking.send({.target = "/hello"});
+  Client http_client = client();
+  const auto refused = http_client.send({.target = "/hello"});
   ASSERT_TRUE(refused) << refused.error().message;
   EXPECT_EQ(refused->status, 400);
-  EXPECT_THAT(error_of(*refused).message, testing::HasSubstr("https://"));
+  EXPECT_THAT(parse_response_error(*refused).message, testing::HasSubstr("https://"));
 }
 
 TEST_F(Https, ServesPlainHttpToAllowedAddresses) {
   ASSERT_TRUE(allow_plain_http(*options.tls, "10.0.0.1, 127.0.0.1"));
   start();
-  Client asking = client();
+  Client http_client = client();
   for (int i = 0; i < 2; ++i)
-    EXPECT_EQ(asking.send({.target = "/hello"})->body, "hello");
+    EXPECT_EQ(http_client.send({.target = "/hello"})->body, "hello");
   EXPECT_EQ(secure().send({.target = "/hello"})->body, "hello");
 }
 
 TEST_F(Https, AllowsPlainHttpFromEverywhereOrOnlyFromAddresses) {
-  EXPECT_TRUE(check_plain_http("all"));
-  EXPECT_TRUE(check_plain_http(""));
-  EXPECT_TRUE(check_plain_http("::1,10.0.0.1"));
-  EXPECT_EQ(check_plain_http("localhost").error().code, Code::invalid_argument);
+  EXPECT_TRUE(validate_plain_http_allowlist("all"));
+  EXPECT_TRUE(validate_plain_http_allowlist(""));
+  EXPECT_TRUE(validate_plain_http_allowlist("::1,10.0.0.1"));
+  EXPECT_EQ(validate_plain_http_allowlist("localhost").error().code, Code::invalid_argument);
 }
 
 TEST_F(Https, ServesSmallAndLargeResponses) {
   start();
-  Client asking = secure();
+  Client http_client = secure();
   for (int i = 0; i < 3; ++i) {
-    const auto hello = asking.send({.target = "/hello"});
+    const auto hello = http_client.send({.target = "/hello"});
     ASSERT_TRUE(hello) << hello.error().message;
     EXPECT_EQ(hello->body, "hello");
   }
   const std::string large = random_bytes(3'000'000);
-  const auto echoed = asking.send({.method = "PUT", .target = "/echo", .body = large});
+  const auto echoed = http_client.send({.method = "PUT", .target = "/echo", .body = large});
   ASSERT_TRUE(echoed) << echoed.error().message;
   EXPECT_TRUE(echoed->body == large);
-  EXPECT_EQ(connections(), 1U);
+  EXPECT_EQ(connection_count(), 1U);
 }
 
 TEST_F(Https, ReceivesManySmallRecordsThatArriveTogether) {
@@ -306,17 +306,17 @@ TEST_F(Https, ReceivesManySmallRecordsThatArriveTogether) {
   for (const char c : "PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n" + std::string(100, 'x'))
     SSL_write(session.get(), &c, 1);
   hold_back(0);
-  char answer[4096];
-  const int got = SSL_read(session.get(), answer, sizeof answer);
-  ASSERT_GT(got, 0) << "the server neither answered nor closed";
-  EXPECT_THAT(std::string(answer, static_cast<std::size_t>(got)), testing::StartsWith("HTTP/1.1 201"));
+  char response[4096];
+  const int bytes_read = SSL_read(session.get(), response, sizeof response);
+  ASSERT_GT(bytes_read, 0) << "the server neither answered nor closed";
+  EXPECT_THAT(std::string(response, static_cast<std::size_t>(bytes_read)), testing::StartsWith("HTTP/1.1 201"));
 }
 
 TEST_F(Https, StreamsResponses) {
   start();
-  Client asking = secure();
+  Client http_client = secure();
   std::string all;
-  EXPECT_TRUE(asking.stream({.target = "/stream"}, [&](std::string_view bytes) {
+  EXPECT_TRUE(http_client.stream({.target = "/stream"}, [&](std::string_view bytes) {
     all += bytes;
     return true;
   }));
@@ -326,7 +326,7 @@ TEST_F(Https, StreamsResponses) {
 TEST_F(Https, RejectsAnUnknownAuthority) {
   start();
   TempDirectory elsewhere;
-  const TestAuthority other(elsewhere.path());
+  const TestCertificateAuthority other(elsewhere.path());
   const auto refused = secure({.ca_file = other.ca_file()}).send({.target = "/hello"});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unauthenticated);
@@ -358,7 +358,7 @@ TEST_F(Https, ReloadsItsCertificateForNewConnections) {
   Client old = secure();
   EXPECT_TRUE(old.send({.target = "/hello"}));
   TempDirectory elsewhere;
-  TestAuthority other(elsewhere.path());
+  TestCertificateAuthority other(elsewhere.path());
   other.issue("server");
   for (const auto& [from, to] : {std::pair(other.certificate_file("server"), authority.certificate_file("server")),
                                  std::pair(other.key_file("server"), authority.key_file("server"))})
@@ -396,22 +396,22 @@ TEST_F(Https, ExplainsHowToTrustACertificate) {
 
 TEST_F(HttpClient, ReportsAServerWithoutTls) {
   start();
-  const auto answer = Client::make({.url = "https://127.0.0.1:" + std::to_string(port())})->send({.target = "/hello"});
-  ASSERT_FALSE(answer);
-  EXPECT_THAT(answer.error(), testing::AnyOf(HasReason("http_server_has_no_https"), HasReason("http_try_plain")));
+  const auto response = Client::create({.url = "https://127.0.0.1:" + std::to_string(port())})->send({.target = "/hello"});
+  ASSERT_FALSE(response);
+  EXPECT_THAT(response.error(), testing::AnyOf(HasReason("http_server_has_no_https"), HasReason("http_try_plain")));
 }
 
 TEST_F(HttpClient, ChoosesATokenForEachConnectionBeforeItsRequest) {
   start();
   std::vector<std::string> channels;
-  Client asking = *Client::make({.url = "http://127.0.0.1:" + std::to_string(port()),
-                                 .choose_bearer = [&](const AskFirst& ask, const std::string& channel) -> std::string {
+  Client http_client = *Client::create({.url = "http://127.0.0.1:" + std::to_string(port()),
+                                 .token_selector = [&](const UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
                                    channels.push_back(channel);
-                                   EXPECT_EQ(ask({.target = "/hello"})->body, "hello");
+                                   EXPECT_EQ(send_request({.target = "/hello"})->body, "hello");
                                    return "token";
                                  }});
-  EXPECT_TRUE(asking.send({.target = "/hello"}));
-  EXPECT_TRUE(asking.send({.target = "/hello"}));
+  EXPECT_TRUE(http_client.send({.target = "/hello"}));
+  EXPECT_TRUE(http_client.send({.target = "/hello"}));
   EXPECT_THAT(channels, testing::ElementsAre("address 127.0.0.1 " + std::to_string(port())));
 }
 
@@ -432,32 +432,32 @@ TEST_F(Https, RequiresClientCertificatesIfItHasAnAuthorityForThem) {
   EXPECT_THAT(refused.error().message, HasSubstr("--cert-file"));
   authority.issue("client");
   const std::string certificate = authority.certificate_file("client"), key = authority.key_file("client");
-  const auto answer = secure({.cert_file = certificate, .key_file = key}).send({.target = "/hello"});
-  ASSERT_TRUE(answer) << answer.error().message;
-  EXPECT_EQ(answer->body, "hello");
+  const auto response = secure({.cert_file = certificate, .key_file = key}).send({.target = "/hello"});
+  ASSERT_TRUE(response) << response.error().message;
+  EXPECT_EQ(response->body, "hello");
   for (const auto& [cert_file, key_file] :
        {std::pair(certificate, std::string()), std::pair(certificate, authority.key_file("server"))}) {
-    const auto made = Client::make({.url = "https://127.0.0.1:1", .cert_file = cert_file, .key_file = key_file});
-    ASSERT_FALSE(made);
-    EXPECT_EQ(made.error().code, Code::invalid_argument);
+    const auto created = Client::create({.url = "https://127.0.0.1:1", .cert_file = cert_file, .key_file = key_file});
+    ASSERT_FALSE(created);
+    EXPECT_EQ(created.error().code, Code::invalid_argument);
   }
 }
 
 TEST_F(Https, HandlesClientsOfOtherProtocols) {
-  options.limits.header_time = milliseconds(60);
+  options.limits.header_timeout = milliseconds(60);
   start();
   RawClient plain(port());
   plain.send("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n");
-  plain.rest();
+  plain.read_to_end();
   RawClient silent(port());
-  pass_time_until_answered(silent);
-  EXPECT_TRUE(silent.closed_without_more());
+  advance_until_readable(silent);
+  EXPECT_TRUE(silent.is_at_eof());
   EXPECT_TRUE(secure().send({.target = "/hello"}));
 }
 
 TEST_F(Https, StopsImmediatelyAfterAStream) {
   std::promise<void> stop_begins;
-  auto began = stop_begins.get_future();
+  auto started = stop_begins.get_future();
   const auto gate = std::make_shared<asio::steady_timer>(io, asio::steady_timer::time_point::max());
   router.add(Method::get, "/events", [&](Request&) -> Task<Response> {
     co_return Response(200).stream([&](StreamWriter& writer) -> Task<> {
@@ -469,15 +469,15 @@ TEST_F(Https, StopsImmediatelyAfterAStream) {
   });
   start();
   std::string all;
-  Client asking = secure();  // this client keeps its connection open
+  Client http_client = secure();  // this client keeps its connection open
   std::thread reading([&] {
-    EXPECT_TRUE(asking.stream({.target = "/events"}, [&](std::string_view bytes) {
+    EXPECT_TRUE(http_client.stream({.target = "/events"}, [&](std::string_view bytes) {
       all += bytes;
       return true;
     }));
   });
-  began.get();
-  auto stopping = begin_to_stop(seconds(1000));
+  started.get();
+  auto stopping = stop_async(seconds(1000));
   stopped = true;
   wait_until([&] {
     asio::post(io, [gate] { gate->cancel(); });

@@ -12,11 +12,11 @@
 namespace cc::http {
 namespace {
 
-constexpr std::string_view kPlain = "http://";
-constexpr std::string_view kTls = "https://";
+constexpr std::string_view kHttpPrefix = "http://";
+constexpr std::string_view kHttpsPrefix = "https://";
 
-bool begins_with(std::string_view text, std::string_view prefix) {
-  return text.size() >= prefix.size() && equal_ignoring_case(text.substr(0, prefix.size()), prefix);
+bool starts_with_ignore_case(std::string_view text, std::string_view prefix) {
+  return text.size() >= prefix.size() && equals_ignore_case(text.substr(0, prefix.size()), prefix);
 }
 
 }  // namespace
@@ -28,14 +28,14 @@ std::string ServerUrl::authority() const {
 }
 
 std::string ServerUrl::origin() const {
-  return fmt::format("{}{}", tls ? kTls : kPlain, authority());
+  return fmt::format("{}{}", tls ? kHttpsPrefix : kHttpPrefix, authority());
 }
 
-Result<> check_server_path(std::string_view path) {
-  constexpr auto kOfNode =
+Result<> validate_base_path(std::string_view path) {
+  constexpr auto kReservedSegments =
       std::to_array<std::string_view>({"v1", "console", "docs", "apollo", "nacos", "spring", "openapi", "openapi.json",
                                        "probes", "livez", "readyz", "healthz"});
-  constexpr std::size_t kLongestPath = 200;
+  constexpr std::size_t kMaxPath = 200;
   if (path.empty()) return {};
   const auto is_plain = [](std::string_view segment) {
     return !segment.empty() && segment != "." && segment != ".." && std::ranges::all_of(segment, [](unsigned char c) {
@@ -43,43 +43,43 @@ Result<> check_server_path(std::string_view path) {
     });
   };
   const auto segments = split(path.substr(1), '/');
-  if (!path.starts_with('/') || path.size() > kLongestPath || !std::ranges::all_of(segments, is_plain))
+  if (!path.starts_with('/') || path.size() > kMaxPath || !std::ranges::all_of(segments, is_plain))
     return fail(errors::ServerPathNotPlain{});
-  if (std::ranges::count(kOfNode, segments.front()) != 0)
+  if (std::ranges::count(kReservedSegments, segments.front()) != 0)
     return fail(errors::ServerPathOfNode{.name = segments.front()});
   return {};
 }
 
 Result<ServerUrl> parse_server_url(std::string_view text) {
-  const auto refused = [text](const ErrorValue& why) {
-    return fail(errors::ServerUrlInvalid{.url = text, .cause = why});
+  const auto invalid_url_error = [text](const ErrorValue& reason) {
+    return fail(errors::ServerUrlInvalid{.url = text, .cause = reason});
   };
   ServerUrl url;
   std::string_view rest = text;
-  if (begins_with(rest, kTls)) {
+  if (starts_with_ignore_case(rest, kHttpsPrefix)) {
     url.tls = true;
-    rest.remove_prefix(kTls.size());
-  } else if (begins_with(rest, kPlain)) {
-    rest.remove_prefix(kPlain.size());
+    rest.remove_prefix(kHttpsPrefix.size());
+  } else if (starts_with_ignore_case(rest, kHttpPrefix)) {
+    rest.remove_prefix(kHttpPrefix.size());
   } else {
-    return refused(errors::ServerUrlScheme{});
+    return invalid_url_error(errors::ServerUrlScheme{});
   }
   if (rest.ends_with('/')) rest.remove_suffix(1);
-  if (rest.find_first_of("?#@") != std::string_view::npos) return refused(errors::ServerUrlHasMore{});
+  if (rest.find_first_of("?#@") != std::string_view::npos) return invalid_url_error(errors::ServerUrlHasMore{});
   url.path = rest.substr(std::min(rest.find('/'), rest.size()));
   rest.remove_suffix(url.path.size());
-  if (const Result<> plain = check_server_path(url.path); !plain) return refused(plain.error());
+  if (const Result<> plain = validate_base_path(url.path); !plain) return invalid_url_error(plain.error());
   url.port = url.tls ? "443" : "80";
 
   std::string_view port;
   bool has_port = false;
   if (rest.starts_with('[')) {
     const auto bracket = rest.find(']');
-    if (bracket == std::string_view::npos) return refused(errors::ServerUrlOpenBracket{});
+    if (bracket == std::string_view::npos) return invalid_url_error(errors::ServerUrlOpenBracket{});
     url.host = rest.substr(1, bracket - 1);
     port = rest.substr(bracket + 1);
     has_port = !port.empty();
-    if (has_port && port.front() != ':') return refused(errors::ServerUrlAfterIpv6{});
+    if (has_port && port.front() != ':') return invalid_url_error(errors::ServerUrlAfterIpv6{});
     if (has_port) port.remove_prefix(1);
   } else {
     const auto colon = rest.find(':');
@@ -89,11 +89,11 @@ Result<ServerUrl> parse_server_url(std::string_view text) {
   }
   if (has_port) {
     const auto number = parse_uint(port, "port");
-    if (!number || *number == 0 || *number > 65535) return refused(errors::ServerUrlPort{});
+    if (!number || *number == 0 || *number > 65535) return invalid_url_error(errors::ServerUrlPort{});
     url.port = port;
   }
   const bool printable = std::ranges::all_of(url.host, [](char c) { return c > 0x20 && c < 0x7f; });
-  if (url.host.empty() || !printable) return refused(errors::ServerUrlHost{});
+  if (url.host.empty() || !printable) return invalid_url_error(errors::ServerUrlHost{});
   return url;
 }
 

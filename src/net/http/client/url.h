@@ -18,11 +18,11 @@ struct ServerUrl {
   std::string origin() const;     // "https://host:8443"
 };
 
-// Ignores a slash at the end. See check_server_path().
+// Ignores a slash at the end. See validate_base_path().
 Result<ServerUrl> parse_server_url(std::string_view text);
 
 // Accepts "", and segments of letters, digits and "-._~" that each begin with a slash: such a path needs no escapes in
 // a URL, a cookie or a page. Refuses one that begins like a path of a node, such as /v1 or /console.
-Result<> check_server_path(std::string_view path);
+Result<> validate_base_path(std::string_view path);
 
 }  // namespace cc::http

@@ -8,38 +8,38 @@
 namespace cc::http {
 namespace {
 
-struct Sending {
+struct ChunkStream {
   Chunk first;
-  NextChunk next;
+  ChunkProducer next;
 };
 
-Task<> send_pieces(std::shared_ptr<Sending> sending, StreamWriter& writer) {
-  Chunk piece = std::move(sending->first);
+Task<> send_chunks(std::shared_ptr<ChunkStream> state, StreamWriter& writer) {
+  Chunk chunk = std::move(state->first);
   for (;;) {
-    if (!co_await writer.write(std::move(piece.bytes)) || piece.last) co_return;
+    if (!co_await writer.write(std::move(chunk.bytes)) || chunk.last) co_return;
     // Lets other requests run when the client receives quickly.
     co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
-    auto next = co_await sending->next();
+    auto next = co_await state->next();
     if (!next) {
       kLog.error("a response was aborted", {{"reason", next.error()}});
       writer.abort_stream();
       co_return;
     }
-    piece = *std::move(next);
+    chunk = *std::move(next);
   }
 }
 
 }  // namespace
 
-Task<Result<Response>> stream_chunks(Response response, NextChunk next) {
+Task<Result<Response>> stream_chunks(Response response, ChunkProducer next) {
   CO_TRY(Chunk first, co_await next());
   if (first.last) {
     first.bytes.shrink_to_fit();
     response.body(std::move(first.bytes));
     co_return response;
   }
-  auto sending = std::make_shared<Sending>(std::move(first), std::move(next));
-  response.stream([sending = std::move(sending)](StreamWriter& writer) { return send_pieces(sending, writer); });
+  auto state = std::make_shared<ChunkStream>(std::move(first), std::move(next));
+  response.stream([state = std::move(state)](StreamWriter& writer) { return send_chunks(state, writer); });
   co_return response;
 }
 

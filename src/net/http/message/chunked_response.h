@@ -1,7 +1,7 @@
 // Streamed responses: each piece is built when the client has received the one before, so that a slow client needs
 // memory for one piece only.
 //
-//   CO_TRYV(request.reserve_answer(what it needs until its end));
+//   CO_TRYV(request.reserve_response_memory(what it needs until its end));
 //   co_return co_await stream_chunks(std::move(response), [text] { return text->next(); });
 #pragma once
 
@@ -16,20 +16,20 @@
 namespace cc::http {
 
 struct Chunk {
-  static constexpr std::size_t kEnough = 256u << 10;  // target size of a piece in bytes
+  static constexpr std::size_t kTargetBytes = 256u << 10;  // target size of a piece in bytes
 
   std::string bytes;
   bool last = false;
 };
-using NextChunk = std::function<Task<Result<Chunk>>()>;
+using ChunkProducer = std::function<Task<Result<Chunk>>()>;
 
 // Sends the pieces as the body of `response`: as a normal response when there is only one, otherwise as a stream.
 // Returns an error of the first piece; a later error closes the connection, so that the client notices it.
-Task<Result<Response>> stream_chunks(Response response, NextChunk next);
+Task<Result<Response>> stream_chunks(Response response, ChunkProducer next);
 
 // For pieces that are quickly built on the I/O thread.
-inline Task<Result<Chunk>> ready_chunk(Result<Chunk> piece) {
-  co_return std::move(piece);
+inline Task<Result<Chunk>> make_ready_chunk(Result<Chunk> chunk) {
+  co_return std::move(chunk);
 }
 
 }  // namespace cc::http

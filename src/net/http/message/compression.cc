@@ -12,18 +12,18 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kSmallest = 1024;
-constexpr std::size_t kLargest = 1u << 20;  // compressing more would block the I/O thread for too long
+constexpr std::size_t kMinCompressBytes = 1024;
+constexpr std::size_t kMaxCompressBytes = 1u << 20;  // compressing more would block the I/O thread for too long
 constexpr int kGzipLevel = 1;
 
 // "0.5" → 500; 1000 when there is no weight.
-short weight_of(std::string_view parameters) {
+short parse_quality(std::string_view parameters) {
   while (!parameters.empty()) {
     const auto end = std::min(parameters.find(';'), parameters.size());
-    const std::string_view one = trim_blanks(parameters.substr(0, end));
+    const std::string_view parameter = trim_whitespace(parameters.substr(0, end));
     parameters.remove_prefix(std::min(end + 1, parameters.size()));
-    if (one.size() < 3 || lower(one[0]) != 'q' || one[1] != '=') continue;
-    const std::string_view number = one.substr(2);
+    if (parameter.size() < 3 || to_ascii_lower(parameter[0]) != 'q' || parameter[1] != '=') continue;
+    const std::string_view number = parameter.substr(2);
     if (number[0] != '0') return 1000;
     short weight = 0;
     short unit = 100;
@@ -36,8 +36,8 @@ short weight_of(std::string_view parameters) {
   return 1000;
 }
 
-bool compresses(std::string_view type) {
-  type = trim_blanks(type.substr(0, type.find(';')));
+bool is_compressible_type(std::string_view type) {
+  type = trim_whitespace(type.substr(0, type.find(';')));
   if (type == "text/event-stream") return false;
   return type.starts_with("text/") || type.starts_with("application/json") || type.ends_with("+json") ||
          type.ends_with("+xml") || type == "application/xml" || type == "application/yaml" ||
@@ -45,7 +45,7 @@ bool compresses(std::string_view type) {
          type == "application/x-ndjson";
 }
 
-std::string gzip(std::string_view bytes) {
+std::string encode_gzip(std::string_view bytes) {
   constexpr int kGzipWindow = 15 + 16;
   z_stream stream{};
   if (deflateInit2(&stream, kGzipLevel, Z_DEFLATED, kGzipWindow, 8, Z_DEFAULT_STRATEGY) != Z_OK) return {};
@@ -64,33 +64,33 @@ std::string gzip(std::string_view bytes) {
 
 void AcceptedEncodings::add(std::string_view field_value) {
   while (!field_value.empty()) {
-    const std::string_view element = next_element(field_value);
+    const std::string_view element = pop_list_element(field_value);
     const auto semicolon = std::min(element.find(';'), element.size());
-    const std::string_view name = trim_blanks(element.substr(0, semicolon));
-    const short weight = weight_of(element.substr(std::min(semicolon + 1, element.size())));
-    if (equal_ignoring_case(name, "gzip") || equal_ignoring_case(name, "x-gzip")) gzip_ = weight;
-    if (equal_ignoring_case(name, "zstd")) zstd_ = weight;
-    if (equal_ignoring_case(name, kDcz)) dcz_ = weight;
-    if (equal_ignoring_case(name, "identity")) identity_ = weight;
+    const std::string_view name = trim_whitespace(element.substr(0, semicolon));
+    const short weight = parse_quality(element.substr(std::min(semicolon + 1, element.size())));
+    if (equals_ignore_case(name, "gzip") || equals_ignore_case(name, "x-gzip")) gzip_ = weight;
+    if (equals_ignore_case(name, "zstd")) zstd_ = weight;
+    if (equals_ignore_case(name, kDczEncoding)) dcz_ = weight;
+    if (equals_ignore_case(name, "identity")) identity_ = weight;
     if (name == "*") any_ = weight;
   }
 }
 
-Coding AcceptedEncodings::best() const {
+ContentEncoding AcceptedEncodings::preferred() const {
   const short zstd = zstd_ >= 0 ? zstd_ : any_;
   const short gzip = gzip_ >= 0 ? gzip_ : any_;
   const short best = std::max(zstd, gzip);
-  if (best <= 0 || identity_ > best) return Coding::identity;
-  return zstd >= gzip ? Coding::zstd : Coding::gzip;
+  if (best <= 0 || identity_ > best) return ContentEncoding::identity;
+  return zstd >= gzip ? ContentEncoding::zstd : ContentEncoding::gzip;
 }
 
-std::string encode(std::string_view bytes, Coding coding) {
-  switch (coding) {
-    case Coding::gzip:
-      return gzip(bytes);
-    case Coding::zstd:
+std::string encode(std::string_view bytes, ContentEncoding encoding) {
+  switch (encoding) {
+    case ContentEncoding::gzip:
+      return encode_gzip(bytes);
+    case ContentEncoding::zstd:
       return zstd_compress(bytes);
-    case Coding::identity:
+    case ContentEncoding::identity:
       return std::string(bytes);
   }
   return {};
@@ -106,10 +106,10 @@ std::string decode_gzip(std::string_view bytes) {
   int result = Z_OK;
   while (result == Z_OK) {
     const std::size_t before = out.size();
-    const std::size_t more = std::max<std::size_t>(bytes.size() * 2, 1024);
-    out.resize(before + more);
+    const std::size_t extra = std::max<std::size_t>(bytes.size() * 2, 1024);
+    out.resize(before + extra);
     stream.next_out = reinterpret_cast<Bytef*>(out.data() + before);
-    stream.avail_out = static_cast<uInt>(more);
+    stream.avail_out = static_cast<uInt>(extra);
     result = inflate(&stream, Z_NO_FLUSH);
     out.resize(out.size() - stream.avail_out);
   }
@@ -117,24 +117,24 @@ std::string decode_gzip(std::string_view bytes) {
   return result == Z_STREAM_END ? out : std::string{};
 }
 
-std::string_view to_string(Coding coding) {
-  return coding == Coding::gzip ? "gzip" : coding == Coding::zstd ? "zstd" : "identity";
+std::string_view to_string(ContentEncoding encoding) {
+  return encoding == ContentEncoding::gzip ? "gzip" : encoding == ContentEncoding::zstd ? "zstd" : "identity";
 }
 
 bool is_compressible(const Response& response) {
   const std::size_t size = response.bytes().size();
-  return size >= kSmallest && size <= kLargest && !response.stream() && response.header("Content-Encoding").empty() &&
-         compresses(response.header("Content-Type")) && !response.header("Cache-Control").contains("no-transform");
+  return size >= kMinCompressBytes && size <= kMaxCompressBytes && !response.stream() && response.header("Content-Encoding").empty() &&
+         is_compressible_type(response.header("Content-Type")) && !response.header("Cache-Control").contains("no-transform");
 }
 
-void compress(Response& response, Coding coding) {
-  std::string compressed = compress_if_useful(response.bytes(), coding);
-  if (!compressed.empty()) response.header("Content-Encoding", to_string(coding)).body(std::move(compressed));
+void compress(Response& response, ContentEncoding encoding) {
+  std::string compressed = compress_if_smaller(response.bytes(), encoding);
+  if (!compressed.empty()) response.header("Content-Encoding", to_string(encoding)).body(std::move(compressed));
 }
 
-std::string compress_if_useful(std::string_view text, Coding coding) {
-  if (coding == Coding::identity || text.size() < kSmallest) return {};
-  std::string compressed = encode(text, coding);
+std::string compress_if_smaller(std::string_view text, ContentEncoding encoding) {
+  if (encoding == ContentEncoding::identity || text.size() < kMinCompressBytes) return {};
+  std::string compressed = encode(text, encoding);
   if (compressed.size() >= text.size()) return {};
   compressed.shrink_to_fit();
   return compressed;

@@ -9,18 +9,18 @@
 
 namespace cc::http {
 
-std::string_view to_string(Coding coding);  // as in Content-Encoding
+std::string_view to_string(ContentEncoding encoding);  // as in Content-Encoding
 
 // The client's Accept-Encoding.
 class AcceptedEncodings {
  public:
   void add(std::string_view field_value);
   // The encoding to use. At the same weight zstd is preferred to gzip.
-  Coding best() const;
+  ContentEncoding preferred() const;
   // For bodies that are stored as gzip.
-  bool takes_gzip() const { return (gzip_ >= 0 ? gzip_ : any_) > 0; }
+  bool accepts_gzip() const { return (gzip_ >= 0 ? gzip_ : any_) > 0; }
   // See dictionary.h. `*` does not include it.
-  bool takes_dcz() const { return dcz_ > 0; }
+  bool accepts_dcz() const { return dcz_ > 0; }
 
  private:
   // Weights in thousandths, -1: not named.
@@ -30,12 +30,12 @@ class AcceptedEncodings {
 // Whether the server may compress the body: its type is compressible, it has 1 KiB to 1 MiB, and no header forbids it.
 bool is_compressible(const Response& response);
 // Compresses the body and sets Content-Encoding, if that is useful.
-void compress(Response& response, Coding coding);
-// "" if the text has less than 1 KiB or does not become smaller, and for Coding::identity.
-std::string compress_if_useful(std::string_view text, Coding coding);
+void compress(Response& response, ContentEncoding encoding);
+// "" if the text has less than 1 KiB or does not become smaller, and for ContentEncoding::identity.
+std::string compress_if_smaller(std::string_view text, ContentEncoding encoding);
 
 // "" when compression fails.
-std::string encode(std::string_view bytes, Coding coding);
+std::string encode(std::string_view bytes, ContentEncoding encoding);
 // Only for gzip that this program or its build has made; "" for anything else.
 std::string decode_gzip(std::string_view bytes);
 

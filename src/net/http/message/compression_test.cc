@@ -9,11 +9,11 @@
 namespace cc::http {
 namespace {
 
-Coding best(std::initializer_list<std::string_view> fields) {
+ContentEncoding best(std::initializer_list<std::string_view> fields) {
   AcceptedEncodings accepted;
   for (const auto field : fields)
     accepted.add(field);
-  return accepted.best();
+  return accepted.preferred();
 }
 
 std::string gunzip(const std::string& bytes, std::size_t size) {
@@ -37,29 +37,29 @@ std::string properties() {
 }
 
 TEST(AcceptEncoding, SelectsThePreferredEncodingOfTheClient) {
-  EXPECT_EQ(best({}), Coding::identity);
-  EXPECT_EQ(best({""}), Coding::identity);
-  EXPECT_EQ(best({"br"}), Coding::identity);
-  EXPECT_EQ(best({"gzip"}), Coding::gzip);
-  EXPECT_EQ(best({"GZip"}), Coding::gzip);
-  EXPECT_EQ(best({"gzip, deflate, br, zstd"}), Coding::zstd);
-  EXPECT_EQ(best({"gzip", "zstd"}), Coding::zstd);
-  EXPECT_EQ(best({"zstd;q=0.5, gzip;q=0.8"}), Coding::gzip);
-  EXPECT_EQ(best({"zstd ; Q=0.801, gzip;q=0.8"}), Coding::zstd);
-  EXPECT_EQ(best({"gzip;q=0"}), Coding::identity);
-  EXPECT_EQ(best({"gzip;q=0.000"}), Coding::identity);
-  EXPECT_EQ(best({"*"}), Coding::zstd);
-  EXPECT_EQ(best({"*, zstd;q=0"}), Coding::gzip);
-  EXPECT_EQ(best({"*;q=0"}), Coding::identity);
-  EXPECT_EQ(best({"identity, gzip;q=0.5"}), Coding::identity);
-  EXPECT_EQ(best({"identity;q=0, gzip;q=0.5"}), Coding::gzip);
+  EXPECT_EQ(best({}), ContentEncoding::identity);
+  EXPECT_EQ(best({""}), ContentEncoding::identity);
+  EXPECT_EQ(best({"br"}), ContentEncoding::identity);
+  EXPECT_EQ(best({"gzip"}), ContentEncoding::gzip);
+  EXPECT_EQ(best({"GZip"}), ContentEncoding::gzip);
+  EXPECT_EQ(best({"gzip, deflate, br, zstd"}), ContentEncoding::zstd);
+  EXPECT_EQ(best({"gzip", "zstd"}), ContentEncoding::zstd);
+  EXPECT_EQ(best({"zstd;q=0.5, gzip;q=0.8"}), ContentEncoding::gzip);
+  EXPECT_EQ(best({"zstd ; Q=0.801, gzip;q=0.8"}), ContentEncoding::zstd);
+  EXPECT_EQ(best({"gzip;q=0"}), ContentEncoding::identity);
+  EXPECT_EQ(best({"gzip;q=0.000"}), ContentEncoding::identity);
+  EXPECT_EQ(best({"*"}), ContentEncoding::zstd);
+  EXPECT_EQ(best({"*, zstd;q=0"}), ContentEncoding::gzip);
+  EXPECT_EQ(best({"*;q=0"}), ContentEncoding::identity);
+  EXPECT_EQ(best({"identity, gzip;q=0.5"}), ContentEncoding::identity);
+  EXPECT_EQ(best({"identity;q=0, gzip;q=0.5"}), ContentEncoding::gzip);
 }
 
 TEST(AcceptEncoding, ReportsWhetherGzipIsAccepted) {
   const auto takes_gzip = [](std::string_view value) {
     AcceptedEncodings accepted;
     accepted.add(value);
-    return accepted.takes_gzip();
+    return accepted.accepts_gzip();
   };
   for (const char* value : {"gzip", "gzip, deflate, br, zstd", "*", "identity, gzip;q=0.1"})
     EXPECT_TRUE(takes_gzip(value)) << value;
@@ -69,22 +69,22 @@ TEST(AcceptEncoding, ReportsWhetherGzipIsAccepted) {
 
 TEST(Compress, DecompressesOnlyItsOwnFormats) {
   for (const std::string& text : {std::string(), std::string("short"), properties(), std::string(1u << 20, 'x')})
-    EXPECT_EQ(decode_gzip(encode(text, Coding::gzip)), text);
+    EXPECT_EQ(decode_gzip(encode(text, ContentEncoding::gzip)), text);
   EXPECT_EQ(decode_gzip("no gzip"), "");
-  EXPECT_EQ(decode_gzip(encode(properties(), Coding::gzip).substr(0, 50)), "");
+  EXPECT_EQ(decode_gzip(encode(properties(), ContentEncoding::gzip).substr(0, 50)), "");
 }
 
 TEST(Compress, CompressesTextAndSetsTheHeader) {
   const std::string text = properties();
-  for (const Coding coding : {Coding::gzip, Coding::zstd}) {
+  for (const ContentEncoding coding : {ContentEncoding::gzip, ContentEncoding::zstd}) {
     Response response = Response::text(200, text).header("ETag", "\"7\"");
     ASSERT_TRUE(is_compressible(response));
     compress(response, coding);
     EXPECT_LT(response.bytes().size(), text.size() / 2);
-    EXPECT_EQ(response.header("Content-Encoding"), coding == Coding::gzip ? "gzip" : "zstd");
+    EXPECT_EQ(response.header("Content-Encoding"), coding == ContentEncoding::gzip ? "gzip" : "zstd");
     EXPECT_EQ(response.header("ETag"), "\"7\"");
     const std::string bytes(response.bytes());
-    EXPECT_EQ(coding == Coding::gzip ? gunzip(bytes, text.size()) : zstd_decompress(bytes, text.size()), text);
+    EXPECT_EQ(coding == ContentEncoding::gzip ? gunzip(bytes, text.size()) : zstd_decompress(bytes, text.size()), text);
   }
 }
 
@@ -97,7 +97,7 @@ TEST(Compress, SkipsBodiesThatWouldNotBecomeSmaller) {
   for (unsigned i = 0, value = 1; i < 4096; ++i, value = value * 1664525U + 1013904223U)
     noise += static_cast<char>(value >> 24);
   Response random = Response::text(200, noise);
-  compress(random, Coding::zstd);
+  compress(random, ContentEncoding::zstd);
   EXPECT_EQ(random.header("Content-Encoding"), "");
   EXPECT_EQ(random.bytes(), noise);
 }
@@ -106,15 +106,15 @@ using HttpCompression = ServerTest;
 
 TEST_F(HttpCompression, IsNegotiated) {
   const auto content = std::make_shared<std::string>(properties());
-  add(Method::get, "/text", [&](Request&) {
+  add_route(Method::get, "/text", [&](Request&) {
     return Response(200).header("Content-Type", "application/yaml").shared_body(content, *content);
   });
   start();
   RawClient client(port());
-  const Answer plain = client.ask("GET /text HTTP/1.1\r\nHost: a\r\n\r\n");
+  const RawResponse plain = client.round_trip("GET /text HTTP/1.1\r\nHost: a\r\n\r\n");
   EXPECT_EQ(plain.body, *content);
   EXPECT_EQ(plain.header("Vary"), "Accept-Encoding");
-  const Answer encoded = client.ask("GET /text HTTP/1.1\r\nHost: a\r\nAccept-Encoding: gzip\r\n\r\n");
+  const RawResponse encoded = client.round_trip("GET /text HTTP/1.1\r\nHost: a\r\nAccept-Encoding: gzip\r\n\r\n");
   EXPECT_EQ(encoded.header("Content-Encoding"), "gzip");
   EXPECT_EQ(gunzip(encoded.body, content->size()), *content);
 }

@@ -16,7 +16,7 @@ std::string dcz_header(std::string_view dictionary) {
 
 }  // namespace
 
-std::string available_dictionary(std::string_view dictionary) {
+std::string format_available_dictionary(std::string_view dictionary) {
   return ':' + to_base64(sha256(dictionary)) + ':';
 }
 

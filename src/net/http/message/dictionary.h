@@ -8,11 +8,11 @@
 
 namespace cc::http {
 
-inline constexpr std::string_view kDcz = "dcz";
-inline constexpr std::string_view kAvailableDictionary = "Available-Dictionary", kDictionaryId = "Dictionary-ID";
+inline constexpr std::string_view kDczEncoding = "dcz";
+inline constexpr std::string_view kAvailableDictionaryHeader = "Available-Dictionary", kDictionaryIdHeader = "Dictionary-ID";
 
 // The value of Available-Dictionary for these bytes.
-std::string available_dictionary(std::string_view dictionary);
+std::string format_available_dictionary(std::string_view dictionary);
 // The SHA-256 in such a value, as 32 bytes. Nothing if the value is malformed.
 std::optional<std::string> parse_available_dictionary(std::string_view value);
 

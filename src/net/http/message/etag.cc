@@ -12,7 +12,7 @@ bool is_etag_character(char c) {
   return byte == 0x21 || (byte >= 0x23 && byte != 0x7f);
 }
 
-std::string_view without_encoding(std::string_view opaque) {
+std::string_view strip_encoding_suffix(std::string_view opaque) {
   for (const std::string_view encoding : {"-zstd", "-gzip", "-br"})
     if (opaque.ends_with(encoding)) return opaque.substr(0, opaque.size() - encoding.size());
   return opaque;
@@ -20,7 +20,7 @@ std::string_view without_encoding(std::string_view opaque) {
 
 }  // namespace
 
-std::string etag(std::string_view opaque) {
+std::string format_etag(std::string_view opaque) {
   std::string out;
   out.reserve(opaque.size() + 2);
   out += '"';
@@ -30,24 +30,24 @@ std::string etag(std::string_view opaque) {
 }
 
 bool EtagList::matches_weakly(std::string_view opaque) const {
-  return any || std::ranges::any_of(tags, [&](const Tag& tag) { return tag.opaque == opaque; });
+  return is_wildcard || std::ranges::any_of(tags, [&](const Tag& tag) { return tag.opaque == opaque; });
 }
 
 std::optional<EtagList> parse_etags(std::string_view value) {
   EtagList list;
-  if (trim_blanks(value) == "*") {
-    list.any = true;
+  if (trim_whitespace(value) == "*") {
+    list.is_wildcard = true;
     return list;
   }
   while (!value.empty()) {
-    std::string_view element = next_element(value);
+    std::string_view element = pop_list_element(value);
     if (element.empty()) continue;
     const bool weak = element.starts_with("W/");
     if (weak) element.remove_prefix(2);
     if (element.size() < 2 || element.front() != '"' || element.back() != '"') return std::nullopt;
     element = element.substr(1, element.size() - 2);
     if (!std::ranges::all_of(element, is_etag_character)) return std::nullopt;
-    list.tags.push_back({without_encoding(element), weak});
+    list.tags.push_back({strip_encoding_suffix(element), weak});
   }
   if (list.tags.empty()) return std::nullopt;
   return list;

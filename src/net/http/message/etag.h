@@ -9,14 +9,14 @@
 
 namespace cc::http {
 
-std::string etag(std::string_view opaque);  // 17 → "17", including the quotes
+std::string format_etag(std::string_view opaque);  // 17 → "17", including the quotes
 
 struct EtagList {
   struct Tag {
     std::string_view opaque;  // without quotes; points into the header's value
     bool weak = false;
   };
-  bool any = false;  // *
+  bool is_wildcard = false;  // *
   std::vector<Tag> tags;
 
   // Weak comparison, as for If-None-Match.

@@ -24,7 +24,7 @@ bool is_host(std::string_view text) {
   });
 }
 
-Method method_of(beast_http::verb verb) {
+Method to_method(beast_http::verb verb) {
   switch (verb) {
     case beast_http::verb::get:
       return Method::get;
@@ -45,41 +45,41 @@ Method method_of(beast_http::verb verb) {
 
 }  // namespace
 
-std::expected<std::size_t, RequestError> HeaderScan::find_end(std::string_view input, const Limits& limits) {
-  const auto refuse = [](unsigned status, Error why) { return std::unexpected(RequestError{status, std::move(why)}); };
-  const auto refuse_line = [&] { return refuse(414, errors::RequestLineTooLong{.limit = limits.header / 2}); };
+std::expected<std::size_t, RequestError> HeaderScanner::find_end(std::string_view input, const Limits& limits) {
+  const auto reject = [](unsigned status, Error cause) { return std::unexpected(RequestError{status, std::move(cause)}); };
+  const auto reject_long_line = [&] { return reject(414, errors::RequestLineTooLong{.limit = limits.max_header_bytes / 2}); };
   if (scanned_ == 0 && !input.empty() && !is_token_character(input.front()))
-    return refuse(400, errors::NotAnHttpRequest{});
-  const std::string_view head = input.substr(0, limits.header);
+    return reject(400, errors::NotAnHttpRequest{});
+  const std::string_view head = input.substr(0, limits.max_header_bytes);
   for (;;) {
-    const auto feed = head.find('\n', scanned_);
-    if (feed == std::string_view::npos) break;
-    if (lines_ == 0 && feed > limits.header / 2) return refuse_line();
-    if (feed == 0 || head[feed - 1] != '\r') return refuse(400, errors::HeaderLineWithoutCrlf{});
-    if (feed - line_ == 1) return feed + 1;
-    if (lines_ > 0 && (head[line_] == ' ' || head[line_] == '\t')) return refuse(400, errors::HeaderFieldFolded{});
-    if (++lines_ > kMaxFields + 1) return refuse(431, errors::TooManyHeaderFields{.limit = kMaxFields});
-    line_ = scanned_ = static_cast<std::uint32_t>(feed + 1);
+    const auto newline = head.find('\n', scanned_);
+    if (newline == std::string_view::npos) break;
+    if (line_count_ == 0 && newline > limits.max_header_bytes / 2) return reject_long_line();
+    if (newline == 0 || head[newline - 1] != '\r') return reject(400, errors::HeaderLineWithoutCrlf{});
+    if (newline - line_start_ == 1) return newline + 1;
+    if (line_count_ > 0 && (head[line_start_] == ' ' || head[line_start_] == '\t')) return reject(400, errors::HeaderFieldFolded{});
+    if (++line_count_ > kMaxFields + 1) return reject(431, errors::TooManyHeaderFields{.limit = kMaxFields});
+    line_start_ = scanned_ = static_cast<std::uint32_t>(newline + 1);
   }
   scanned_ = static_cast<std::uint32_t>(head.size());
-  if (lines_ == 0 && scanned_ > limits.header / 2) return refuse_line();
-  if (input.size() >= limits.header) return refuse(431, errors::RequestHeaderTooLarge{.limit = limits.header});
+  if (line_count_ == 0 && scanned_ > limits.max_header_bytes / 2) return reject_long_line();
+  if (input.size() >= limits.max_header_bytes) return reject(431, errors::RequestHeaderTooLarge{.limit = limits.max_header_bytes});
   return 0;
 }
 
 RequestParser::RequestParser(Request& request, const Limits& limits) : request_(request), limits_(limits) {
   header_limit(
-      static_cast<std::uint32_t>(std::min<std::size_t>(limits.header, std::numeric_limits<std::uint32_t>::max() / 2)));
-  body_limit(limits.body);
+      static_cast<std::uint32_t>(std::min<std::size_t>(limits.max_header_bytes, std::numeric_limits<std::uint32_t>::max() / 2)));
+  body_limit(limits.max_body_bytes);
 }
 
 bool RequestParser::parse_header(std::string_view header) {
   request_.reserve_headers(header.size());
   error_code error;
   put({header.data(), header.size()}, error);
-  if (refusal_) return false;
+  if (rejection_) return false;
   if (error || !is_header_done()) {
-    refuse(error);
+    reject(error);
     return false;
   }
   in_body_ = true;
@@ -93,33 +93,33 @@ std::size_t RequestParser::parse_body(std::string_view input) {
     used += put({input.data() + used, input.size() - used}, error);
     if (error == beast_http::error::need_more) {
       // An incomplete chunk header or trailer.
-      if (input.size() - used > limits_.header) {
-        refusal_ = RequestError{431, errors::ChunkHeaderTooLarge{.limit = limits_.header}};
+      if (input.size() - used > limits_.max_header_bytes) {
+        rejection_ = RequestError{431, errors::ChunkHeaderTooLarge{.limit = limits_.max_header_bytes}};
       }
       return used;
     }
     if (error) {
-      if (!refusal_) refuse(error);
+      if (!rejection_) reject(error);
       return used;
     }
   }
   return used;
 }
 
-void RequestParser::refuse(unsigned status, Error why, error_code& error) {
-  refusal_ = RequestError{status, std::move(why)};
+void RequestParser::reject(unsigned status, Error cause, error_code& error) {
+  rejection_ = RequestError{status, std::move(cause)};
   error = beast_http::error::bad_value;
 }
 
-void RequestParser::refuse(const error_code& error) {
+void RequestParser::reject(const error_code& error) {
   if (error == beast_http::error::body_limit) {
-    refusal_ = RequestError{413, errors::RequestBodyTooLarge{.limit = limits_.body}};
+    rejection_ = RequestError{413, errors::RequestBodyTooLarge{.limit = limits_.max_body_bytes}};
   } else if (error == beast_http::error::header_limit) {
-    refusal_ = RequestError{431, errors::RequestHeaderTooLarge{.limit = limits_.header}};
+    rejection_ = RequestError{431, errors::RequestHeaderTooLarge{.limit = limits_.max_header_bytes}};
   } else if (error == beast_http::error::bad_version) {
-    refusal_ = RequestError{505, errors::HttpVersionNotSupported{}};
+    rejection_ = RequestError{505, errors::HttpVersionNotSupported{}};
   } else {
-    refusal_ = RequestError{400, errors::RequestMalformed{.cause = error ? ErrorValue(error.message())
+    rejection_ = RequestError{400, errors::RequestMalformed{.cause = error ? ErrorValue(error.message())
                                                                          : ErrorValue(errors::RequestEndsEarly{})}};
   }
 }
@@ -127,17 +127,17 @@ void RequestParser::refuse(const error_code& error) {
 void RequestParser::on_request_impl(beast_http::verb verb, string_view method, string_view target, int version,
                                     error_code& error) {
   http11_ = version >= 11;
-  request_.method = method_of(verb);
+  request_.method = to_method(verb);
   if (verb == beast_http::verb::unknown)
-    return refuse(501, errors::HttpMethodUnknown{.method = std::string_view(method.data(), method.size())}, error);
-  take_target({target.data(), target.size()}, error);
+    return reject(501, errors::HttpMethodUnknown{.method = std::string_view(method.data(), method.size())}, error);
+  set_target({target.data(), target.size()}, error);
 }
 
-void RequestParser::take_target(std::string_view target, error_code& error) {
+void RequestParser::set_target(std::string_view target, error_code& error) {
   target = target.substr(0, target.find('#'));  // a fragment, which clients should not send
   // Absolute form, as clients send it to proxies.
   for (const std::string_view scheme : {"http://", "https://"}) {
-    if (target.size() <= scheme.size() || !equal_ignoring_case(target.substr(0, scheme.size()), scheme)) continue;
+    if (target.size() <= scheme.size() || !equals_ignore_case(target.substr(0, scheme.size()), scheme)) continue;
     target.remove_prefix(scheme.size());
     const auto end = target.find_first_of("/?");
     if (end == std::string_view::npos || target[end] != '/') request_.target = "/";
@@ -145,7 +145,7 @@ void RequestParser::take_target(std::string_view target, error_code& error) {
     return;
   }
   if (!target.starts_with('/') && target != "*" && request_.method != Method::other)
-    return refuse(400, errors::RequestTargetNotAPath{}, error);
+    return reject(400, errors::RequestTargetNotAPath{}, error);
   request_.target = target;
 }
 
@@ -155,34 +155,34 @@ void RequestParser::on_field_impl(beast_http::field field, string_view name_, st
   const std::string_view value(value_.data(), value_.size());
   switch (field) {
     case beast_http::field::host:
-      if (++hosts_ > 1 || !is_host(value)) return refuse(400, errors::HostHeaderInvalid{}, error);
+      if (++host_header_count_ > 1 || !is_host(value)) return reject(400, errors::HostHeaderInvalid{}, error);
       break;
     case beast_http::field::content_length:
-      if (has_length_ || has_coding_ || value.contains(',')) return refuse(400, errors::BodyLengthGivenTwice{}, error);
+      if (has_length_ || has_coding_ || value.contains(',')) return reject(400, errors::BodyLengthGivenTwice{}, error);
       has_length_ = true;
       break;
     case beast_http::field::transfer_encoding:
-      if (has_length_ || has_coding_) return refuse(400, errors::BodyLengthGivenTwice{}, error);
-      if (!http11_) return refuse(400, errors::TransferEncodingInHttp10{}, error);
-      if (!equal_ignoring_case(value, "chunked")) return refuse(501, errors::TransferEncodingNotSupported{}, error);
+      if (has_length_ || has_coding_) return reject(400, errors::BodyLengthGivenTwice{}, error);
+      if (!http11_) return reject(400, errors::TransferEncodingInHttp10{}, error);
+      if (!equals_ignore_case(value, "chunked")) return reject(501, errors::TransferEncodingNotSupported{}, error);
       has_coding_ = true;
       break;
     case beast_http::field::expect:
-      if (!equal_ignoring_case(value, "100-continue")) return refuse(417, errors::ExpectationNotSupported{}, error);
+      if (!equals_ignore_case(value, "100-continue")) return reject(417, errors::ExpectationNotSupported{}, error);
       expects_continue_ = http11_;
       break;
     case beast_http::field::accept_encoding:
-      accepted_.add(value);
+      accepted_encodings_.add(value);
       break;
     default:
-      if (equal_ignoring_case(name, "X-Request-Id") && is_request_id(value)) request_.request_id = value;
+      if (equals_ignore_case(name, "X-Request-Id") && is_valid_request_id(value)) request_.request_id = value;
       break;
   }
   request_.add_header(name, value);
 }
 
 void RequestParser::on_header_impl(error_code& error) {
-  if (http11_ && hosts_ == 0) return refuse(400, errors::HostHeaderMissing{}, error);
+  if (http11_ && host_header_count_ == 0) return reject(400, errors::HostHeaderMissing{}, error);
   request_.keep_alive = keep_alive();
 }
 

@@ -22,16 +22,16 @@ struct RequestError {
 };
 
 // Finds the end of a request's header, line by line. Each byte is scanned once, also when they arrive slowly.
-class HeaderScan {
+class HeaderScanner {
  public:
   // `input`: all bytes of this request so far. Returns the size of the header including the empty line, 0 when more
   // bytes are needed, or an error.
   std::expected<std::size_t, RequestError> find_end(std::string_view input, const Limits& limits);
 
  private:
-  std::uint32_t line_ = 0;     // start of the current line
+  std::uint32_t line_start_ = 0;     // start of the current line
   std::uint32_t scanned_ = 0;  // no line feed before this offset
-  std::uint32_t lines_ = 0;
+  std::uint32_t line_count_ = 0;
 };
 
 // Parses one request. The header must be complete; the body may arrive in pieces.
@@ -39,17 +39,17 @@ class RequestParser : public boost::beast::http::basic_parser<true> {
  public:
   RequestParser(Request& request, const Limits& limits);
 
-  // `header` is the range that HeaderScan found. False: see refusal().
+  // `header` is the range that HeaderScanner found. False: see rejection().
   bool parse_header(std::string_view header);
   // Consumes bytes of `input` and returns their number. Pass the rest again with the next bytes.
   std::size_t parse_body(std::string_view input);
 
   bool done() const { return is_done(); }
-  const std::optional<RequestError>& refusal() const { return refusal_; }
+  const std::optional<RequestError>& rejection() const { return rejection_; }
   bool expects_continue() const { return expects_continue_; }
-  std::uint64_t announced() const { return content_length().value_or(0); }  // size of the body; 0: not known
-  bool http11() const { return http11_; }
-  AcceptedEncodings accepted() const { return accepted_; }
+  std::uint64_t declared_body_size() const { return content_length().value_or(0); }  // size of the body; 0: not known
+  bool is_http11() const { return http11_; }
+  AcceptedEncodings accepted_encodings() const { return accepted_encodings_; }
 
  private:
   using error_code = boost::system::error_code;
@@ -66,15 +66,15 @@ class RequestParser : public boost::beast::http::basic_parser<true> {
   std::size_t on_chunk_body_impl(std::uint64_t remain, string_view body, error_code& error) override;
   void on_finish_impl(error_code&) override {}
 
-  void refuse(unsigned status, Error why, error_code& error);
-  void refuse(const error_code& error);
-  void take_target(std::string_view target, error_code& error);
+  void reject(unsigned status, Error cause, error_code& error);
+  void reject(const error_code& error);
+  void set_target(std::string_view target, error_code& error);
 
   Request& request_;
   const Limits& limits_;
-  std::optional<RequestError> refusal_;
-  AcceptedEncodings accepted_;
-  unsigned hosts_ = 0;
+  std::optional<RequestError> rejection_;
+  AcceptedEncodings accepted_encodings_;
+  unsigned host_header_count_ = 0;
   bool http11_ = false;
   bool in_body_ = false;
   bool has_length_ = false;

@@ -18,39 +18,39 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kUsualHead = 288;  // bytes; typical for a config
+constexpr std::size_t kTypicalHeadBytes = 288;  // bytes; typical for a config
 
 // Appends a JSON string. Invalid UTF-8 becomes '?', so that the response is always valid JSON.
 void append_json_string(std::string& out, std::string_view text) {
   out += '"';
   while (!text.empty()) {
-    const Character first = first_character(text);
-    if (first.bytes == 0) {
+    const Utf8Char first = decode_first_char(text);
+    if (first.byte_length == 0) {
       out += '?';
-    } else if (first.code < 0x20) {
-      out += fmt::format("\\u{:04x}", static_cast<unsigned>(first.code));
+    } else if (first.code_point < 0x20) {
+      out += fmt::format("\\u{:04x}", static_cast<unsigned>(first.code_point));
     } else {
-      if (first.code == '"' || first.code == '\\') out += '\\';
-      out += text.substr(0, first.bytes);
+      if (first.code_point == '"' || first.code_point == '\\') out += '\\';
+      out += text.substr(0, first.byte_length);
     }
-    text.remove_prefix(first.step());
+    text.remove_prefix(first.bytes_to_advance());
   }
   out += '"';
 }
 
 // Calls `visit(name, value)`, still encoded, for each parameter until it returns true.
 template <class Visit>
-void each_parameter(std::string_view target, Visit visit) {
-  const auto question = target.find('?');
-  if (question == std::string_view::npos) return;
-  std::string_view rest = target.substr(question + 1);
+void for_each_query_param(std::string_view target, Visit visit) {
+  const auto query_start = target.find('?');
+  if (query_start == std::string_view::npos) return;
+  std::string_view rest = target.substr(query_start + 1);
   while (!rest.empty()) {
     const auto end = std::min(rest.find('&'), rest.size());
-    const std::string_view one = rest.substr(0, end);
+    const std::string_view parameter = rest.substr(0, end);
     rest.remove_prefix(std::min(end + 1, rest.size()));
-    if (one.empty()) continue;
-    const auto equals = std::min(one.find('='), one.size());
-    if (visit(one.substr(0, equals), one.substr(std::min(equals + 1, one.size())))) return;
+    if (parameter.empty()) continue;
+    const auto equals = std::min(parameter.find('='), parameter.size());
+    if (visit(parameter.substr(0, equals), parameter.substr(std::min(equals + 1, parameter.size())))) return;
   }
 }
 
@@ -64,8 +64,8 @@ std::string decode_parameter(std::string_view text) {
 }
 
 // Reads the value from the error's details, if they contain it.
-std::optional<unsigned> seconds_to_wait(const Error& error) {
-  const boost::json::value seconds = details_of(error)["retry_after_seconds"];
+std::optional<unsigned> retry_after_seconds(const Error& error) {
+  const boost::json::value seconds = error_details(error)["retry_after_seconds"];
   if (!seconds.is_number()) return std::nullopt;
   const auto number = boost::json::try_value_to<unsigned>(seconds);
   return number ? *number : 1;
@@ -78,7 +78,7 @@ std::string_view to_string(Method method) noexcept {
   return kNames[static_cast<std::size_t>(method)];
 }
 
-unsigned status_of(Code code) noexcept {
+unsigned to_http_status(Code code) noexcept {
   switch (code) {
     case Code::invalid_argument:
       return 400;
@@ -105,7 +105,7 @@ unsigned status_of(Code code) noexcept {
   return 500;
 }
 
-Code code_of_status(unsigned status) noexcept {
+Code status_to_error_code(unsigned status) noexcept {
   switch (status) {
     case 401:
       return Code::unauthenticated;
@@ -145,7 +145,7 @@ std::string_view Request::header(std::string_view name) const {
   while (!rest.empty()) {
     const auto name_end = rest.find('\0');
     const auto value_end = rest.find('\0', name_end + 1);
-    if (equal_ignoring_case(rest.substr(0, name_end), name)) return rest.substr(name_end + 1, value_end - name_end - 1);
+    if (equals_ignore_case(rest.substr(0, name_end), name)) return rest.substr(name_end + 1, value_end - name_end - 1);
     rest.remove_prefix(value_end + 1);
   }
   return {};
@@ -156,7 +156,7 @@ std::vector<std::string_view> Request::headers(std::string_view name) const {
   for (std::string_view rest = headers_; !rest.empty();) {
     const auto name_end = rest.find('\0');
     const auto value_end = rest.find('\0', name_end + 1);
-    if (equal_ignoring_case(rest.substr(0, name_end), name))
+    if (equals_ignore_case(rest.substr(0, name_end), name))
       values.push_back(rest.substr(name_end + 1, value_end - name_end - 1));
     rest.remove_prefix(value_end + 1);
   }
@@ -164,19 +164,19 @@ std::vector<std::string_view> Request::headers(std::string_view name) const {
 }
 
 std::vector<std::pair<std::string_view, std::string_view>> Request::all_headers() const {
-  std::vector<std::pair<std::string_view, std::string_view>> all;
+  std::vector<std::pair<std::string_view, std::string_view>> fields;
   for (std::string_view rest = headers_; !rest.empty();) {
     const auto name_end = rest.find('\0');
     const auto value_end = rest.find('\0', name_end + 1);
-    all.emplace_back(rest.substr(0, name_end), rest.substr(name_end + 1, value_end - name_end - 1));
+    fields.emplace_back(rest.substr(0, name_end), rest.substr(name_end + 1, value_end - name_end - 1));
     rest.remove_prefix(value_end + 1);
   }
-  return all;
+  return fields;
 }
 
 std::optional<std::string> Request::query(std::string_view name) const {
   std::optional<std::string> found;
-  each_parameter(target, [&](std::string_view key, std::string_view value) {
+  for_each_query_param(target, [&](std::string_view key, std::string_view value) {
     const auto is_escape = [](char c) { return c == '%' || c == '+'; };
     if (key != name && (std::ranges::none_of(key, is_escape) || decode_parameter(key) != name)) return false;
     found = decode_parameter(value);
@@ -185,9 +185,9 @@ std::optional<std::string> Request::query(std::string_view name) const {
   return found;
 }
 
-std::optional<std::string> Request::unknown_query(std::span<const std::string_view> known) const {
+std::optional<std::string> Request::find_unknown_query_param(std::span<const std::string_view> known) const {
   std::optional<std::string> unknown;
-  each_parameter(target, [&](std::string_view key, std::string_view) {
+  for_each_query_param(target, [&](std::string_view key, std::string_view) {
     std::string decoded = decode_parameter(key);
     if (std::ranges::find(known, std::string_view(decoded)) != known.end()) return false;
     unknown = std::move(decoded);
@@ -196,10 +196,10 @@ std::optional<std::string> Request::unknown_query(std::span<const std::string_vi
   return unknown;
 }
 
-std::optional<std::string> Request::repeated_query() const {
+std::optional<std::string> Request::find_duplicate_query_param() const {
   std::set<std::string> seen;
   std::optional<std::string> repeated;
-  each_parameter(target, [&](std::string_view key, std::string_view) {
+  for_each_query_param(target, [&](std::string_view key, std::string_view) {
     std::string decoded = decode_parameter(key);
     if (!seen.contains(decoded)) {
       seen.insert(std::move(decoded));
@@ -211,28 +211,28 @@ std::optional<std::string> Request::repeated_query() const {
   return repeated;
 }
 
-Result<> Request::reserve_answer(std::uint64_t bytes) {
-  if (usage == nullptr || answer_share.grow(usage->answers, bytes, usage->answers.max_for_large())) return {};
+Result<> Request::reserve_response_memory(std::uint64_t bytes) {
+  if (usage == nullptr || response_reservation.try_grow_to(usage->response_memory, bytes, usage->response_memory.large_transfer_limit())) return {};
   return fail(errors::NoMemoryForResponses{});
 }
 
-bool Request::query_is_utf8() const {
+bool Request::is_query_valid_utf8() const {
   const auto is_utf8 = [](std::string_view text) {
     if (!text.contains('%')) return find_invalid_utf8(text) == std::string_view::npos;
     return find_invalid_utf8(decode_parameter(text)) == std::string_view::npos;
   };
-  bool all = true;
-  each_parameter(target, [&](std::string_view key, std::string_view value) {
-    all = is_utf8(key) && is_utf8(value);
-    return !all;
+  bool valid = true;
+  for_each_query_param(target, [&](std::string_view key, std::string_view value) {
+    valid = is_utf8(key) && is_utf8(value);
+    return !valid;
   });
-  return all;
+  return valid;
 }
 
-bool is_request_id(std::string_view text) {
+bool is_valid_request_id(std::string_view text) {
   constexpr std::size_t kMaxRequestIdSize = 64;
   return !text.empty() && text.size() <= kMaxRequestIdSize && std::ranges::all_of(text, [](char c) {
-    return (c >= '0' && c <= '9') || (lower(c) >= 'a' && lower(c) <= 'z') || c == '.' || c == '_' || c == '-';
+    return (c >= '0' && c <= '9') || (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || c == '.' || c == '_' || c == '-';
   });
 }
 
@@ -251,59 +251,59 @@ std::size_t Request::header_bytes() const {
   return headers_.capacity() + target.capacity();
 }
 
-Mono Request::begin_to_wait(Mono wanted, std::initializer_list<std::string_view> kept) {
+SteadyTime Request::start_long_poll(SteadyTime deadline, std::initializer_list<std::string_view> retained_headers) {
   Request rest;
-  for (const std::string_view name : kept) {
+  for (const std::string_view name : retained_headers) {
     if (const std::string_view value = header(name); !value.empty()) rest.add_header(name, value);
   }
-  waits_ = true;
-  if (wait_observer_ != nullptr) wanted = std::min(wanted, wait_observer_->request_waits());
-  release();
+  long_polling_ = true;
+  if (wait_observer_ != nullptr) deadline = std::min(deadline, wait_observer_->on_wait_started());
+  free_buffers();
   headers_.swap(rest.headers_);
-  return wanted;
+  return deadline;
 }
 
-bool Request::defer() {
+bool Request::try_defer() {
   if (deferral_ != Deferral::possible) return false;
   deferral_ = Deferral::deferred;
   return true;
 }
 
-void Request::release() {
+void Request::free_buffers() {
   std::string().swap(headers_);
   std::string().swap(body);
-  body_share.release();
+  body_reservation.release();
 }
 
-struct Response::Parts {
+struct Response::Payload {
   std::string head, owned;
-  std::shared_ptr<const void> keep;
+  std::shared_ptr<const void> owner;
   std::string_view view;
-  const Release* release = nullptr;  // owned by `keep`
+  const Release* release = nullptr;  // owned by `owner`
   std::function<Task<>(StreamWriter&)> stream;
 };
 
 Response::Response() noexcept = default;
-Response::Response(unsigned status_) noexcept : status(status_) {}
+Response::Response(unsigned status_code) noexcept : status(status_code) {}
 Response::Response(const Response& other)
-    : status(other.status), parts_(other.parts_ ? std::make_unique<Parts>(*other.parts_) : nullptr) {}
+    : status(other.status), payload_(other.payload_ ? std::make_unique<Payload>(*other.payload_) : nullptr) {}
 Response::Response(Response&& other) noexcept = default;
 Response::~Response() = default;
 
 Response& Response::operator=(Response other) noexcept {
   status = other.status;
-  parts_ = std::move(other.parts_);
+  payload_ = std::move(other.payload_);
   return *this;
 }
 
-Response::Parts& Response::parts() {
-  if (!parts_) parts_ = std::make_unique<Parts>();
-  return *parts_;
+Response::Payload& Response::payload() {
+  if (!payload_) payload_ = std::make_unique<Payload>();
+  return *payload_;
 }
 
-const Response::Parts& Response::parts() const {
-  static const Parts none;
-  return parts_ ? *parts_ : none;
+const Response::Payload& Response::payload() const {
+  static const Payload none;
+  return payload_ ? *payload_ : none;
 }
 
 Response Response::json(unsigned status, std::string body) {
@@ -315,9 +315,9 @@ Response Response::text(unsigned status, std::string body) {
 }
 
 Response Response::error(const Error& error, std::string_view request_id) {
-  const bool too_large = error.code == Code::exhausted && details_of(error).contains("limit_bytes");
-  const bool key_used = error.code == Code::invalid_argument && details_of(error).contains("idempotency_key");
-  return Response::error(too_large ? 413 : key_used ? 422 : status_of(error.code), error, request_id);
+  const bool too_large = error.code == Code::exhausted && error_details(error).contains("limit_bytes");
+  const bool key_used = error.code == Code::invalid_argument && error_details(error).contains("idempotency_key");
+  return Response::error(too_large ? 413 : key_used ? 422 : to_http_status(error.code), error, request_id);
 }
 
 Response Response::error(unsigned status, const Error& error, std::string_view request_id) {
@@ -342,15 +342,15 @@ Response Response::error(unsigned status, const Error& error, std::string_view r
   Response response = json(status, std::move(body));
   if (status == 401) {
     response.header("WWW-Authenticate", "Bearer realm=\"config-center\"");
-  } else if (const auto seconds = seconds_to_wait(error); seconds || status == 429 || status == 503) {
+  } else if (const auto seconds = retry_after_seconds(error); seconds || status == 429 || status == 503) {
     response.header("Retry-After", std::to_string(seconds.value_or(1)));
   }
   return response;
 }
 
 Response& Response::header(std::string_view name, std::string_view value) & {
-  std::string& head = parts().head;
-  if (head.empty()) head.reserve(kUsualHead);
+  std::string& head = payload().head;
+  if (head.empty()) head.reserve(kTypicalHeadBytes);
   head.append(name);
   head += ": ";
   const auto start = static_cast<std::ptrdiff_t>(head.size());
@@ -361,43 +361,43 @@ Response& Response::header(std::string_view name, std::string_view value) & {
 }
 
 Response& Response::header_lines(std::string_view lines) & {
-  std::string& head = parts().head;
-  if (head.empty()) head.reserve(kUsualHead);
+  std::string& head = payload().head;
+  if (head.empty()) head.reserve(kTypicalHeadBytes);
   head += lines;
   return *this;
 }
 
-Response& Response::shared_body(std::shared_ptr<const void> keep, std::string_view bytes) & {
-  Parts& all = parts();
-  all.keep = std::move(keep);
-  all.view = bytes;
-  all.release = nullptr;
-  all.owned.clear();
+Response& Response::shared_body(std::shared_ptr<const void> owner, std::string_view bytes) & {
+  Payload& data = payload();
+  data.owner = std::move(owner);
+  data.view = bytes;
+  data.release = nullptr;
+  data.owned.clear();
   return *this;
 }
 
 Response& Response::content(std::shared_ptr<const Release> release) & {
-  const Release& kept = *release;
-  shared_body(std::move(release), kept.content.unguarded());
-  parts().release = &kept;
+  const Release& source = *release;
+  shared_body(std::move(release), source.content.unchecked_bytes());
+  payload().release = &source;
   return *this;
 }
 
-bool needs_guard(const Request& request, const Response& response) {
-  return request.note.has_value() || (response.release() != nullptr && response.release()->is_guarded());
+bool needs_secret_guard(const Request& request, const Response& response) {
+  return request.secret_access_log.has_value() || (response.release() != nullptr && response.release()->requires_reveal());
 }
 
 Response& Response::body(std::string bytes) & {
-  Parts& all = parts();
-  all.owned = std::move(bytes);
-  all.keep.reset();
-  all.view = {};
-  all.release = nullptr;
+  Payload& data = payload();
+  data.owned = std::move(bytes);
+  data.owner.reset();
+  data.view = {};
+  data.release = nullptr;
   return *this;
 }
 
 Response& Response::stream(std::function<Task<>(StreamWriter&)> write) & {
-  parts().stream = std::move(write);
+  payload().stream = std::move(write);
   header("X-Accel-Buffering", "no");
   return *this;
 }
@@ -405,8 +405,8 @@ Response& Response::stream(std::function<Task<>(StreamWriter&)> write) & {
 Response&& Response::header(std::string_view name, std::string_view value) && {
   return std::move(header(name, value));
 }
-Response&& Response::shared_body(std::shared_ptr<const void> keep, std::string_view bytes) && {
-  return std::move(shared_body(std::move(keep), bytes));
+Response&& Response::shared_body(std::shared_ptr<const void> owner, std::string_view bytes) && {
+  return std::move(shared_body(std::move(owner), bytes));
 }
 Response&& Response::body(std::string bytes) && {
   return std::move(body(std::move(bytes)));
@@ -416,26 +416,26 @@ Response&& Response::stream(std::function<Task<>(StreamWriter&)> write) && {
 }
 
 std::string_view Response::bytes() const {
-  const Parts& all = parts();
-  return all.keep ? all.view : std::string_view(all.owned);
+  const Payload& data = payload();
+  return data.owner ? data.view : std::string_view(data.owned);
 }
 
 const Release* Response::release() const {
-  return parts().release;
+  return payload().release;
 }
 
-std::uint64_t Response::own_bytes() const {
-  const Parts& all = parts();
-  if (all.keep) return all.keep.use_count() == 1 ? all.view.size() : 0;
-  return all.owned.capacity();
+std::uint64_t Response::owned_bytes() const {
+  const Payload& data = payload();
+  if (data.owner) return data.owner.use_count() == 1 ? data.view.size() : 0;
+  return data.owned.capacity();
 }
 
 const std::string& Response::head() const {
-  return parts().head;
+  return payload().head;
 }
 
 const std::function<Task<>(StreamWriter&)>& Response::stream() const {
-  return parts().stream;
+  return payload().stream;
 }
 
 std::string_view Response::header(std::string_view name) const {
@@ -443,7 +443,7 @@ std::string_view Response::header(std::string_view name) const {
   while (!rest.empty()) {
     const auto end = rest.find("\r\n");
     const auto colon = rest.find(": ");
-    if (equal_ignoring_case(rest.substr(0, colon), name)) return rest.substr(colon + 2, end - colon - 2);
+    if (equals_ignore_case(rest.substr(0, colon), name)) return rest.substr(colon + 2, end - colon - 2);
     rest.remove_prefix(end + 2);
   }
   return {};

@@ -26,26 +26,26 @@ struct Release;
 namespace cc::http {
 
 class Transport;
-struct OuterUrl;
+struct ExternalUrl;
 
-enum class Coding : unsigned char { identity, gzip, zstd };
+enum class ContentEncoding : unsigned char { identity, gzip, zstd };
 
 // Is told when a request begins to wait.
 class WaitObserver {
  public:
-  virtual Mono request_waits() = 0;  // returns when the wait must end
+  virtual SteadyTime on_wait_started() = 0;  // returns when the wait must end
 
  protected:
   ~WaitObserver() = default;
 };
 
-bool is_request_id(std::string_view text);  // see Request::request_id
+bool is_valid_request_id(std::string_view text);  // see Request::request_id
 
 // Of a request that another server has received, and has passed to this one. That server claims all but its name.
-struct ForwardedFrom {
+struct ForwardingInfo {
   std::string server;
-  bool encrypted = false;  // Request::encrypted() there
-  std::string channel;     // Request::channel() there
+  bool is_tls = false;  // Request::is_tls() there
+  std::string channel_binding;     // Request::channel_binding() there
   std::string url;         // outer_url() there; "": by the header Host
 };
 
@@ -55,24 +55,24 @@ class Request {
   Method method = Method::get;
   std::string target;  // as sent, without a fragment: "/v1/configs/prod/a/default/x.yaml?after=3"
   std::string body;    // decoded from chunks; at most Limits::body
-  MemoryReservation body_share;
-  MemoryReservation answer_share;  // memory for the response, until it is sent
+  MemoryReservation body_reservation;
+  MemoryReservation response_reservation;  // memory for the response, until it is sent
   ResourceUsage* usage = nullptr;  // budgets for both; null: not counted
   std::string remote_address;      // "10.0.0.7", without port
   std::string request_id;          // the client's X-Request-Id if it has 1…64 of [A-Za-z0-9._-], otherwise a new ID
   bool keep_alive = true;
   bool from_trusted_proxy = false;           // its headers about the client count
   bool has_proxy_header = false;             // its connection began with the PROXY protocol
-  Coding coding = Coding::identity;          // the best one that the client accepts for the response
+  ContentEncoding preferred_encoding = ContentEncoding::identity;          // the best one that the client accepts for the response
   Transport* transport = nullptr;            // the connection of the request
-  const ForwardedFrom* forwarded = nullptr;  // in place of `transport`
-  const OuterUrl* configured_url = nullptr;  // Server::Options::url, for outer_url(); null if it is not set
+  const ForwardingInfo* forwarded = nullptr;  // in place of `transport`
+  const ExternalUrl* configured_url = nullptr;  // Server::Options::url, for outer_url(); null if it is not set
 
   // What the handler leaves for Server::Options::guard_secrets; empty if the response depends on no secret.
-  mutable std::any note;
+  mutable std::any secret_access_log;
 
   // Set by the router: the values of {…} in the route, percent-decoded, in order.
-  std::vector<std::string> captures;
+  std::vector<std::string> path_params;
   std::string_view route;  // the pattern that matched: "/v1/configs/{env}/{app}/{cluster}/{name...}"
 
   std::string_view path() const;                         // without the query, still encoded
@@ -81,36 +81,36 @@ class Request {
   std::vector<std::pair<std::string_view, std::string_view>> all_headers() const;  // names and values, in order
   std::optional<std::string> query(std::string_view name) const;  // percent-decoded; the first if repeated
   // The first query parameter that is not in `known`, to report typing errors.
-  std::optional<std::string> unknown_query(std::span<const std::string_view> known) const;
-  std::optional<std::string> unknown_query(std::initializer_list<std::string_view> known) const {
-    return unknown_query(std::span(known.begin(), known.size()));
+  std::optional<std::string> find_unknown_query_param(std::span<const std::string_view> known) const;
+  std::optional<std::string> find_unknown_query_param(std::initializer_list<std::string_view> known) const {
+    return find_unknown_query_param(std::span(known.begin(), known.size()));
   }
-  std::string channel() const;  // see net/http/transport/channel_binding.h; "" without a connection
-  std::string peer() const;     // the other end of the connection, "10.0.0.5:51234"; "" without one
-  bool encrypted() const;       // whether the client used TLS
-  bool query_is_utf8() const;   // whether the whole query, percent-decoded, is valid UTF-8
+  std::string channel_binding() const;  // see net/http/transport/channel_binding.h; "" without a connection
+  std::string peer_endpoint() const;     // the other end of the connection, "10.0.0.5:51234"; "" without one
+  bool is_tls() const;       // whether the client used TLS
+  bool is_query_valid_utf8() const;   // whether the whole query, percent-decoded, is valid UTF-8
   // The first parameter that is given more than once.
-  std::optional<std::string> repeated_query() const;
+  std::optional<std::string> find_duplicate_query_param() const;
 
   // Reserves memory for a response before it is built. Afterwards the actual size counts; for a stream, this
   // reservation. unavailable when the node's budget is used up.
-  Result<> reserve_answer(std::uint64_t bytes);
+  Result<> reserve_response_memory(std::uint64_t bytes);
 
   // For a handler that finds that this request needs much time. If it returns true, the handler must return at once,
   // without any effect: its response is discarded, and the request is handled again on a background thread (server.h).
-  bool defer();
+  bool try_defer();
   bool is_deferred() const { return deferral_ == Deferral::deferred; }  // true also during the second handling
 
   // Headers are stored in one string, so that a waiting request needs little memory.
   void add_header(std::string_view name, std::string_view value);
   void reserve_headers(std::size_t bytes);
   // Call it before waiting for a change. Frees the body and the header fields: afterwards, header() finds only those in
-  // `kept`. Target, captures, address and request id stay. The request's duration no longer counts in the metrics.
+  // `retained_headers`. Target, captures, address and request id stay. The request's duration no longer counts in the metrics.
   // If the client disconnects from now on, the handler is cancelled at once.
-  // Returns when the wait must end: at `wanted`, or earlier because of Limits::wait or the timeout of a proxy.
-  [[nodiscard]] Mono begin_to_wait(Mono wanted, std::initializer_list<std::string_view> kept = {});
-  bool waits() const { return waits_; }
-  void release();                    // frees the same memory when only the response remains to be sent
+  // Returns when the wait must end: at `deadline`, or earlier because of Limits::wait or the timeout of a proxy.
+  [[nodiscard]] SteadyTime start_long_poll(SteadyTime deadline, std::initializer_list<std::string_view> retained_headers = {});
+  bool is_long_polling() const { return long_polling_; }
+  void free_buffers();                    // frees the same memory when only the response remains to be sent
   std::size_t header_bytes() const;  // size in memory
 
  private:
@@ -119,7 +119,7 @@ class Request {
 
   std::string headers_;  // name '\0' value '\0' ...
   WaitObserver* wait_observer_ = nullptr;
-  bool waits_ = false;
+  bool long_polling_ = false;
   Deferral deferral_ = Deferral::impossible;
 };
 
@@ -131,7 +131,7 @@ class StreamWriter {
   virtual ~StreamWriter() = default;
   // Returns when the socket has accepted the piece. Error when the client has disconnected or is too slow (write
   // timeout), or the server is stopping. Buffers only this piece.
-  virtual Task<Result<>> write(std::string piece) = 0;
+  virtual Task<Result<>> write(std::string chunk) = 0;
   // Aborts the response: the connection ends without a proper end, so that the client notices the error.
   virtual void abort_stream() {}
 };
@@ -142,7 +142,7 @@ class Response {
   unsigned status = 200;
 
   Response() noexcept;
-  explicit Response(unsigned status_) noexcept;
+  explicit Response(unsigned status_code) noexcept;
   Response(const Response& other);
   Response(Response&& other) noexcept;
   Response& operator=(Response other) noexcept;
@@ -162,9 +162,9 @@ class Response {
   Response&& header(std::string_view name, std::string_view value) &&;
   // Adds complete lines, each with CR LF. Faster than single headers; not checked.
   Response& header_lines(std::string_view lines) &;
-  // A body without a copy: `bytes` must be valid as long as `keep` exists.
-  Response& shared_body(std::shared_ptr<const void> keep, std::string_view bytes) &;
-  Response&& shared_body(std::shared_ptr<const void> keep, std::string_view bytes) &&;
+  // A body without a copy: `bytes` must be valid as long as `owner` exists.
+  Response& shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &;
+  Response&& shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &&;
   // The content of a release as a shared body: see Server::Options::compress_content.
   Response& content(std::shared_ptr<const Release> release) &;
   Response& body(std::string bytes) &;
@@ -174,25 +174,25 @@ class Response {
   Response&& stream(std::function<Task<>(StreamWriter&)> write) &&;
 
   std::string_view bytes() const;
-  std::uint64_t own_bytes() const;  // size of the body; 0 when it is shared
+  std::uint64_t owned_bytes() const;  // size of the body; 0 when it is shared
   const Release* release() const;   // of content(); null otherwise
   const std::string& head() const;  // "Name: value\r\n"…
   std::string_view header(std::string_view name) const;
   const std::function<Task<>(StreamWriter&)>& stream() const;
 
  private:
-  struct Parts;
-  Parts& parts();
-  const Parts& parts() const;
+  struct Payload;
+  Payload& payload();
+  const Payload& payload() const;
 
-  std::unique_ptr<Parts> parts_;  // null: no header, no body
+  std::unique_ptr<Payload> payload_;  // null: no header, no body
 };
 
 // Whether the request has a note, or the body is the content() of a secret.
-bool needs_guard(const Request& request, const Response& response);
+bool needs_secret_guard(const Request& request, const Response& response);
 
-unsigned status_of(Code code) noexcept;  // 400 404 409 412(conflict) 401 403 503 504 429(exhausted) 500
-Code code_of_status(unsigned status) noexcept;
+unsigned to_http_status(Code code) noexcept;  // 400 404 409 412(conflict) 401 403 503 504 429(exhausted) 500
+Code status_to_error_code(unsigned status) noexcept;
 
 // Must not throw. Exceptions are logged and answered with 500.
 using Handler = std::function<Task<Response>(Request&)>;

@@ -26,7 +26,7 @@ TEST(Request, KeepsOnlyWhatAWaitNeeds) {
   request.body = "body";
   request.add_header("A", "b");
   request.add_header("C", "d");
-  EXPECT_EQ(request.begin_to_wait(Mono::max(), {"C", "absent"}), Mono::max());
+  EXPECT_EQ(request.start_long_poll(SteadyTime::max(), {"C", "absent"}), SteadyTime::max());
   EXPECT_EQ(request.body, "");
   EXPECT_EQ(request.header("A"), "");
   EXPECT_EQ(request.header("C"), "d");
@@ -49,28 +49,28 @@ TEST(Request, DecodesQueryParameters) {
 TEST(Request, NamesUnknownQueryParameters) {
   Request request;
   request.target = "/path?after=3&waitt=30s";
-  EXPECT_EQ(request.unknown_query({"after", "wait"}), "waitt");
-  EXPECT_EQ(request.unknown_query({"after", "waitt"}), std::nullopt);
+  EXPECT_EQ(request.find_unknown_query_param({"after", "wait"}), "waitt");
+  EXPECT_EQ(request.find_unknown_query_param({"after", "waitt"}), std::nullopt);
   request.target = "/path";
-  EXPECT_EQ(request.unknown_query({}), std::nullopt);
+  EXPECT_EQ(request.find_unknown_query_param({}), std::nullopt);
 }
 
 TEST(Request, NamesRepeatedQueryParameters) {
   Request request;
   request.target = "/path?after=3&wait=30s&%61fter=4";
-  EXPECT_EQ(request.repeated_query(), "after");
+  EXPECT_EQ(request.find_duplicate_query_param(), "after");
   request.target = "/path?after=3&wait=3&";
-  EXPECT_EQ(request.repeated_query(), std::nullopt);
+  EXPECT_EQ(request.find_duplicate_query_param(), std::nullopt);
 }
 
 TEST(Response, OwnsContentThatIsNotShared) {
   Response response;
-  EXPECT_GE(response.body(std::string(1000, 'x')).own_bytes(), 1000U);
+  EXPECT_GE(response.body(std::string(1000, 'x')).owned_bytes(), 1000U);
   auto content = std::make_shared<const std::string>(1000, 'x');
   response.shared_body(content, *content);
-  EXPECT_EQ(response.own_bytes(), 0U);
+  EXPECT_EQ(response.owned_bytes(), 0U);
   content.reset();
-  EXPECT_EQ(response.own_bytes(), 1000U);
+  EXPECT_EQ(response.owned_bytes(), 1000U);
 }
 
 TEST(Response, PreventsHeaderInjection) {
@@ -123,7 +123,7 @@ TEST(Response, SendsRetryAfterAndWwwAuthenticate) {
   EXPECT_EQ(Response::error({Code::exhausted, "slow"}, "").status, 429U);
   EXPECT_EQ(Response::error({Code::exhausted, "large", R"({"limit_bytes":5})"}, "").status, 413U);
   for (const unsigned status : {413U, 414U, 431U}) {
-    EXPECT_EQ(Response::error(status, {code_of_status(status), "large"}, "").header("Retry-After"), "") << status;
+    EXPECT_EQ(Response::error(status, {status_to_error_code(status), "large"}, "").header("Retry-After"), "") << status;
   }
   EXPECT_EQ(Response::error({Code::exhausted, "large", R"({"limit_bytes":5})"}, "").header("Retry-After"), "");
   EXPECT_EQ(Response::error(503, {Code::exhausted, "later"}, "").header("Retry-After"), "1");
@@ -134,7 +134,7 @@ TEST(Response, SendsRetryAfterAndWwwAuthenticate) {
 }
 
 TEST(Etag, IsQuoted) {
-  EXPECT_EQ(etag("17"), "\"17\"");
+  EXPECT_EQ(format_etag("17"), "\"17\"");
 }
 
 TEST(Etag, ParsesLists) {

@@ -16,7 +16,7 @@ void append_number(std::string& out, std::uint64_t number) {
 
 }  // namespace
 
-std::string_view reason_of(unsigned status) noexcept {
+std::string_view reason_phrase(unsigned status) noexcept {
   switch (status) {
     case 100:
       return "Continue";
@@ -97,7 +97,7 @@ std::string_view reason_of(unsigned status) noexcept {
   }
 }
 
-std::string http_date(std::chrono::sys_seconds time) {
+std::string format_http_date(std::chrono::sys_seconds time) {
   constexpr std::array<std::string_view, 7> kDays{"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
   constexpr std::array<std::string_view, 12> kMonths{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                                      "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
@@ -118,12 +118,12 @@ void append_head(std::string& out, const Response& response, const HeadOptions& 
   out += "HTTP/1.1 ";
   append_number(out, response.status);
   out += ' ';
-  out += reason_of(response.status);
+  out += reason_phrase(response.status);
   out += "\r\n";
   out += response.head();
   if (options.chunked) {
     out += "Transfer-Encoding: chunked\r\n";
-  } else if (!options.until_close && !has_no_body(response.status)) {
+  } else if (!options.close_delimited && !has_no_body(response.status)) {
     out += "Content-Length: ";
     append_number(out, response.bytes().size());
     out += "\r\n";
@@ -135,14 +135,14 @@ void append_head(std::string& out, const Response& response, const HeadOptions& 
   out += options.date;
   out += "\r\nX-Request-Id: ";
   out += options.request_id;
-  switch (options.persistence) {
-    case Persistence::implied:
+  switch (options.connection) {
+    case ConnectionHeader::omitted:
       out += "\r\n\r\n";
       break;
-    case Persistence::keep_alive:
+    case ConnectionHeader::keep_alive:
       out += "\r\nConnection: keep-alive\r\n\r\n";
       break;
-    case Persistence::close:
+    case ConnectionHeader::close:
       out += "\r\nConnection: close\r\n\r\n";
       break;
   }

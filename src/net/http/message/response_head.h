@@ -9,22 +9,22 @@
 
 namespace cc::http {
 
-std::string_view reason_of(unsigned status) noexcept;  // "Not Found"; "" for an unknown status
+std::string_view reason_phrase(unsigned status) noexcept;  // "Not Found"; "" for an unknown status
 
 // "Sun, 06 Nov 1994 08:49:37 GMT"
-std::string http_date(std::chrono::sys_seconds time);
+std::string format_http_date(std::chrono::sys_seconds time);
 
 bool has_no_body(unsigned status) noexcept;  // 1xx, 204, 304
 
 // How the Connection header announces whether the connection stays open.
-enum class Persistence { implied, keep_alive, close };
+enum class ConnectionHeader { omitted, keep_alive, close };
 
 struct HeadOptions {
   std::string_view request_id;
   std::string_view date;
-  Persistence persistence = Persistence::implied;
+  ConnectionHeader connection = ConnectionHeader::omitted;
   bool chunked = false;      // Transfer-Encoding instead of Content-Length
-  bool until_close = false;  // without length: the body ends with the connection
+  bool close_delimited = false;  // without length: the body ends with the connection
 };
 
 // Appends the status line, the headers of the response, and those for `options`.

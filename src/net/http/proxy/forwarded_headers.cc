@@ -13,7 +13,7 @@ namespace {
 
 // Parses "10.0.0.7", "10.0.0.7:4711", "fd00::7", "[fd00::7]:4711"; returns nullopt for "unknown", "_hidden" and any
 // other text.
-std::optional<std::string> address_in(std::string_view node) {
+std::optional<std::string> parse_forwarded_node(std::string_view node) {
   if (node.starts_with('[')) {
     node = node.substr(1, node.find(']') - 1);
   } else if (std::ranges::count(node, ':') == 1) {
@@ -22,7 +22,7 @@ std::optional<std::string> address_in(std::string_view node) {
   boost::system::error_code error;
   const auto address = asio::ip::make_address(std::string(node), error);
   if (error) return std::nullopt;
-  return text_of(address);
+  return format_ip(address);
 }
 
 // Splits at `separator` outside of quotation marks. Returns nullopt if a quotation mark is not closed: the text in it
@@ -47,12 +47,12 @@ std::optional<std::vector<std::string_view>> split_unquoted(std::string_view tex
 }
 
 // 'for="[fd00::7]:4711";proto=https' → "[fd00::7]:4711"
-std::string_view for_of(std::string_view element) {
+std::string_view find_for_parameter(std::string_view element) {
   const auto pairs = split_unquoted(element, ';');
   if (!pairs) return {};
   for (const std::string_view pair : *pairs) {
     const std::size_t equals = pair.find('=');
-    if (equals == std::string_view::npos || !equal_ignoring_case(pair.substr(0, equals), "for")) continue;
+    if (equals == std::string_view::npos || !equals_ignore_case(pair.substr(0, equals), "for")) continue;
     std::string_view value = pair.substr(equals + 1);
     if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"')) value = value.substr(1, value.size() - 2);
     return value;
@@ -61,21 +61,21 @@ std::string_view for_of(std::string_view element) {
 }
 
 // `nodes` are in the order in which proxies added them.
-std::string nearest_client(const std::string& proxy, const std::vector<std::string_view>& nodes,
-                           const TrustsProxy& trusts) {
-  std::string client = proxy;
+std::string last_untrusted_hop(const std::string& proxy_ip, const std::vector<std::string_view>& nodes,
+                           const TrustedProxyPredicate& is_trusted) {
+  std::string client = proxy_ip;
   for (const std::string_view node : std::views::reverse(nodes)) {
-    auto address = address_in(node);
+    auto address = parse_forwarded_node(node);
     if (!address) break;
     client = *std::move(address);
-    if (!trusts(client)) break;
+    if (!is_trusted(client)) break;
   }
   return client;
 }
 
 }  // namespace
 
-std::string text_of(const asio::ip::address& address) {
+std::string format_ip(const asio::ip::address& address) {
   if (!address.is_v6()) return address.to_string();
   asio::ip::address_v6 v6 = address.to_v6();
   if (v6.is_v4_mapped()) return asio::ip::make_address_v4(asio::ip::v4_mapped, v6).to_string();
@@ -83,8 +83,8 @@ std::string text_of(const asio::ip::address& address) {
   return v6.to_string();
 }
 
-std::expected<std::string, RequestError> client_behind(const std::string& proxy, const Request& request,
-                                                       const TrustsProxy& trusts) {
+std::expected<std::string, RequestError> resolve_client_ip(const std::string& proxy_ip, const Request& request,
+                                                       const TrustedProxyPredicate& is_trusted) {
   std::vector<std::string_view> list, elements;
   for (const std::string_view field : request.headers("X-Forwarded-For")) {
     for (const std::string_view node : split(field, ','))
@@ -94,15 +94,15 @@ std::expected<std::string, RequestError> client_behind(const std::string& proxy,
     const auto parts = split_unquoted(field, ',');
     if (!parts) return std::unexpected(RequestError{400, errors::ForwardedHeaderMalformed{}});
     for (const std::string_view element : *parts)
-      elements.push_back(for_of(element));
+      elements.push_back(find_for_parameter(element));
   }
-  if (list.empty() && elements.empty()) return proxy;
-  std::string by_list = nearest_client(proxy, list, trusts), by_elements = nearest_client(proxy, elements, trusts);
-  if (!list.empty() && !elements.empty() && by_list != by_elements) {
+  if (list.empty() && elements.empty()) return proxy_ip;
+  std::string xff_client = last_untrusted_hop(proxy_ip, list, is_trusted), forwarded_client = last_untrusted_hop(proxy_ip, elements, is_trusted);
+  if (!list.empty() && !elements.empty() && xff_client != forwarded_client) {
     return std::unexpected(
-        RequestError{400, errors::ForwardedHeadersDisagree{.first = by_list, .second = by_elements, .proxy = proxy}});
+        RequestError{400, errors::ForwardedHeadersDisagree{.first = xff_client, .second = forwarded_client, .proxy = proxy_ip}});
   }
-  return list.empty() ? by_elements : by_list;
+  return list.empty() ? forwarded_client : xff_client;
 }
 
 }  // namespace cc::http

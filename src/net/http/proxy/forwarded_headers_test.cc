@@ -15,18 +15,18 @@ struct Field {
 };
 
 // The client address of a request forwarded by the proxy 10.0.0.1; all of 10.… are trusted.
-std::expected<std::string, RequestError> client_of(std::initializer_list<Field> fields) {
+std::expected<std::string, RequestError> resolve_client(std::initializer_list<Field> fields) {
   Request request;
   for (const auto& [name, value] : fields)
     request.add_header(name, value);
-  return client_behind("10.0.0.1", request, [](std::string_view address) { return address.starts_with("10."); });
+  return resolve_client_ip("10.0.0.1", request, [](std::string_view address) { return address.starts_with("10."); });
 }
 
 TEST(ProxyTimeout, EndsAWaitEarlyEnoughForTheWayBack) {
   const auto allowed = [](std::string_view announced) {
     Request request;
     request.add_header("X-Envoy-Expected-Rq-Timeout-Ms", announced);
-    return wait_allowed_by_proxy(request).value_or(std::chrono::milliseconds(-1)).count();
+    return proxy_wait_limit(request).value_or(std::chrono::milliseconds(-1)).count();
   };
   EXPECT_EQ(allowed("15000"), 13'000);
   EXPECT_EQ(allowed("1000"), 500);
@@ -36,47 +36,47 @@ TEST(ProxyTimeout, EndsAWaitEarlyEnoughForTheWayBack) {
 }
 
 TEST(Forwarded, UsesTheProxyAsTheClientWithoutAField) {
-  EXPECT_EQ(client_of({}), "10.0.0.1");
-  EXPECT_EQ(client_of({{"Via", "1.1 proxy"}}), "10.0.0.1");
+  EXPECT_EQ(resolve_client({}), "10.0.0.1");
+  EXPECT_EQ(resolve_client({{"Via", "1.1 proxy"}}), "10.0.0.1");
 }
 
 TEST(Forwarded, UsesTheAddressThatTheLastProxyAdded) {
-  EXPECT_EQ(client_of({{kList, "192.0.2.7"}}), "192.0.2.7");
-  EXPECT_EQ(client_of({{kList, "8.8.8.8, 192.0.2.7"}}), "192.0.2.7") << "what stands before it anybody can write";
-  EXPECT_EQ(client_of({{kList, "8.8.8.8"}, {kList, "192.0.2.7"}}), "192.0.2.7") << "the same in two fields";
-  EXPECT_EQ(client_of({{kList, ""}, {kList, "192.0.2.7"}}), "192.0.2.7");
-  EXPECT_EQ(client_of({{kElements, "for=8.8.8.8, for=192.0.2.7;proto=https;by=10.0.0.1"}}), "192.0.2.7");
+  EXPECT_EQ(resolve_client({{kList, "192.0.2.7"}}), "192.0.2.7");
+  EXPECT_EQ(resolve_client({{kList, "8.8.8.8, 192.0.2.7"}}), "192.0.2.7") << "what stands before it anybody can write";
+  EXPECT_EQ(resolve_client({{kList, "8.8.8.8"}, {kList, "192.0.2.7"}}), "192.0.2.7") << "the same in two fields";
+  EXPECT_EQ(resolve_client({{kList, ""}, {kList, "192.0.2.7"}}), "192.0.2.7");
+  EXPECT_EQ(resolve_client({{kElements, "for=8.8.8.8, for=192.0.2.7;proto=https;by=10.0.0.1"}}), "192.0.2.7");
 }
 
 TEST(Forwarded, SkipsTrustedProxies) {
-  EXPECT_EQ(client_of({{kList, "8.8.8.8, 192.0.2.7, 10.0.0.3, 10.0.0.2"}}), "192.0.2.7");
-  EXPECT_EQ(client_of({{kList, "10.0.0.4, 10.0.0.3"}}), "10.0.0.4") << "a client inside";
+  EXPECT_EQ(resolve_client({{kList, "8.8.8.8, 192.0.2.7, 10.0.0.3, 10.0.0.2"}}), "192.0.2.7");
+  EXPECT_EQ(resolve_client({{kList, "10.0.0.4, 10.0.0.3"}}), "10.0.0.4") << "a client inside";
 }
 
 TEST(Forwarded, ParsesAllNotationsOfProxies) {
-  EXPECT_EQ(client_of({{kList, "192.0.2.7:4711"}}), "192.0.2.7");
-  EXPECT_EQ(client_of({{kList, "2001:DB8::0:7"}}), "2001:db8::7");
-  EXPECT_EQ(client_of({{kList, "[2001:db8::7]:4711"}}), "2001:db8::7");
-  EXPECT_EQ(client_of({{kList, "::ffff:192.0.2.7"}}), "192.0.2.7");
-  EXPECT_EQ(client_of({{kElements, R"(proto=https;FOR="[2001:db8::7]:4711")"}}), "2001:db8::7");
-  EXPECT_EQ(client_of({{kElements, R"(for="8.8.8.8, for=9.9.9.9", for=192.0.2.7;host="a,b;c")"}}), "192.0.2.7");
+  EXPECT_EQ(resolve_client({{kList, "192.0.2.7:4711"}}), "192.0.2.7");
+  EXPECT_EQ(resolve_client({{kList, "2001:DB8::0:7"}}), "2001:db8::7");
+  EXPECT_EQ(resolve_client({{kList, "[2001:db8::7]:4711"}}), "2001:db8::7");
+  EXPECT_EQ(resolve_client({{kList, "::ffff:192.0.2.7"}}), "192.0.2.7");
+  EXPECT_EQ(resolve_client({{kElements, R"(proto=https;FOR="[2001:db8::7]:4711")"}}), "2001:db8::7");
+  EXPECT_EQ(resolve_client({{kElements, R"(for="8.8.8.8, for=9.9.9.9", for=192.0.2.7;host="a,b;c")"}}), "192.0.2.7");
 }
 
 TEST(Forwarded, StopsAtAnUnnamedClient) {
-  EXPECT_EQ(client_of({{kList, "8.8.8.8, unknown"}}), "10.0.0.1");
-  EXPECT_EQ(client_of({{kList, "8.8.8.8, unknown, 10.0.0.2"}}), "10.0.0.2");
-  EXPECT_EQ(client_of({{kElements, "for=8.8.8.8, for=_hidden"}}), "10.0.0.1");
-  EXPECT_EQ(client_of({{kElements, "for=8.8.8.8, by=10.0.0.1"}}), "10.0.0.1");
+  EXPECT_EQ(resolve_client({{kList, "8.8.8.8, unknown"}}), "10.0.0.1");
+  EXPECT_EQ(resolve_client({{kList, "8.8.8.8, unknown, 10.0.0.2"}}), "10.0.0.2");
+  EXPECT_EQ(resolve_client({{kElements, "for=8.8.8.8, for=_hidden"}}), "10.0.0.1");
+  EXPECT_EQ(resolve_client({{kElements, "for=8.8.8.8, by=10.0.0.1"}}), "10.0.0.1");
   for (const std::string_view odd : {"", ",", "[", "[]", "\"", "for=\"", "for", ";;", "for=\"\\"}) {
-    EXPECT_EQ(client_of({{kList, odd}}), "10.0.0.1") << odd;
-    if (!odd.contains('"')) EXPECT_EQ(client_of({{kElements, odd}}), "10.0.0.1") << odd;
+    EXPECT_EQ(resolve_client({{kList, odd}}), "10.0.0.1") << odd;
+    if (!odd.contains('"')) EXPECT_EQ(resolve_client({{kElements, odd}}), "10.0.0.1") << odd;
   }
 }
 
 TEST(Forwarded, CannotBeHiddenByAnOpenQuotationMark) {
-  for (const std::string_view theirs : {"for=8.8.8.8;x=\"", "for=8.8.8.8;x=\"\\", "\""}) {
+  for (const std::string_view candidates : {"for=8.8.8.8;x=\"", "for=8.8.8.8;x=\"\\", "\""}) {
     for (const std::string_view added : {", for=192.0.2.7", ", for=\"[2001:db8::7]:4711\""}) {
-      const auto client = client_of({{kElements, std::string(theirs) + std::string(added)}});
+      const auto client = resolve_client({{kElements, std::string(candidates) + std::string(added)}});
       ASSERT_FALSE(client) << *client;
       EXPECT_EQ(client.error().status, 400);
     }
@@ -84,8 +84,8 @@ TEST(Forwarded, CannotBeHiddenByAnOpenQuotationMark) {
 }
 
 TEST(Forwarded, RejectsTwoFieldsThatDiffer) {
-  EXPECT_EQ(client_of({{kList, "192.0.2.7"}, {kElements, "for=192.0.2.7"}}), "192.0.2.7");
-  const auto refused = client_of({{kList, "192.0.2.7"}, {kElements, "for=10.0.0.9"}});
+  EXPECT_EQ(resolve_client({{kList, "192.0.2.7"}, {kElements, "for=192.0.2.7"}}), "192.0.2.7");
+  const auto refused = resolve_client({{kList, "192.0.2.7"}, {kElements, "for=10.0.0.9"}});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().status, 400u);
   EXPECT_THAT(refused.error().error, HasReason("forwarded_headers_disagree", {{"proxy", "10.0.0.1"}}));

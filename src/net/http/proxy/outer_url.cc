@@ -13,58 +13,58 @@ namespace cc::http {
 namespace {
 
 // In a chain, each proxy may append its own value. The first is what the client used.
-std::string_view first_value_of(const Request& request, std::string_view header) {
+std::string_view first_header_value(const Request& request, std::string_view header) {
   const std::string_view values = request.header(header);
   return trim(values.substr(0, values.find(',')));
 }
 
-std::string_view host_of_client(const Request& request) {
-  const std::string_view named = request.from_trusted_proxy ? first_value_of(request, "X-Forwarded-Host") : "";
-  return named.empty() ? request.header("Host") : named;
+std::string_view requested_host(const Request& request) {
+  const std::string_view forwarded_host = request.from_trusted_proxy ? first_header_value(request, "X-Forwarded-Host") : "";
+  return forwarded_host.empty() ? request.header("Host") : forwarded_host;
 }
 
 // From the settings, or from the server that forwarded the request.
-std::optional<OuterUrl> known_outer_url(const Request& request) {
+std::optional<ExternalUrl> configured_external_url(const Request& request) {
   if (request.configured_url != nullptr) return *request.configured_url;
   if (request.forwarded != nullptr && !request.forwarded->url.empty()) {
-    if (auto of_first_server = parse_outer_url(request.forwarded->url)) return *std::move(of_first_server);
+    if (auto forwarded_url = parse_external_url(request.forwarded->url)) return *std::move(forwarded_url);
   }
   return std::nullopt;
 }
 
 }  // namespace
 
-Result<OuterUrl> parse_outer_url(std::string_view text) {
-  if (text.empty()) return OuterUrl{};
+Result<ExternalUrl> parse_external_url(std::string_view text) {
+  if (text.empty()) return ExternalUrl{};
   TRY(ServerUrl url, parse_server_url(text));
-  return OuterUrl{.origin = url.origin(), .path = std::move(url.path)};
+  return ExternalUrl{.origin = url.origin(), .path = std::move(url.path)};
 }
 
-OuterUrl outer_url(const Request& request) {
-  if (auto known = known_outer_url(request)) return *std::move(known);
-  const std::string_view host = host_of_client(request);
-  std::string_view path = request.from_trusted_proxy ? first_value_of(request, "X-Forwarded-Prefix") : "";
+ExternalUrl resolve_external_url(const Request& request) {
+  if (auto known = configured_external_url(request)) return *std::move(known);
+  const std::string_view host = requested_host(request);
+  std::string_view path = request.from_trusted_proxy ? first_header_value(request, "X-Forwarded-Prefix") : "";
   if (path.ends_with('/')) path.remove_suffix(1);
-  OuterUrl url;
-  if (!host.empty()) url.origin = fmt::format("{}://{}", came_over_tls(request) ? "https" : "http", host);
-  if (check_server_path(path)) url.path = path;
+  ExternalUrl url;
+  if (!host.empty()) url.origin = fmt::format("{}://{}", is_https_request(request) ? "https" : "http", host);
+  if (validate_base_path(path)) url.path = path;
   return url;
 }
 
-bool came_over_tls(const Request& request) {
-  const auto known = known_outer_url(request);
-  if (known && equal_ignoring_case(known->origin, fmt::format("https://{}", host_of_client(request)))) return true;
+bool is_https_request(const Request& request) {
+  const auto known = configured_external_url(request);
+  if (known && equals_ignore_case(known->origin, fmt::format("https://{}", requested_host(request)))) return true;
   // A proxy may use TLS to this server, and plain HTTP to the client.
-  const std::string_view forwarded = first_value_of(request, "X-Forwarded-Proto");
-  return forwarded.empty() ? request.encrypted() : equal_ignoring_case(forwarded, "https");
+  const std::string_view forwarded = first_header_value(request, "X-Forwarded-Proto");
+  return forwarded.empty() ? request.is_tls() : equals_ignore_case(forwarded, "https");
 }
 
-void remove_outer_path(std::string& target, std::string_view path) {
-  if (path.empty() || !target.starts_with(path)) return;
-  if (target.size() == path.size() || target[path.size()] == '?') {
-    target.replace(0, path.size(), "/");
-  } else if (target[path.size()] == '/') {
-    target.erase(0, path.size());
+void strip_path_prefix(std::string& target, std::string_view prefix) {
+  if (prefix.empty() || !target.starts_with(prefix)) return;
+  if (target.size() == prefix.size() || target[prefix.size()] == '?') {
+    target.replace(0, prefix.size(), "/");
+  } else if (target[prefix.size()] == '/') {
+    target.erase(0, prefix.size());
   }
 }
 

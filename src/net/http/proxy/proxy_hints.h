@@ -9,10 +9,10 @@
 namespace cc::http {
 
 // Whether a proxy has named its client in the request.
-bool names_client(const Request& request);
+bool has_forwarded_header(const Request& request);
 
 // How long the request may wait for a change, so that it ends before the timeout that Envoy announces in
 // x-envoy-expected-rq-timeout-ms; nullopt without one. It needs no trust: a client can only shorten its own wait.
-std::optional<std::chrono::milliseconds> wait_allowed_by_proxy(const Request& request);
+std::optional<std::chrono::milliseconds> proxy_wait_limit(const Request& request);
 
 }  // namespace cc::http

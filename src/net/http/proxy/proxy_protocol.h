@@ -12,16 +12,16 @@ struct ProxyHeader {
   enum class Kind {
     none,     // not a PROXY header
     partial,  // more bytes are needed
-    whole,
+    complete,
     malformed
   };
   Kind kind = Kind::none;
   std::size_t size = 0;  // size of a complete header in bytes
-  std::string client;    // address of the client; empty: a connection of the proxy itself, such as a health check
+  std::string client_ip;    // address of the client; empty: a connection of the proxy itself, such as a health check
 };
 
-// `begin`: all bytes of the connection so far.
-ProxyHeader parse_proxy_header(std::string_view begin);
+// `input`: all bytes of the connection so far.
+ProxyHeader parse_proxy_header(std::string_view input);
 
 // Whether an invalid request is a PROXY header. `line`: begins after the skipped empty lines.
 bool is_proxy_header(std::string_view line);

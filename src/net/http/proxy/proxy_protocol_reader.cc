@@ -9,21 +9,21 @@ namespace cc::http {
 
 std::optional<ProxyHeader> ProxyHeaderReader::read(int socket, bool trusted) {
   std::array<char, 4096> buffer;
-  const ssize_t got = ::recv(socket, buffer.data(), buffer.size(), MSG_PEEK | MSG_DONTWAIT);
-  if (got <= 0) {
-    closed_ = got == 0 || (errno != EAGAIN && errno != EINTR);
+  const ssize_t bytes_read = ::recv(socket, buffer.data(), buffer.size(), MSG_PEEK | MSG_DONTWAIT);
+  if (bytes_read <= 0) {
+    closed_ = bytes_read == 0 || (errno != EAGAIN && errno != EINTR);
     return std::nullopt;
   }
-  const std::size_t before = taken_.size();
-  taken_.append(buffer.data(), static_cast<std::size_t>(got));
-  ProxyHeader header = parse_proxy_header(taken_);
+  const std::size_t before = consumed_.size();
+  consumed_.append(buffer.data(), static_cast<std::size_t>(bytes_read));
+  ProxyHeader header = parse_proxy_header(consumed_);
   const std::size_t end = !trusted                                    ? before
-                          : header.kind == ProxyHeader::Kind::whole   ? header.size
-                          : header.kind == ProxyHeader::Kind::partial ? taken_.size()
+                          : header.kind == ProxyHeader::Kind::complete   ? header.size
+                          : header.kind == ProxyHeader::Kind::partial ? consumed_.size()
                                                                       : before;
-  taken_.resize(end);
-  const std::size_t more = end - before;
-  closed_ = more > 0 && ::recv(socket, buffer.data(), more, MSG_DONTWAIT) != static_cast<ssize_t>(more);
+  consumed_.resize(end);
+  const std::size_t to_consume = end - before;
+  closed_ = to_consume > 0 && ::recv(socket, buffer.data(), to_consume, MSG_DONTWAIT) != static_cast<ssize_t>(to_consume);
   return header;
 }
 

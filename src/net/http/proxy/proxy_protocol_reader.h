@@ -10,15 +10,15 @@ namespace cc::http {
 
 class ProxyHeaderReader {
  public:
-  // Parses the available bytes, without waiting. Absent: no bytes, or closed(). When absent or partial, call it again
+  // Parses the available bytes, without waiting. Absent: no bytes, or is_closed(). When absent or partial, call it again
   // when the socket is readable. Unless `trusted`, the header stays in the socket.
   std::optional<ProxyHeader> read(int socket, bool trusted);
-  bool closed() const { return closed_; }
+  bool is_closed() const { return closed_; }
   // For Kind::none: bytes already read from the socket, because they looked like the start of a header.
-  const std::string& taken() const { return taken_; }
+  const std::string& consumed_bytes() const { return consumed_; }
 
  private:
-  std::string taken_;
+  std::string consumed_;
   bool closed_ = false;
 };
 

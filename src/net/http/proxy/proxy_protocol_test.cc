@@ -20,21 +20,21 @@ ProxyHeader parse(std::string_view bytes) {
 
 TEST(ProxyHeader, ParsesTheClientInVersion1) {
   const std::string header = "PROXY TCP4 192.0.2.7 10.0.0.1 51234 443\r\n";
-  EXPECT_EQ(parse(header + "GET / HTTP/1.1\r\n").kind, Kind::whole);
+  EXPECT_EQ(parse(header + "GET / HTTP/1.1\r\n").kind, Kind::complete);
   EXPECT_EQ(parse(header + "GET / HTTP/1.1\r\n").size, header.size());
-  EXPECT_EQ(parse(header).client, "192.0.2.7");
-  EXPECT_EQ(parse("PROXY TCP6 2001:db8::7 fd00::1 51234 443\r\n").client, "2001:db8::7");
-  EXPECT_EQ(parse("PROXY UNKNOWN\r\n").kind, Kind::whole);
-  EXPECT_EQ(parse("PROXY UNKNOWN\r\n").client, "");
+  EXPECT_EQ(parse(header).client_ip, "192.0.2.7");
+  EXPECT_EQ(parse("PROXY TCP6 2001:db8::7 fd00::1 51234 443\r\n").client_ip, "2001:db8::7");
+  EXPECT_EQ(parse("PROXY UNKNOWN\r\n").kind, Kind::complete);
+  EXPECT_EQ(parse("PROXY UNKNOWN\r\n").client_ip, "");
 }
 
 TEST(ProxyHeader, ParsesTheClientInVersion2) {
-  EXPECT_EQ(parse(kIpv4 + "\x16\x03\x01").kind, Kind::whole);
+  EXPECT_EQ(parse(kIpv4 + "\x16\x03\x01").kind, Kind::complete);
   EXPECT_EQ(parse(kIpv4 + "\x16\x03\x01").size, kIpv4.size());
-  EXPECT_EQ(parse(kIpv4).client, "192.0.2.7");
+  EXPECT_EQ(parse(kIpv4).client_ip, "192.0.2.7");
   const std::string ipv6 =
       kSignature + "\x21\x21\0\x24\x20\x01\x0d\xb8"s + std::string(11, '\0') + "\x07" + std::string(20, '\0') + "more";
-  EXPECT_EQ(parse(ipv6).client, "2001:db8::7");
+  EXPECT_EQ(parse(ipv6).client_ip, "2001:db8::7");
   EXPECT_EQ(parse(ipv6).size, ipv6.size() - 4);
 }
 
@@ -42,12 +42,12 @@ TEST(ProxyHeader, SkipsAdditionalDataOfTheProxy) {
   std::string header = kIpv4 + "\x04\0\x03tls"s;
   header[15] = 12 + 6;
   EXPECT_EQ(parse(header).size, header.size());
-  EXPECT_EQ(parse(header).client, "192.0.2.7");
+  EXPECT_EQ(parse(header).client_ip, "192.0.2.7");
 }
 
 TEST(ProxyHeader, NamesNoClientForHealthChecksOfTheProxy) {
-  EXPECT_EQ(parse(kLocal).kind, Kind::whole);
-  EXPECT_EQ(parse(kLocal).client, "");
+  EXPECT_EQ(parse(kLocal).kind, Kind::complete);
+  EXPECT_EQ(parse(kLocal).client_ip, "");
 }
 
 TEST(ProxyHeader, IsIncompleteUntilItsLastByte) {

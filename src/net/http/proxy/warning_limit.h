@@ -8,17 +8,17 @@
 namespace cc::http {
 
 // Not thread-safe.
-class WarningLimit {
+class LogRateLimiter {
  public:
   // True at most once in ten seconds.
-  bool allows(Mono now) {
-    if (now < next_) return false;
-    next_ = now + std::chrono::seconds(10);
+  bool should_log(SteadyTime now) {
+    if (now < next_log_at_) return false;
+    next_log_at_ = now + std::chrono::seconds(10);
     return true;
   }
 
  private:
-  Mono next_ = Mono::min();
+  SteadyTime next_log_at_ = SteadyTime::min();
 };
 
 }  // namespace cc::http

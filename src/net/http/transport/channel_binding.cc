@@ -14,11 +14,11 @@
 
 namespace cc::http {
 
-std::string channel_binding(const x509_st* certificate_of_server, const boost::asio::ip::tcp::endpoint& server) {
-  if (certificate_of_server != nullptr) {
+std::string compute_channel_binding(const x509_st* server_certificate, const boost::asio::ip::tcp::endpoint& server) {
+  if (server_certificate != nullptr) {
     std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
     unsigned size = 0;
-    if (X509_digest(certificate_of_server, EVP_sha256(), digest.data(), &size) != 1) return "";
+    if (X509_digest(server_certificate, EVP_sha256(), digest.data(), &size) != 1) return "";
     return "certificate " + to_hex({reinterpret_cast<const char*>(digest.data()), size});
   }
   namespace ip = boost::asio::ip;
@@ -27,24 +27,24 @@ std::string channel_binding(const x509_st* certificate_of_server, const boost::a
   return fmt::format("address {} {}", address.to_string(), server.port());
 }
 
-std::string Request::channel() const {
-  if (forwarded != nullptr) return forwarded->channel;
+std::string Request::channel_binding() const {
+  if (forwarded != nullptr) return forwarded->channel_binding;
   if (transport == nullptr) return "";
   boost::system::error_code error;
-  const auto here = transport->socket().local_endpoint(error);
-  return error ? "" : channel_binding(transport->certificate(), here);
+  const auto local = transport->socket().local_endpoint(error);
+  return error ? "" : compute_channel_binding(transport->certificate(), local);
 }
 
-std::string Request::peer() const {
+std::string Request::peer_endpoint() const {
   if (transport == nullptr) return "";
   boost::system::error_code error;
-  const auto there = transport->socket().remote_endpoint(error);
-  return error ? "" : text_of(there.address()) + ":" + std::to_string(there.port());
+  const auto remote = transport->socket().remote_endpoint(error);
+  return error ? "" : format_ip(remote.address()) + ":" + std::to_string(remote.port());
 }
 
-bool Request::encrypted() const {
-  if (forwarded != nullptr) return forwarded->encrypted;
-  return transport != nullptr && transport->encrypted();
+bool Request::is_tls() const {
+  if (forwarded != nullptr) return forwarded->is_tls;
+  return transport != nullptr && transport->is_tls();
 }
 
 }  // namespace cc::http

@@ -9,42 +9,42 @@
 namespace cc::http {
 namespace {
 
-constexpr std::string_view kFromEverywhere = "all";
+constexpr std::string_view kAllowAll = "all";
 
-Result<std::vector<asio::ip::address>> addresses_in(std::string_view text) {
-  std::vector<asio::ip::address> all;
-  for (const std::string_view each : split(text, ',')) {
-    const std::string one(trim(each));
-    if (one.empty()) continue;
+Result<std::vector<asio::ip::address>> parse_ip_list(std::string_view text) {
+  std::vector<asio::ip::address> addresses;
+  for (const std::string_view item : split(text, ',')) {
+    const std::string trimmed(trim(item));
+    if (trimmed.empty()) continue;
     boost::system::error_code error;
-    all.push_back(asio::ip::make_address(one, error));
-    if (error) return fail(errors::PlainHttpSourceInvalid{.text = one});
+    addresses.push_back(asio::ip::make_address(trimmed, error));
+    if (error) return fail(errors::PlainHttpSourceInvalid{.text = trimmed});
   }
-  return all;
+  return addresses;
 }
 
 }  // namespace
 
-Result<> check_plain_http(std::string_view addresses) {
-  if (trim(addresses) != kFromEverywhere) TRYV(addresses_in(addresses));
+Result<> validate_plain_http_allowlist(std::string_view addresses) {
+  if (trim(addresses) != kAllowAll) TRYV(parse_ip_list(addresses));
   return {};
 }
 
 Result<> allow_plain_http(TlsContext& tls, std::string_view addresses) {
   TlsContext::Impl& impl = tls.impl();
-  impl.plain_http_from_everywhere = trim(addresses) == kFromEverywhere;
-  if (!impl.plain_http_from_everywhere) {
-    TRY(impl.plain_http_from, addresses_in(addresses));
+  impl.allow_all_plain_http = trim(addresses) == kAllowAll;
+  if (!impl.allow_all_plain_http) {
+    TRY(impl.plain_http_allowlist, parse_ip_list(addresses));
   }
   return {};
 }
 
-bool TlsContext::Impl::allows_plain_http(const asio::ip::address& from) const {
-  if (plain_http_from_everywhere) return true;
+bool TlsContext::Impl::allows_plain_http(const asio::ip::address& client_ip) const {
+  if (allow_all_plain_http) return true;
   // A dual-stack socket reports IPv4 clients as ::ffff:10.0.0.1.
-  const bool mapped = from.is_v6() && from.to_v6().is_v4_mapped();
-  const asio::ip::address address = mapped ? asio::ip::make_address_v4(asio::ip::v4_mapped, from.to_v6()) : from;
-  return std::ranges::find(plain_http_from, address) != plain_http_from.end();
+  const bool mapped = client_ip.is_v6() && client_ip.to_v6().is_v4_mapped();
+  const asio::ip::address address = mapped ? asio::ip::make_address_v4(asio::ip::v4_mapped, client_ip.to_v6()) : client_ip;
+  return std::ranges::find(plain_http_allowlist, address) != plain_http_allowlist.end();
 }
 
 }  // namespace cc::http

@@ -14,6 +14,6 @@ namespace cc::http {
 Result<> allow_plain_http(TlsContext& tls, std::string_view addresses);
 
 // Only checks the addresses.
-Result<> check_plain_http(std::string_view addresses);
+Result<> validate_plain_http_allowlist(std::string_view addresses);
 
 }  // namespace cc::http

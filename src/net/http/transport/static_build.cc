@@ -18,7 +18,7 @@ void prepare_static_binary() {
   OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
 }
 
-std::string other_ca_file(const std::string& last_resort) {
+std::string find_system_ca_bundle(const std::string& fallback) {
   if (std::getenv(X509_get_default_cert_file_env()) != nullptr ||
       std::getenv(X509_get_default_cert_dir_env()) != nullptr)
     return "";
@@ -27,7 +27,7 @@ std::string other_ca_file(const std::string& last_resort) {
                            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // RHEL, Fedora
                            "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"})
     if (::access(file, R_OK) == 0) return file;
-  return last_resort;
+  return fallback;
 }
 
 }  // namespace cc::http

@@ -9,8 +9,8 @@ namespace cc::http {
 // system settings may require shared libraries, which do not fit the program.
 void prepare_static_binary();
 
-// The system's CA certificates, if OpenSSL does not find them by default; otherwise empty. `last_resort` is
+// The system's CA certificates, if OpenSSL does not find them by default; otherwise empty. `fallback` is
 // for a system without any.
-std::string other_ca_file(const std::string& last_resort = "");
+std::string find_system_ca_bundle(const std::string& fallback = "");
 
 }  // namespace cc::http

@@ -20,17 +20,17 @@ namespace {
 int bio_write(BIO* bio, const char* bytes, int size) {
   BIO_clear_retry_flags(bio);
   const auto socket = static_cast<int>(reinterpret_cast<std::intptr_t>(BIO_get_data(bio)));
-  const ssize_t put = ::send(socket, bytes, static_cast<std::size_t>(size), MSG_DONTWAIT | MSG_NOSIGNAL);
-  if (put < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_write(bio);
-  return static_cast<int>(put);
+  const ssize_t written = ::send(socket, bytes, static_cast<std::size_t>(size), MSG_DONTWAIT | MSG_NOSIGNAL);
+  if (written < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_write(bio);
+  return static_cast<int>(written);
 }
 
-int bio_read(BIO* bio, char* to, int size) {
+int bio_read(BIO* bio, char* buffer, int size) {
   BIO_clear_retry_flags(bio);
   const auto socket = static_cast<int>(reinterpret_cast<std::intptr_t>(BIO_get_data(bio)));
-  const ssize_t got = ::recv(socket, to, static_cast<std::size_t>(size), MSG_DONTWAIT);
-  if (got < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_read(bio);
-  return static_cast<int>(got);
+  const ssize_t bytes_read = ::recv(socket, buffer, static_cast<std::size_t>(size), MSG_DONTWAIT);
+  if (bytes_read < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_read(bio);
+  return static_cast<int>(bytes_read);
 }
 
 long bio_control(BIO*, int command, long, void*) {
@@ -39,11 +39,11 @@ long bio_control(BIO*, int command, long, void*) {
 
 BIO_METHOD* socket_method() {
   static BIO_METHOD* const method = [] {
-    BIO_METHOD* made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "socket without signals");
-    BIO_meth_set_write(made, bio_write);
-    BIO_meth_set_read(made, bio_read);
-    BIO_meth_set_ctrl(made, bio_control);
-    return made;
+    BIO_METHOD* created = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "socket without signals");
+    BIO_meth_set_write(created, bio_write);
+    BIO_meth_set_read(created, bio_read);
+    BIO_meth_set_ctrl(created, bio_control);
+    return created;
   }();
   return method;
 }
@@ -52,26 +52,26 @@ constexpr std::string_view kHttp1 = "\x08http/1.1";
 constexpr std::string_view kHttp2 = "\x02h2";  // in ALPN format; also the app data of a session that uses HTTP/2
 
 // Selects the protocol of the port by ALPN.
-int choose_protocol(SSL* session, const unsigned char** out, unsigned char* out_size, const unsigned char* in,
+int select_alpn_protocol(SSL* session, const unsigned char** out, unsigned char* out_size, const unsigned char* in,
                     unsigned in_size, void*) {
-  const std::string_view spoken = SSL_get_app_data(session) != nullptr ? kHttp2 : kHttp1;
+  const std::string_view supported = SSL_get_app_data(session) != nullptr ? kHttp2 : kHttp1;
   unsigned char* chosen = nullptr;
-  if (SSL_select_next_proto(&chosen, out_size, reinterpret_cast<const unsigned char*>(spoken.data()),
-                            static_cast<unsigned>(spoken.size()), in, in_size) != OPENSSL_NPN_NEGOTIATED)
+  if (SSL_select_next_proto(&chosen, out_size, reinterpret_cast<const unsigned char*>(supported.data()),
+                            static_cast<unsigned>(supported.size()), in, in_size) != OPENSSL_NPN_NEGOTIATED)
     return SSL_TLSEXT_ERR_NOACK;
   *out = chosen;
   return SSL_TLSEXT_ERR_OK;
 }
 
-std::vector<std::string> own_hosts() {
+std::vector<std::string> local_host_names() {
   LocalAddresses addresses = local_addresses();
-  std::vector<std::string> all{local_host_name(), "localhost"};
-  all.insert(all.end(), addresses.loopback.begin(), addresses.loopback.end());
-  all.insert(all.end(), addresses.others.begin(), addresses.others.end());
-  return all;
+  std::vector<std::string> hosts{local_host_name(), "localhost"};
+  hosts.insert(hosts.end(), addresses.loopback.begin(), addresses.loopback.end());
+  hosts.insert(hosts.end(), addresses.non_loopback.begin(), addresses.non_loopback.end());
+  return hosts;
 }
 
-Error tls_error(const Phrase& kind, const std::string& file) {
+Error tls_error(const LocalizedMessage& kind, const std::string& file) {
   char reason[256] = "unknown";
   if (const unsigned long code = ERR_get_error(); code != 0) ERR_error_string_n(code, reason, sizeof reason);
   ERR_clear_error();
@@ -84,13 +84,13 @@ Result<std::shared_ptr<SSL_CTX>> make_context(const TlsContext::Impl& files) {
   if (!context) return fail(Code::internal, "OpenSSL cannot create a TLS context");
   SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
   // Only ciphers of TLS 1.2 with forward secrecy: recorded traffic cannot be decrypted with a key that is stolen later.
-  SSL_CTX_set_cipher_list(context.get(), kCiphersOfTls12);
+  SSL_CTX_set_cipher_list(context.get(), kTls12Ciphers);
   SSL_CTX_set_options(context.get(), SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
   SSL_CTX_set_mode(context.get(),
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_num_tickets(context.get(), 1);  // a client gets the next one when it uses this one
   SSL_CTX_set_read_ahead(context.get(), 1);   // reads a whole record at once
-  SSL_CTX_set_alpn_select_cb(context.get(), choose_protocol, nullptr);
+  SSL_CTX_set_alpn_select_cb(context.get(), select_alpn_protocol, nullptr);
   if (SSL_CTX_use_certificate_chain_file(context.get(), files.certificate_file.c_str()) != 1)
     return fail(tls_error(errors::TlsFileCertificate{}, files.certificate_file));
   if (SSL_CTX_use_PrivateKey_file(context.get(), files.key_file.c_str(), SSL_FILETYPE_PEM) != 1)
@@ -113,7 +113,7 @@ Result<std::shared_ptr<SSL_CTX>> make_context(const TlsContext::Impl& files) {
 
 }  // namespace
 
-ssl_st* TlsContext::Impl::session(int socket, bool http2) {
+ssl_st* TlsContext::Impl::create_session(int socket, bool http2) {
   std::shared_ptr<SSL_CTX> context;
   {
     const std::lock_guard lock(mutex);
@@ -150,24 +150,24 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certific
 }
 
 Result<> TlsContext::reload() {
-  TRY(auto made, make_context(*impl_));
+  TRY(auto created, make_context(*impl_));
   const std::lock_guard lock(impl_->mutex);
-  auto fine = check_renewed(expiry_of(impl_->current.get()), made.get(), SystemClock().wall());
-  if (const auto in_use = certificate_info(impl_->current.get()); fine && in_use)
-    fine = check_names(*in_use, *certificate_info(made.get()), own_hosts());
-  if (!fine) return fail(std::move(fine).error().with_context(impl_->certificate_file));
-  impl_->current = std::move(made);
+  auto result = validate_renewal_period(certificate_expiry(impl_->current.get()), created.get(), SystemClock().wall_time());
+  if (const auto current = certificate_info(impl_->current.get()); result && current)
+    result = validate_renewal_names(*current, *certificate_info(created.get()), local_host_names());
+  if (!result) return fail(std::move(result).error().with_context(impl_->certificate_file));
+  impl_->current = std::move(created);
   return {};
 }
 
-CertificateInfo TlsContext::facts() {
+CertificateInfo TlsContext::current_certificate() {
   const std::lock_guard lock(impl_->mutex);
   return certificate_info(impl_->current.get()).value_or(CertificateInfo{});
 }
 
-std::optional<Wall> TlsContext::expires() {
+std::optional<Timestamp> TlsContext::expires_at() {
   const std::lock_guard lock(impl_->mutex);
-  return expiry_of(impl_->current.get());
+  return certificate_expiry(impl_->current.get());
 }
 
 }  // namespace cc::http

@@ -17,7 +17,7 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kOneRecord = 16u << 10;
+constexpr std::size_t kTlsRecordBytes = 16u << 10;
 
 bool would_block() {
   return errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR;
@@ -25,13 +25,13 @@ bool would_block() {
 
 }  // namespace
 
-void Transport::FreeSession::operator()(ssl_st* session) const noexcept {
+void Transport::SessionDeleter::operator()(ssl_st* session) const noexcept {
   SSL_free(session);
 }
 
 Transport::Transport(Socket socket, TlsContext* tls, bool http2)
     : socket_(std::move(socket)),
-      ssl_(tls != nullptr ? tls->impl().session(socket_.native_handle(), http2) : nullptr),
+      ssl_(tls != nullptr ? tls->impl().create_session(socket_.native_handle(), http2) : nullptr),
       tls_(tls) {
   if (tls != nullptr && !ssl_) close();  // never fall back to plain HTTP
 }
@@ -42,7 +42,7 @@ const x509_st* Transport::certificate() const {
   return ssl_ ? SSL_get_certificate(ssl_.get()) : nullptr;
 }
 
-Transport::Status Transport::want(int result) const {
+Transport::Status Transport::ssl_status(int result) const {
   switch (SSL_get_error(ssl_.get(), result)) {
     case SSL_ERROR_WANT_READ:
       return Status::want_read;
@@ -54,90 +54,90 @@ Transport::Status Transport::want(int result) const {
 }
 
 // A letter is the start of an HTTP method. OpenSSL refuses anything else.
-Transport::Progress Transport::look_at_first_byte() {
+Transport::IoResult Transport::sniff_protocol() {
   char first = 0;
-  const ssize_t got = ::recv(socket_.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
-  if (got < 0 && would_block()) return {Status::want_read, 0};
-  if (got <= 0) return {Status::closed, 0};
+  const ssize_t bytes_read = ::recv(socket_.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
+  if (bytes_read < 0 && would_block()) return {Status::want_read, 0};
+  if (bytes_read <= 0) return {Status::closed, 0};
   const TlsContext::Impl& tls = std::exchange(tls_, nullptr)->impl();
   if (first < 'A' || first > 'Z') return {};  // no method of HTTP; TLS begins with 0x16
-  boost::system::error_code gone;
-  const auto client = socket_.remote_endpoint(gone);
-  needs_tls_ = gone || !tls.allows_plain_http(client.address());
+  boost::system::error_code error;
+  const auto client = socket_.remote_endpoint(error);
+  needs_tls_ = error || !tls.allows_plain_http(client.address());
   ssl_.reset();
   return {};
 }
 
-Transport::Progress Transport::handshake() {
+Transport::IoResult Transport::handshake() {
   if (!ssl_) return {};
   if (tls_ != nullptr) {
-    if (const Progress seen = look_at_first_byte(); seen.status != Status::done || !ssl_) return seen;
+    if (const IoResult sniffed = sniff_protocol(); sniffed.status != Status::done || !ssl_) return sniffed;
   }
   ERR_clear_error();
   const int result = SSL_do_handshake(ssl_.get());
   if (result == 1) return {};
-  return {want(result), 0};
+  return {ssl_status(result), 0};
 }
 
-Transport::Progress Transport::read(char* to, std::size_t size) {
+Transport::IoResult Transport::read(char* buffer, std::size_t size) {
   if (ssl_) {
     ERR_clear_error();
-    std::size_t got = 0;
-    const int result = SSL_read_ex(ssl_.get(), to, size, &got);
-    if (result == 1) return {Status::done, got};
-    return {want(result), 0};
+    std::size_t bytes_read = 0;
+    const int result = SSL_read_ex(ssl_.get(), buffer, size, &bytes_read);
+    if (result == 1) return {Status::done, bytes_read};
+    return {ssl_status(result), 0};
   }
-  const ssize_t got = ::recv(socket_.native_handle(), to, size, MSG_DONTWAIT);
-  if (got > 0) return {Status::done, static_cast<std::size_t>(got)};
-  if (got < 0 && would_block()) return {Status::want_read, 0};
+  const ssize_t bytes_read = ::recv(socket_.native_handle(), buffer, size, MSG_DONTWAIT);
+  if (bytes_read > 0) return {Status::done, static_cast<std::size_t>(bytes_read)};
+  if (bytes_read < 0 && would_block()) return {Status::want_read, 0};
   return {Status::closed, 0};
 }
 
-bool Transport::has_more() const {
+bool Transport::has_buffered_input() const {
   return ssl_ && SSL_has_pending(ssl_.get()) == 1;
 }
 
-Transport::Progress Transport::encrypted_write(std::string_view bytes) {
-  Progress progress;
+Transport::IoResult Transport::write_tls(std::string_view bytes) {
+  IoResult progress;
   while (progress.bytes < bytes.size()) {
     ERR_clear_error();
-    std::size_t put = 0;
-    const int result = SSL_write_ex(ssl_.get(), bytes.data() + progress.bytes, bytes.size() - progress.bytes, &put);
+    std::size_t written = 0;
+    const int result = SSL_write_ex(ssl_.get(), bytes.data() + progress.bytes, bytes.size() - progress.bytes, &written);
     if (result != 1) {
-      progress.status = want(result);
+      progress.status = ssl_status(result);
       return progress;
     }
-    progress.bytes += put;
+    progress.bytes += written;
   }
   return progress;
 }
 
-Transport::Progress Transport::write(std::string_view first, std::string_view second) {
+Transport::IoResult Transport::write(std::string_view first, std::string_view second) {
   if (ssl_) {
-    if (first.size() + second.size() <= kOneRecord && !second.empty()) {
-      thread_local std::string together;
-      together.assign(first).append(second);
-      return encrypted_write(together);
+    if (first.size() + second.size() <= kTlsRecordBytes && !second.empty()) {
+      thread_local std::string coalesced;
+      coalesced.assign(first).append(second);
+      return write_tls(coalesced);
     }
-    Progress progress = encrypted_write(first);
+    IoResult progress = write_tls(first);
     if (progress.status != Status::done) return progress;
-    const Progress more = encrypted_write(second);
-    return {more.status, progress.bytes + more.bytes};
+    const IoResult second_progress = write_tls(second);
+    return {second_progress.status, progress.bytes + second_progress.bytes};
   }
 
-  Progress progress;
+  IoResult progress;
   const std::size_t size = first.size() + second.size();
   while (progress.bytes < size) {
     const std::string_view head = first.substr(std::min(progress.bytes, first.size()));
     const std::string_view tail = second.substr(progress.bytes - (first.size() - head.size()));
-    std::array<iovec, 2> pieces{iovec{const_cast<char*>(head.data()), head.size()},
+    std::array<iovec, 2> buffers{iovec{const_cast<char*>(head.data()), head.size()},
                                 iovec{const_cast<char*>(tail.data()), tail.size()}};
     msghdr message{};
-    message.msg_iov = head.empty() ? &pieces[1] : pieces.data();
+    message.msg_iov = head.empty() ? &buffers[1] : buffers.data();
     message.msg_iovlen = head.empty() || tail.empty() ? 1 : 2;
-    const ssize_t put = ::sendmsg(socket_.native_handle(), &message, MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (put >= 0) {
-      progress.bytes += static_cast<std::size_t>(put);
+    const ssize_t written = ::sendmsg(socket_.native_handle(), &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (written >= 0) {
+      progress.bytes += static_cast<std::size_t>(written);
     } else {
       progress.status = would_block() ? Status::want_write : Status::closed;
       return progress;

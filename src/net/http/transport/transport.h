@@ -21,7 +21,7 @@ using Socket = asio::basic_stream_socket<asio::ip::tcp, asio::io_context::execut
 class Transport {
  public:
   enum class Status { done, want_read, want_write, closed };
-  struct Progress {
+  struct IoResult {
     Status status = Status::done;
     std::size_t bytes = 0;  // transferred; may be more than 0 with any status
   };
@@ -31,33 +31,33 @@ class Transport {
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  Progress handshake();  // done immediately for a plain connection, or when the client uses plain HTTP: see below
-  Progress read(char* to, std::size_t size);  // done: at least one byte
-  Progress write(std::string_view first, std::string_view second);
+  IoResult handshake();  // done immediately for a plain connection, or when the client uses plain HTTP: see below
+  IoResult read(char* buffer, std::size_t size);  // done: at least one byte
+  IoResult write(std::string_view first, std::string_view second);
   // Whether TLS has buffered data that read() has not returned yet. The socket does not become readable for it.
-  bool has_more() const;
+  bool has_buffered_input() const;
   void shut_down() noexcept;  // closes the sending side
   void close() noexcept;
   // Makes the socket one of `context`. Call it on the thread of the present context, while nothing waits. The socket is
   // closed if this fails.
   void move_to(asio::io_context& context) noexcept;
 
-  bool encrypted() const { return ssl_ != nullptr; }
+  bool is_tls() const { return ssl_ != nullptr; }
   // After the handshake: the client used plain HTTP on a TLS port without permission.
   bool needs_tls() const { return needs_tls_; }
   const x509_st* certificate() const;  // this side's certificate; null without TLS
   Socket& socket() { return socket_; }
 
  private:
-  struct FreeSession {
+  struct SessionDeleter {
     void operator()(ssl_st* session) const noexcept;
   };
-  Progress encrypted_write(std::string_view bytes);
-  Progress look_at_first_byte();
-  Status want(int result) const;
+  IoResult write_tls(std::string_view bytes);
+  IoResult sniff_protocol();
+  Status ssl_status(int result) const;
 
   Socket socket_;
-  std::unique_ptr<ssl_st, FreeSession> ssl_;
+  std::unique_ptr<ssl_st, SessionDeleter> ssl_;
   TlsContext* tls_;  // until the first byte was checked
   bool needs_tls_ = false;
 };

@@ -11,18 +11,18 @@
 namespace cc::deploy {
 
 // The Dockerfile of the repository, with the base image and the data folder of the topology.
-std::string dockerfile(const Topology& topology);
+std::string render_dockerfile(const Topology& topology);
 
 // All components of the topology on one network, with one service for each host of a component. Components listen on
 // their default ports there. The host publishes the ports of the section `container` and the monitoring pages.
-std::string compose_file(const Topology& topology);
+std::string render_compose_file(const Topology& topology);
 
 // ".env": the variables of the compose file, with initial values.
-std::string environment_file(const Topology& topology, std::string_view version);
+std::string render_env_file(const Topology& topology, std::string_view version);
 
 // The folder of the installation: all files above, and config/ with the files that the compose file mounts. Paths are
 // relative to the folder. Files that users edit are marked with `once`.
 // Files marked with `secret` come from the settings of the nodes: their folder must be closed to other users.
-RenderedFiles container_files(const Topology& topology, std::string_view version, const LocalFiles& local = {});
+RenderedFiles render_container_files(const Topology& topology, std::string_view version, const LocalFiles& local_files = {});
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

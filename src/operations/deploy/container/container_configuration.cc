@@ -15,16 +15,16 @@ namespace cc::deploy {
 namespace {
 
 // Replaces a placeholder. Not with fmt::format, because scripts contain braces.
-std::string filled(std::string_view text, std::string_view place, std::string_view with) {
+std::string replace_placeholder(std::string_view text, std::string_view placeholder, std::string_view replacement) {
   std::string out(text);
-  for (auto at = out.find(place); at != std::string::npos; at = out.find(place, at + with.size()))
-    out.replace(at, place.size(), with);
+  for (auto pos = out.find(placeholder); pos != std::string::npos; pos = out.find(placeholder, pos + replacement.size()))
+    out.replace(pos, placeholder.size(), replacement);
   return out;
 }
 
 // --- HAProxy ---
 
-constexpr std::string_view kHaproxy = R"(# Made by: config-center deploy container write
+constexpr std::string_view kHaproxyTemplate = R"(# Made by: config-center deploy container write
 global
     log stdout format raw local0
     maxconn 8000
@@ -45,46 +45,46 @@ frontend statistics
 )";
 
 // If TLS ends at a proxy before the containers, or is not used, clients speak plain HTTP on the same port.
-std::string haproxy(const Topology& topology, const Services& services) {
-  const Tls& tls = topology.security.tls;
-  Balancing balancing{.server_defaults = "resolvers names init-addr last,libc,none", .is_first = true};
+std::string render_container_haproxy(const Topology& topology, const ContainerServices& services) {
+  const TlsSpec& tls = topology.security.tls;
+  HaproxyConfig balancing{.server_defaults = "resolvers names init-addr last,libc,none", .is_edge_proxy = true};
   const auto bind = [&](Port port, bool is_grpc) {
     if (tls.serves_plain_http()) return fmt::format("bind :{}", port);
-    return fmt::format("bind :{} {}", port, tls_bind_arguments(fmt::format("crt {}", kContainerCertificate), is_grpc));
+    return fmt::format("bind :{} {}", port, tls_bind_arguments(fmt::format("crt {}", kContainerCertificatePath), is_grpc));
   };
   (tls.serves_plain_http() ? balancing.http_bind : balancing.https_bind) = bind(topology.app.port, false);
-  if (tls.enabled) balancing.server_defaults += fmt::format(" ssl verify required ca-file {}", kContainerCertificate);
+  if (tls.enabled) balancing.server_defaults += fmt::format(" ssl verify required ca-file {}", kContainerCertificatePath);
   for (const ContainerService& node : services.nodes) {
     balancing.nodes.push_back({.name = node.name,
                                .address = node.name,
                                .port = topology.app.port,
                                .certificate_name = tls.enabled ? node.name : ""});
   }
-  for (const ProtocolPort& each : protocol_ports(topology.app)) {
-    balancing.protocols.push_back({.name = each.name,
-                                   .is_grpc = each.is_grpc,
-                                   .binds = {bind(each.port, each.is_grpc)},
-                                   .node_ports = std::vector<Port>(services.nodes.size(), each.port)});
+  for (const ProtocolPort& protocol : protocol_ports(topology.app)) {
+    balancing.protocols.push_back({.name = protocol.name,
+                                   .is_grpc = protocol.is_grpc,
+                                   .binds = {bind(protocol.port, protocol.is_grpc)},
+                                   .node_ports = std::vector<Port>(services.nodes.size(), protocol.port)});
   }
-  return fmt::format(kHaproxy, fmt::arg("tls_options", tls.enabled ? balancing_tls_options() : ""),
-                     fmt::arg("balancing", balancing_text(balancing)));
+  return fmt::format(kHaproxyTemplate, fmt::arg("tls_options", tls.enabled ? haproxy_tls_options() : ""),
+                     fmt::arg("balancing", render_haproxy_sections(balancing)));
 }
 
 // --- PostgreSQL ---
 
 // One file for all servers. pg_basebackup gives each replica its connection to the primary.
-std::string postgres(const Topology& topology, const Services& services) {
-  PostgresServer server{.overrides = topology.database->settings};
+std::string render_container_postgres(const Topology& topology, const ContainerServices& services) {
+  PostgresOptions server{.overrides = topology.database->settings};
   for (std::size_t i = 1; i < services.databases.size(); ++i)
-    server.replicas.push_back(replication_slot(services.databases[i].host));
+    server.replicas.push_back(replication_slot_name(services.databases[i].host));
   if (topology.security.tls.enabled)
-    server.tls = TlsPaths{.certificate = std::string(kContainerCertificate), .key = "/tmp/tls.key"};
+    server.tls = TlsPaths{.certificate = std::string(kContainerCertificatePath), .key = "/tmp/tls.key"};
   return "# Made by: config-center deploy container write\nhba_file = '/config/pg_hba.conf'\n" +
-         postgres_settings(server);
+         render_postgres_settings(server);
 }
 
 // The user postgres can only log in through the local socket.
-std::string access(const Topology& topology, bool replicated) {
+std::string render_container_hba(const Topology& topology, bool replicated) {
   const std::string_view host = topology.security.tls.enabled ? "hostssl" : "host";
   std::string out = fmt::format(
       "# Made by: config-center deploy container write\nlocal all postgres peer\n{} \"{}\" \"{}\" all scram-sha-256\n",
@@ -95,8 +95,8 @@ std::string access(const Topology& topology, bool replicated) {
 
 // These statements do not wait for a replica, because none exists yet. Passwords are read from files, since other users
 // can see command lines.
-std::string first_statements(const Topology& topology, const Services& services) {
-  const Database& database = *topology.database;
+std::string render_init_sql(const Topology& topology, const ContainerServices& services) {
+  const DatabaseSpec& database = *topology.database;
   std::string out = fmt::format(
       "-- Made by: config-center deploy container write\n-- Run once, at the first start of the primary.\n"
       "SET synchronous_commit = local;\n"
@@ -110,24 +110,24 @@ std::string first_statements(const Topology& topology, const Services& services)
         "CREATE ROLE replicator LOGIN REPLICATION PASSWORD :'password';\n";
     for (std::size_t i = 1; i < services.databases.size(); ++i)
       out += fmt::format("SELECT pg_create_physical_replication_slot('{}');\n",
-                         replication_slot(services.databases[i].host));
+                         replication_slot_name(services.databases[i].host));
   }
   return out;
 }
 
 // The start script of the primary and the replicas begins with this if TLS is used.
-constexpr std::string_view kDatabaseKey = R"~(umask 077
+constexpr std::string_view kCopyTlsKeyScript = R"~(umask 077
 # PostgreSQL accepts a key only if no other user can read it.
 cat /run/secrets/tls.pem.key > /tmp/tls.key
 )~";
 
-constexpr std::string_view kPrimary = R"~(#!/bin/bash
+constexpr std::string_view kPrimaryEntrypoint = R"~(#!/bin/bash
 # Made by: config-center deploy container write
 set -euo pipefail
 {key}exec docker-entrypoint.sh "$@"
 )~";
 
-constexpr std::string_view kReplica = R"~(#!/bin/bash
+constexpr std::string_view kReplicaEntrypoint = R"~(#!/bin/bash
 # Made by: config-center deploy container write
 # A replica begins as a copy of the primary. The copy is taken for the data when it is whole, and not before.
 set -euo pipefail
@@ -146,28 +146,28 @@ fi
 exec docker-entrypoint.sh "$@"
 )~";
 
-std::string database_script(std::string_view script, const Topology& topology) {
+std::string render_database_entrypoint(std::string_view script, const Topology& topology) {
   const bool tls = topology.security.tls.enabled;
   const std::string sslmode =
-      tls ? fmt::format(" sslmode=verify-full sslrootcert={}", kContainerCertificate) : std::string();
-  return filled(filled(script, "{key}", tls ? kDatabaseKey : ""), "{sslmode}", sslmode);
+      tls ? fmt::format(" sslmode=verify-full sslrootcert={}", kContainerCertificatePath) : std::string();
+  return replace_placeholder(replace_placeholder(script, "{key}", tls ? kCopyTlsKeyScript : ""), "{sslmode}", sslmode);
 }
 
 // --- Redis ---
 
-std::string port_of_redis(const Topology& topology, Port port) {
+std::string render_container_redis_port(const Topology& topology, Port port) {
   std::optional<TlsPaths> tls;
-  const std::string certificate(kContainerCertificate);
-  if (speaks_tls(topology, *topology.cache))
+  const std::string certificate(kContainerCertificatePath);
+  if (uses_tls(topology, *topology.cache))
     tls = TlsPaths{.certificate = certificate, .key = certificate + ".key", .ca = certificate};
-  return "# Made by: config-center deploy container write\n" + redis_port_settings(port, tls);
+  return "# Made by: config-center deploy container write\n" + render_redis_port_settings(port, tls);
 }
 
-std::string redis(const Cache& cache) {
-  return "# Made by: config-center deploy container write\n" + redis_text(redis_data_settings(cache));
+std::string render_container_redis(const CacheSpec& cache) {
+  return "# Made by: config-center deploy container write\n" + render_redis_settings(redis_data_settings(cache));
 }
 
-constexpr std::string_view kRedisStart = R"~(#!/bin/sh
+constexpr std::string_view kRedisEntrypoint = R"~(#!/bin/sh
 # Made by: config-center deploy container write
 # Redis rewrites its file when another server becomes the primary, so the file is created once, in the volume.
 set -eu
@@ -188,14 +188,14 @@ mv /data/redis.conf.new /data/redis.conf
 exec redis-server /data/redis.conf
 )~";
 
-std::string redis_script(const Cache& cache) {
+std::string render_redis_entrypoint(const CacheSpec& cache) {
   std::string names;
   for (const ServerSetting& setting : redis_data_settings(cache))
     names += fmt::format("|{} ", setting.name);
-  return filled(filled(kRedisStart, "{passwords}", redis_password_settings("$password")), "{names}", names);
+  return replace_placeholder(replace_placeholder(kRedisEntrypoint, "{passwords}", render_redis_password_settings("$password")), "{names}", names);
 }
 
-constexpr std::string_view kSentinelStart = R"~(#!/bin/sh
+constexpr std::string_view kSentinelEntrypoint = R"~(#!/bin/sh
 # Made by: config-center deploy container write
 # A Sentinel rewrites its file, so the file is created once, in the volume.
 set -eu
@@ -212,38 +212,38 @@ mv /data/sentinel.conf.new /data/sentinel.conf
 exec redis-sentinel /data/sentinel.conf
 )~";
 
-std::string sentinel_script(const Cache& cache) {
-  return filled(kSentinelStart, "{settings}",
-                sentinel_settings(cache, {.address = "$(hostname)", .primary = "$PRIMARY", .password = "$password"}));
+std::string render_sentinel_entrypoint(const CacheSpec& cache) {
+  return replace_placeholder(kSentinelEntrypoint, "{settings}",
+                render_sentinel_settings(cache, {.address = "$(hostname)", .primary_address = "$PRIMARY", .password = "$password"}));
 }
 
 // --- monitoring ---
 
 // Each target has the name of its service as the label `host`, which the alert rules use.
-std::string scraped(std::string_view job, const std::vector<ContainerService>& services, Port port,
-                    std::string_view path = kUsualMetricsPath) {
+std::string render_container_scrape_job(std::string_view job, const std::vector<ContainerService>& services, Port port,
+                    std::string_view path = kDefaultMetricsPath) {
   std::string out = fmt::format("  - job_name: {}\n", job);
-  if (path != kUsualMetricsPath) out += fmt::format("    metrics_path: {}\n", quoted_text(path, Dollars::as_they_are));
+  if (path != kDefaultMetricsPath) out += fmt::format("    metrics_path: {}\n", double_quote(path, DollarEscaping::none));
   out += "    static_configs:\n";
-  for (const ContainerService& each : services)
-    out += fmt::format("      - {{targets: [\"{0}:{1}\"], labels: {{host: \"{0}\"}}}}\n", each.name, port);
+  for (const ContainerService& service : services)
+    out += fmt::format("      - {{targets: [\"{0}:{1}\"], labels: {{host: \"{0}\"}}}}\n", service.name, port);
   return out;
 }
 
 // A target that the topology adds.
-std::string scraped(const Monitoring::Target& target) {
-  std::string out = fmt::format("  - job_name: {}\n", quoted_text(target.job, Dollars::as_they_are));
+std::string render_container_scrape_job(const MonitoringSpec::Target& target) {
+  std::string out = fmt::format("  - job_name: {}\n", double_quote(target.job, DollarEscaping::none));
   if (!target.path.empty())
-    out += fmt::format("    metrics_path: {}\n", quoted_text(target.path, Dollars::as_they_are));
+    out += fmt::format("    metrics_path: {}\n", double_quote(target.path, DollarEscaping::none));
   std::string targets, labels;
-  for (const std::string& each : target.targets)
-    targets += (targets.empty() ? "" : ", ") + quoted_text(each, Dollars::as_they_are);
+  for (const std::string& entry : target.targets)
+    targets += (targets.empty() ? "" : ", ") + double_quote(entry, DollarEscaping::none);
   for (const auto& [name, value] : target.labels)
-    labels += fmt::format("{}{}: {}", labels.empty() ? "" : ", ", name, quoted_text(value, Dollars::as_they_are));
+    labels += fmt::format("{}{}: {}", labels.empty() ? "" : ", ", name, double_quote(value, DollarEscaping::none));
   return out + fmt::format("    static_configs: [{{targets: [{}], labels: {{{}}}}}]\n", targets, labels);
 }
 
-std::string prometheus(const Topology& topology, const Services& services) {
+std::string render_container_prometheus(const Topology& topology, const ContainerServices& services) {
   std::string out = fmt::format(
       "# Made by: config-center deploy container write\n"
       "global:\n"
@@ -251,87 +251,87 @@ std::string prometheus(const Topology& topology, const Services& services) {
       "  evaluation_interval: {0}\n"
       "  external_labels: {{installation: {1}}}\n"
       "# You can add your own rules there.\nrule_files: [/etc/prometheus/rules/*.yml]\n",
-      topology.monitoring.scrape_interval, quoted_text(topology.name, Dollars::as_they_are));
+      topology.monitoring.scrape_interval, double_quote(topology.name, DollarEscaping::none));
   if (topology.alertmanager)
     out += "alerting:\n  alertmanagers: [{static_configs: [{targets: [\"alertmanager:9093\"]}]}]\n";
   out += "scrape_configs:\n";
-  out += scraped("config-center", services.nodes, topology.app.metrics_port, metrics_path(topology.app));
-  if (!services.load_balancers.empty()) out += scraped("haproxy", services.load_balancers, 8404);
-  out += scraped("prometheus", {{"localhost", ""}}, 9090);
-  if (topology.alertmanager) out += scraped("alertmanager", {{"alertmanager", ""}}, 9093);
-  if (topology.grafana) out += scraped("grafana", {{"grafana", ""}}, 3000);
-  for (const Monitoring::Target& target : topology.monitoring.targets)
-    out += scraped(target);
+  out += render_container_scrape_job("config-center", services.nodes, topology.app.metrics_port, metrics_path(topology.app));
+  if (!services.load_balancers.empty()) out += render_container_scrape_job("haproxy", services.load_balancers, 8404);
+  out += render_container_scrape_job("prometheus", {{"localhost", ""}}, 9090);
+  if (topology.alertmanager) out += render_container_scrape_job("alertmanager", {{"alertmanager", ""}}, 9093);
+  if (topology.grafana) out += render_container_scrape_job("grafana", {{"grafana", ""}}, 3000);
+  for (const MonitoringSpec::Target& target : topology.monitoring.targets)
+    out += render_container_scrape_job(target);
   return out;
 }
 
 // The address of the API on the machine that runs the containers.
 std::string published_url(const Topology& topology) {
   const auto& ports = topology.container.ports;
-  const auto api = std::ranges::find(ports, topology.app.port, &Container::PublishedPort::container_port);
+  const auto api = std::ranges::find(ports, topology.app.port, &ContainerSpec::PublishedPort::container_port);
   return fmt::format("{}://{}:{}", topology.security.tls.enabled ? "https" : "http",
-                     public_name(topology).value_or("localhost"),
+                     public_hostname(topology).value_or("localhost"),
                      api == ports.end() ? topology.app.port : api->host_port);
 }
 
-constexpr std::string_view kBoardsFolder = "boards";  // next to Grafana's provisioning files
+constexpr std::string_view kDashboardsSubdir = "boards";  // next to Grafana's provisioning files
 
 }  // namespace
 
-RenderedFiles configuration_files(const Topology& topology) {
-  const Services services = services_of(topology);
+RenderedFiles render_component_configs(const Topology& topology) {
+  const ContainerServices services = list_container_services(topology);
   RenderedFiles out;
-  const auto add = [&out](std::string_view path, std::string content, bool once = false) {
-    out.push_back({.path = fmt::format("config/{}", path), .content = std::move(content), .once = once});
+  const auto add = [&out](std::string_view path, std::string content, bool create_only = false) {
+    out.push_back({.path = fmt::format("config/{}", path), .content = std::move(content), .create_only = create_only});
   };
-  if (topology.load_balancer) add("haproxy/haproxy.cfg", haproxy(topology, services));
+  if (topology.load_balancer) add("haproxy/haproxy.cfg", render_container_haproxy(topology, services));
   if (topology.database) {
     const bool replicated = services.databases.size() > 1;
-    add("postgresql/postgresql.conf", postgres(topology, services));
-    add("postgresql/pg_hba.conf", access(topology, replicated));
-    add("postgresql/first.sql", first_statements(topology, services));
-    if (topology.security.tls.enabled) add("postgresql/primary.sh", database_script(kPrimary, topology));
-    if (replicated) add("postgresql/replica.sh", database_script(kReplica, topology));
+    add("postgresql/postgresql.conf", render_container_postgres(topology, services));
+    add("postgresql/pg_hba.conf", render_container_hba(topology, replicated));
+    add("postgresql/first.sql", render_init_sql(topology, services));
+    if (topology.security.tls.enabled) add("postgresql/primary.sh", render_database_entrypoint(kPrimaryEntrypoint, topology));
+    if (replicated) add("postgresql/replica.sh", render_database_entrypoint(kReplicaEntrypoint, topology));
   }
   if (topology.cache) {
-    add("redis/redis.conf", redis(*topology.cache));
-    add("redis/redis.sh", redis_script(*topology.cache));
-    add("redis/port.conf", port_of_redis(topology, 6379));
+    add("redis/redis.conf", render_container_redis(*topology.cache));
+    add("redis/redis.sh", render_redis_entrypoint(*topology.cache));
+    add("redis/port.conf", render_container_redis_port(topology, 6379));
     if (!services.sentinels.empty()) {
-      add("redis/sentinel-port.conf", port_of_redis(topology, 26379));
-      add("redis/sentinel.sh", sentinel_script(*topology.cache));
+      add("redis/sentinel-port.conf", render_container_redis_port(topology, 26379));
+      add("redis/sentinel.sh", render_sentinel_entrypoint(*topology.cache));
     }
   }
-  const Monitoring& monitoring = topology.monitoring;
+  const MonitoringSpec& monitoring = topology.monitoring;
   if (topology.prometheus) {
-    add("prometheus/prometheus.yml", prometheus(topology, services));
-    for (NamedText& rules :
-         rule_texts(monitoring, {.url = published_url(topology), .backup_interval = backup_interval(topology.app)}))
-      add("prometheus/rules/" + rules.name, std::move(rules.text));
+    add("prometheus/prometheus.yml", render_container_prometheus(topology, services));
+    for (TextFile& rules :
+         render_alert_rules(monitoring, {.base_url = published_url(topology), .backup_interval = max_backup_interval(topology.app)}))
+      add("prometheus/rules/" + rules.name, std::move(rules.content));
   }
   // Without receivers in the topology, the operator writes this file.
   if (topology.alertmanager)
-    add("alertmanager/alertmanager.yml", alertmanager_text(monitoring), monitoring.receivers.empty());
+    add("alertmanager/alertmanager.yml", render_alertmanager_config(monitoring), monitoring.receivers.empty());
   if (topology.grafana) {
     add("grafana/datasources/prometheus.yml",
-        data_sources(monitoring, topology.prometheus ? "http://prometheus:9090" : "",
+        render_datasources(monitoring, topology.prometheus ? "http://prometheus:9090" : "",
                      topology.alertmanager ? "http://alertmanager:9093" : ""));
-    add("grafana/dashboards/config-center.yml", dashboard_provider(fmt::format("/config/{}", kBoardsFolder)));
-    for (NamedText& dashboard : dashboard_texts(monitoring))
-      add(fmt::format("grafana/{}/{}", kBoardsFolder, dashboard.name), std::move(dashboard.text));
+    add("grafana/dashboards/config-center.yml", render_dashboard_provider(fmt::format("/config/{}", kDashboardsSubdir)));
+    for (TextFile& dashboard : render_dashboards(monitoring))
+      add(fmt::format("grafana/{}/{}", kDashboardsSubdir, dashboard.name), std::move(dashboard.content));
   }
   return out;
 }
 
-RenderedFiles container_files(const Topology& topology, std::string_view version, const LocalFiles& local) {
-  RenderedFiles out{{.path = "Dockerfile", .content = dockerfile(topology)},
-                    {.path = "compose.yaml", .content = compose_file(topology)},
-                    {.path = ".env", .content = environment_file(topology, version), .once = true}};
-  for (RenderedFile& file : configuration_files(topology))
+RenderedFiles render_container_files(const Topology& topology, std::string_view version, const LocalFiles& local_files) {
+  RenderedFiles out{{.path = "Dockerfile", .content = render_dockerfile(topology)},
+                    {.path = "compose.yaml", .content = render_compose_file(topology)},
+                    {.path = ".env", .content = render_env_file(topology, version), .create_only = true}};
+  for (RenderedFile& file : render_component_configs(topology))
     out.push_back(std::move(file));
   // The containers run as another user.
-  for (NodeFile& file : container_node_files(topology.app, local)) {
-    out.push_back({.path = fmt::format("{}/{}", kNodeFilesFolder, file.name),
+  for (NodeFile& file : container_node_files(topology.app, local_files)) {
+    out.push_back({.path = fmt::format("{}/{}", kNodeFilesDir, file.name),
                    .content = std::move(file.content),
                    .mode = 0444,
                    .secret = true});
@@ -339,4 +339,4 @@ RenderedFiles container_files(const Topology& topology, std::string_view version
   return out;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -10,7 +10,7 @@
 namespace cc::deploy {
 namespace {
 
-std::vector<ContainerService> instances(std::string_view component, const std::vector<std::string>& hosts) {
+std::vector<ContainerService> make_services(std::string_view component, const std::vector<std::string>& hosts) {
   std::vector<ContainerService> out;
   out.reserve(hosts.size());
   for (const std::string& host : hosts)
@@ -20,19 +20,19 @@ std::vector<ContainerService> instances(std::string_view component, const std::v
 
 }  // namespace
 
-Services services_of(const Topology& topology) {
-  Services out;
-  if (topology.load_balancer) out.load_balancers = instances("haproxy", topology.load_balancer->hosts);
-  out.nodes = instances("config-center", topology.app.hosts);
-  if (const auto& database = topology.database) out.databases = instances("postgresql", hosts_of(*database));
+ContainerServices list_container_services(const Topology& topology) {
+  ContainerServices out;
+  if (topology.load_balancer) out.load_balancers = make_services("haproxy", topology.load_balancer->hosts);
+  out.nodes = make_services("config-center", topology.app.hosts);
+  if (const auto& database = topology.database) out.databases = make_services("postgresql", server_hosts(*database));
   if (const auto& cache = topology.cache) {
-    out.caches = instances("redis", hosts_of(*cache));
-    out.sentinels = instances("sentinel", cache->sentinels);
+    out.caches = make_services("redis", server_hosts(*cache));
+    out.sentinels = make_services("sentinel", cache->sentinels);
   }
   return out;
 }
 
-std::vector<std::string> secrets_of(const Topology& topology) {
+std::vector<std::string> container_secret_names(const Topology& topology) {
   std::vector<std::string> out{"jwt_secret", "encryption_key"};
   if (topology.app.hosts.size() > 1) out.emplace_back("raft_secret");
   if (topology.database) out.emplace_back("database_password");
@@ -43,54 +43,54 @@ std::vector<std::string> secrets_of(const Topology& topology) {
   return out;
 }
 
-ContainerNodeSettings container_node_settings(const NodeService& app, const std::string& host,
-                                              const LocalFiles& local) {
+ContainerNodeSettings container_node_settings(const AppSpec& app, const std::string& host,
+                                              const LocalFiles& local_files) {
   ContainerNodeSettings out;
   if (host.empty()) {
     out.settings = app.settings;
-  } else if (const auto own = app.host_settings.find(host); own != app.host_settings.end()) {
-    out.settings = own->second;
+  } else if (const auto it = app.host_settings.find(host); it != app.host_settings.end()) {
+    out.settings = it->second;
   }
   const std::string prefix = host.empty() ? "" : host + "-";
-  out.files = extract_files(out.settings, local, "/run/secrets/" + prefix);
+  out.files = extract_setting_files(out.settings, local_files, "/run/secrets/" + prefix);
   for (NodeFile& file : out.files)
     file.name.insert(0, prefix);
   return out;
 }
 
-std::vector<NodeFile> container_node_files(const NodeService& app, const LocalFiles& local) {
-  std::vector<NodeFile> files = container_node_settings(app, "", local).files;
+std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFiles& local_files) {
+  std::vector<NodeFile> files = container_node_settings(app, "", local_files).files;
   for (const std::string& host : app.hosts) {
-    ContainerNodeSettings own = container_node_settings(app, host, local);
-    for (NodeFile& file : own.files)
+    ContainerNodeSettings host_settings = container_node_settings(app, host, local_files);
+    for (NodeFile& file : host_settings.files)
       files.push_back(std::move(file));
   }
   return files;
 }
 
-std::string names_in_certificate(const Topology& topology) {
-  std::string all = "DNS:localhost,IP:127.0.0.1";
+std::string container_subject_alt_names(const Topology& topology) {
+  std::string names = "DNS:localhost,IP:127.0.0.1";
   for (const std::string& name : topology.security.tls.names)
-    all += fmt::format(",{}:{}", is_ip_address(name) ? "IP" : "DNS", name);
-  const Services services = services_of(topology);
-  for (const auto& some :
+    names += fmt::format(",{}:{}", is_ip_address(name) ? "IP" : "DNS", name);
+  const ContainerServices services = list_container_services(topology);
+  for (const auto& group :
        {services.load_balancers, services.nodes, services.databases, services.caches, services.sentinels})
-    for (const ContainerService& each : some)
-      all += ",DNS:" + each.name;
-  return all;
+    for (const ContainerService& service : group)
+      names += ",DNS:" + service.name;
+  return names;
 }
 
-Port HostPorts::take(Port wanted, std::string_view protocol) {
-  while (!taken_.emplace(wanted, protocol).second)
-    wanted = wanted == 65'535 ? Port{1024} : static_cast<Port>(wanted + 1);
-  return wanted;
+Port HostPortAllocator::allocate(Port preferred, std::string_view protocol) {
+  while (!allocated_.emplace(preferred, protocol).second)
+    preferred = preferred == 65'535 ? Port{1024} : static_cast<Port>(preferred + 1);
+  return preferred;
 }
 
-std::string quoted_text(std::string_view text, Dollars dollars) {
+std::string double_quote(std::string_view text, DollarEscaping escaping) {
   std::string out = "\"";
   for (const char c : text) {
     if (c == '"' || c == '\\') out += '\\';
-    if (c == '$' && dollars == Dollars::doubled) out += '$';
+    if (c == '$' && escaping == DollarEscaping::doubled) out += '$';
     if (static_cast<unsigned char>(c) < 0x20) {
       out += fmt::format("\\u{:04x}", static_cast<unsigned>(c));
     } else {
@@ -100,10 +100,10 @@ std::string quoted_text(std::string_view text, Dollars dollars) {
   return out + '"';
 }
 
-std::vector<std::string> health_test(const Container& container) {
-  if (std::vector<std::string> words = container.health_check.command; words.size() != 1) {
-    words.insert(words.begin(), "CMD");
-    return words;
+std::vector<std::string> healthcheck_command(const ContainerSpec& container) {
+  if (std::vector<std::string> args = container.health_check.command; args.size() != 1) {
+    args.insert(args.begin(), "CMD");
+    return args;
   }
   const std::string& command = container.health_check.command.front();
   // Commands with special characters need a shell.
@@ -114,12 +114,12 @@ std::vector<std::string> health_test(const Container& container) {
   return out;
 }
 
-std::string joined(const std::vector<ContainerService>& services, std::string_view separator,
-                   std::string_view after_name) {
+std::string join_service_names(const std::vector<ContainerService>& services, std::string_view separator,
+                   std::string_view suffix) {
   std::string out;
   for (const ContainerService& service : services)
-    out += fmt::format("{}{}{}", out.empty() ? "" : separator, service.name, after_name);
+    out += fmt::format("{}{}{}", out.empty() ? "" : separator, service.name, suffix);
   return out;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

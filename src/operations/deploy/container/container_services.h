@@ -17,57 +17,57 @@ struct ContainerService {
   std::string host;  // name in the topology
 };
 
-struct Services {
+struct ContainerServices {
   std::vector<ContainerService> load_balancers, nodes;
   std::vector<ContainerService> databases, caches;  // the first one is the primary
   std::vector<ContainerService> sentinels;
 };
 
-Services services_of(const Topology& topology);
+ContainerServices list_container_services(const Topology& topology);
 
 // Files with one secret each, which the services read. The user creates them.
-std::vector<std::string> secrets_of(const Topology& topology);
+std::vector<std::string> container_secret_names(const Topology& topology);
 
-// The secrets and local files in the settings of the nodes. `deploy container write` puts them into kNodeFilesFolder.
-inline constexpr std::string_view kNodeFilesFolder = "node-files";
+// The secrets and local files in the settings of the nodes. `deploy container write` puts them into kNodeFilesDir.
+inline constexpr std::string_view kNodeFilesDir = "node-files";
 struct ContainerNodeSettings {
   NodeSettings settings;        // with the paths of the files in the container
   std::vector<NodeFile> files;  // the name of each is also that of its secret in the compose file
 };
 // What the topology sets for one host, or with an empty `host` for all nodes.
-ContainerNodeSettings container_node_settings(const NodeService& app, const std::string& host,
-                                              const LocalFiles& local = {});
+ContainerNodeSettings container_node_settings(const AppSpec& app, const std::string& host,
+                                              const LocalFiles& local_files = {});
 // The files of all nodes.
-std::vector<NodeFile> container_node_files(const NodeService& app, const LocalFiles& local = {});
+std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFiles& local_files = {});
 
 // The certificate of all services in the container, which is also the trusted CA. Its key is in the same folder, with
 // the suffix ".key".
-inline constexpr std::string_view kContainerCertificate = "/run/secrets/tls.pem";
+inline constexpr std::string_view kContainerCertificatePath = "/run/secrets/tls.pem";
 // The names of the services and those that clients use, in the format of openssl: "DNS:localhost,IP:127.0.0.1".
-std::string names_in_certificate(const Topology& topology);
+std::string container_subject_alt_names(const Topology& topology);
 
 // The configuration files of the other components, in config/.
-RenderedFiles configuration_files(const Topology& topology);
+RenderedFiles render_component_configs(const Topology& topology);
 
 // Assigns ports of the host. If a port is taken, the next free one is used.
-class HostPorts {
+class HostPortAllocator {
  public:
-  Port take(Port wanted, std::string_view protocol = "tcp");
+  Port allocate(Port preferred, std::string_view protocol = "tcp");
 
  private:
-  std::set<std::pair<Port, std::string>> taken_;
+  std::set<std::pair<Port, std::string>> allocated_;
 };
 
-// Text in double quotes, for JSON, YAML and a Dockerfile. In a compose file `dollars` must be doubled, because a single
+// Text in double quotes, for JSON, YAML and a Dockerfile. In a compose file `escaping` must be doubled, because a single
 // one begins a variable.
-enum class Dollars { as_they_are, doubled };
-std::string quoted_text(std::string_view text, Dollars dollars = Dollars::doubled);
+enum class DollarEscaping { none, doubled };
+std::string double_quote(std::string_view text, DollarEscaping escaping = DollarEscaping::doubled);
 
 // The health check as a list that begins with "CMD" or "CMD-SHELL".
-std::vector<std::string> health_test(const Container& container);
+std::vector<std::string> healthcheck_command(const ContainerSpec& container);
 
-// The names of the services, each followed by `after_name`.
-std::string joined(const std::vector<ContainerService>& services, std::string_view separator,
-                   std::string_view after_name = "");
+// The names of the services, each followed by `suffix`.
+std::string join_service_names(const std::vector<ContainerService>& services, std::string_view separator,
+                   std::string_view suffix = "");
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -13,13 +13,13 @@
 namespace cc::deploy {
 namespace {
 
-using Receiver = Monitoring::Receiver;
-using Route = Monitoring::Route;
+using Receiver = MonitoringSpec::Receiver;
+using Route = MonitoringSpec::Route;
 
-constexpr std::string_view kSettingsFile = "/etc/prometheus/alertmanager.yml";
+constexpr std::string_view kAlertmanagerConfigPath = "/etc/prometheus/alertmanager.yml";
 
 // A receiver without notifications, and the receiver of the alert that always fires.
-constexpr std::string_view kNobody = "nobody", kWatchdog = "watchdog";
+constexpr std::string_view kNullReceiver = "nobody", kWatchdogReceiver = "watchdog";
 
 constexpr std::string_view kGrouping =
     "  group_by: [alertname, installation, job]\n"
@@ -27,7 +27,7 @@ constexpr std::string_view kGrouping =
     "  group_interval: 5m\n"
     "  repeat_interval: 4h\n";
 
-constexpr std::string_view kInhibitions =
+constexpr std::string_view kInhibitRules =
     "inhibit_rules:\n"
     "  # Send one alert for a host that is down, and not one for each of its services.\n"
     "  - source_matchers: ['alertname=\"HostDown\"']\n"
@@ -60,12 +60,12 @@ constexpr std::string_view kInhibitions =
     "    equal: [alertname, installation, host]\n";
 
 // The summary of the first alert in a group, and the number of the others.
-constexpr std::string_view kSummary =
+constexpr std::string_view kSummaryTemplate =
     "{{ (index .Alerts 0).Annotations.summary }}{{ if gt (len .Alerts) 1 }} (and more: {{ len .Alerts }} in all){{ end "
     "}}";
 
 // Alertmanager cannot include other files, so the operator owns the whole file after it was created.
-std::string file_to_begin_with() {
+std::string render_starter_config() {
   return fmt::format(
       "# Receivers of alerts. config-center created this file once and does not change it: edit it here. "
       "Alternatively, set\n"
@@ -108,13 +108,13 @@ std::string file_to_begin_with() {
       "    #     send_resolved: true\n"
       "    # pagerduty_configs:\n"
       "    #   - routing_key_file: /etc/prometheus/pagerduty_key\n",
-      fmt::arg("grouping", kGrouping), fmt::arg("nobody", kNobody), fmt::arg("test", kTestAlert),
-      fmt::arg("inhibitions", kInhibitions));
+      fmt::arg("grouping", kGrouping), fmt::arg("nobody", kNullReceiver), fmt::arg("test", kTestAlert),
+      fmt::arg("inhibitions", kInhibitRules));
 }
 
 // --- rendered from the topology ---
 
-std::string_view settings_of(Receiver::Type type) {
+std::string_view receiver_config_key(Receiver::Type type) {
   switch (type) {
     case Receiver::Type::email:
       return "email_configs";
@@ -129,17 +129,17 @@ std::string_view settings_of(Receiver::Type type) {
 }
 
 // Sets "a.b" as the member "b" of "a".
-void set(YAML::Node settings, std::string_view name, const std::string& value) {
+void set_nested(YAML::Node settings, std::string_view name, const std::string& value) {
   const std::size_t dot = name.find('.');
   if (dot == std::string_view::npos) {
     settings[std::string(name)] = value;
   } else {
-    YAML::Node below = settings[std::string(name.substr(0, dot))];
-    set(below, name.substr(dot + 1), value);
+    YAML::Node child = settings[std::string(name.substr(0, dot))];
+    set_nested(child, name.substr(dot + 1), value);
   }
 }
 
-YAML::Node receiver_node(const Receiver& receiver) {
+YAML::Node receiver_to_yaml(const Receiver& receiver) {
   YAML::Node settings;
   settings["send_resolved"] = "true";
   // Alertmanager's own templates show only names and labels, or show them first.
@@ -153,22 +153,22 @@ YAML::Node receiver_node(const Receiver& receiver) {
         "{{ with .Annotations.runbook_copy_url }}If the nodes are down: {{ . }}\n{{ end }}{{ end }}";
   } else if (receiver.type == Receiver::Type::pagerduty) {
     settings["severity"] = "{{ if eq .CommonLabels.severity \"critical\" }}critical{{ else }}warning{{ end }}";
-    settings["description"] = std::string(kSummary);
+    settings["description"] = std::string(kSummaryTemplate);
     settings["details"]["runbook"] = "{{ (index .Alerts 0).Annotations.runbook_url }}";
     settings["details"]["runbook_copy"] = "{{ (index .Alerts 0).Annotations.runbook_copy_url }}";
   } else if (receiver.type == Receiver::Type::email) {
     settings["headers"]["Subject"] =
-        fmt::format("{{{{ .Status | toUpper }}}} ({{{{ .CommonLabels.severity }}}}): {}", kSummary);
+        fmt::format("{{{{ .Status | toUpper }}}} ({{{{ .CommonLabels.severity }}}}): {}", kSummaryTemplate);
   }
   for (const auto& [name, value] : receiver.config)
-    set(settings, name, value);
+    set_nested(settings, name, value);
   YAML::Node node;
   node["name"] = receiver.name;
-  node[std::string(settings_of(receiver.type))].push_back(settings);
+  node[std::string(receiver_config_key(receiver.type))].push_back(settings);
   return node;
 }
 
-YAML::Node route_node(const Route& route) {
+YAML::Node route_to_yaml(const Route& route) {
   YAML::Node node;
   node["receiver"] = route.receiver;
   for (const std::string& matcher : route.matchers)
@@ -178,17 +178,17 @@ YAML::Node route_node(const Route& route) {
   if (!route.group_wait.empty()) node["group_wait"] = route.group_wait;
   if (!route.group_interval.empty()) node["group_interval"] = route.group_interval;
   if (!route.repeat_interval.empty()) node["repeat_interval"] = route.repeat_interval;
-  if (route.continues) node["continue"] = true;
+  if (route.continue_matching) node["continue"] = true;
   for (const Route& child : route.routes)
-    node["routes"].push_back(route_node(child));
+    node["routes"].push_back(route_to_yaml(child));
   return node;
 }
 
 // The alert that always fires is repeated often, so that a failure of alerting is noticed soon.
-Route watchdog_route(const Monitoring& monitoring) {
+Route watchdog_route(const MonitoringSpec& monitoring) {
   const bool watched =
-      std::ranges::find(monitoring.receivers, kWatchdog, &Receiver::name) != monitoring.receivers.end();
-  return {.receiver = std::string(watched ? kWatchdog : kNobody),
+      std::ranges::find(monitoring.receivers, kWatchdogReceiver, &Receiver::name) != monitoring.receivers.end();
+  return {.receiver = std::string(watched ? kWatchdogReceiver : kNullReceiver),
           .matchers = {"alertname=\"Watchdog\""},
           .group_wait = "0s",
           .group_interval = "1m",
@@ -196,59 +196,59 @@ Route watchdog_route(const Monitoring& monitoring) {
 }
 
 // A test alert goes to the receiver in its labels, without grouping or repeat delays.
-Route test_route(const Monitoring& monitoring) {
-  Route route{.receiver = std::string(kNobody),
+Route test_route(const MonitoringSpec& monitoring) {
+  Route route{.receiver = std::string(kNullReceiver),
               .group_by = {"alertname", "receiver", "test"},
               .matchers = {fmt::format("alertname=\"{}\"", kTestAlert)},
               .group_wait = "0s",
               .group_interval = "1m"};
   route.routes.reserve(monitoring.receivers.size());
-  for (const Receiver& each : monitoring.receivers)
-    route.routes.push_back({.receiver = each.name, .matchers = {fmt::format("receiver=\"{}\"", each.name)}});
+  for (const Receiver& receiver : monitoring.receivers)
+    route.routes.push_back({.receiver = receiver.name, .matchers = {fmt::format("receiver=\"{}\"", receiver.name)}});
   return route;
 }
 
-std::string made_of(const Monitoring& monitoring) {
-  YAML::Node below;
-  below["routes"].push_back(route_node(watchdog_route(monitoring)));
-  below["routes"].push_back(route_node(test_route(monitoring)));
+std::string render_managed_config(const MonitoringSpec& monitoring) {
+  YAML::Node child;
+  child["routes"].push_back(route_to_yaml(watchdog_route(monitoring)));
+  child["routes"].push_back(route_to_yaml(test_route(monitoring)));
   for (const Route& route : monitoring.routes)
-    below["routes"].push_back(route_node(route));
+    child["routes"].push_back(route_to_yaml(route));
   YAML::Node receivers;
   YAML::Node nobody;
-  nobody["name"] = std::string(kNobody);
+  nobody["name"] = std::string(kNullReceiver);
   receivers["receivers"].push_back(nobody);
   for (const Receiver& receiver : monitoring.receivers)
-    receivers["receivers"].push_back(receiver_node(receiver));
+    receivers["receivers"].push_back(receiver_to_yaml(receiver));
   YAML::Node first;
   first["receiver"] = monitoring.receivers.front().name;
   std::string routes;
-  for (const std::string_view line : split(YAML::Dump(below), '\n'))
+  for (const std::string_view line : split(YAML::Dump(child), '\n'))
     routes += fmt::format("  {}\n", line);
   return fmt::format("{}route:\n  {}\n{}{}\n{}\n{}\n",
-                     header_comment("To add receivers and routes, change monitoring.alerts in topology.yaml."),
-                     YAML::Dump(first), kGrouping, routes, kInhibitions, YAML::Dump(receivers));
+                     generated_file_header("To add receivers and routes, change monitoring.alerts in topology.yaml."),
+                     YAML::Dump(first), kGrouping, routes, kInhibitRules, YAML::Dump(receivers));
 }
 
 }  // namespace
 
-std::string alertmanager_text(const Monitoring& monitoring) {
-  return monitoring.receivers.empty() ? file_to_begin_with() : made_of(monitoring);
+std::string render_alertmanager_config(const MonitoringSpec& monitoring) {
+  return monitoring.receivers.empty() ? render_starter_config() : render_managed_config(monitoring);
 }
 
-RenderedFiles alertmanager_files(const Topology& topology, const Host& host) {
+RenderedFiles render_alertmanager_files(const Topology& topology, const Host& host) {
   if (!topology.alertmanager || topology.alertmanager->host != host.name) return {};
-  return {{.path = std::string(kSettingsFile),
-           .content = alertmanager_text(topology.monitoring),
-           .once = topology.monitoring.receivers.empty(),
-           .validator = "amtool check-config {}"},
+  return {{.path = std::string(kAlertmanagerConfigPath),
+           .content = render_alertmanager_config(topology.monitoring),
+           .create_only = topology.monitoring.receivers.empty(),
+           .validate_command = "amtool check-config {}"},
           {.path = "/etc/default/prometheus-alertmanager",
            .content =
-               header_comment("To change settings, use components.alertmanager in topology.yaml.") +
+               generated_file_header("To change settings, use components.alertmanager in topology.yaml.") +
                // A single instance: it does not look for cluster peers.
                fmt::format("ARGS=\"--web.listen-address={} --cluster.listen-address={}\"\n",
-                           listen_address(host, topology.alertmanager->port), web_argument(topology, kWebWithLogin))},
-          start_with_network("prometheus-alertmanager")};
+                           listen_address(host, topology.alertmanager->port), web_config_flag(topology, kBasicAuthWebConfigPath))},
+          network_online_drop_in("prometheus-alertmanager")};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

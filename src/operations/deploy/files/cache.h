@@ -15,29 +15,29 @@ namespace cc::deploy {
 inline constexpr std::string_view kCacheUnit = "redis-server.service";
 inline constexpr std::string_view kSentinelUnit = "redis-sentinel.service";
 
-std::vector<std::string> hosts_of(const Cache& cache);  // the primary first; without the hosts of Sentinels
+std::vector<std::string> server_hosts(const CacheSpec& cache);  // the primary first; without the hosts of Sentinels
 
 // Whether Redis and the Sentinels accept only TLS.
-bool speaks_tls(const Topology& topology, const Cache& cache);
+bool uses_tls(const Topology& topology, const CacheSpec& cache);
 
 // The variables that `redis_cli` of scripts/redis.sh needs for the server or sentinel on this port.
-ShellVariables redis_variables(const Topology& topology, const Secrets& secrets, Port port);
+ShellVariables redis_shell_variables(const Topology& topology, const Secrets& secrets, Port port);
 
 // Switches the files that Redis and the Sentinels rewrite themselves to TLS or back to plain TCP. Stops their service;
 // the next stage starts it.
-Stage cache_tls_stage(const Topology& topology, const Run& run);
+Stage make_cache_tls_stage(const Topology& topology, const DeploymentRun& run);
 
 // The variables that scripts/cache_roles.sh needs on this host.
-ShellVariables cache_role_variables(const Topology& topology, const Secrets& secrets, const Host& host);
+ShellVariables cache_role_shell_variables(const Topology& topology, const Secrets& secrets, const Host& host);
 
 // Gives new servers and Sentinels the primary that the other Sentinels have chosen, before their first start.
-Stage cache_first_roles_stage(const Topology& topology, const Secrets& secrets);
+Stage make_cache_initial_roles_stage(const Topology& topology, const Secrets& secrets);
 
 // Keeps the Sentinels from promoting a server whose major version is older than that of another.
-Stage cache_priority_stage(const Topology& topology, const Secrets& secrets);
+Stage make_cache_priority_stage(const Topology& topology, const Secrets& secrets);
 
 // Gives running servers the memory limit of the topology, and the number of replicas that writes require. Only with
 // Sentinels: the file of the settings is then created once. A higher memory limit that was set by hand stays.
-Stage cache_limits_stage(const Topology& topology, const Secrets& secrets, const Run& run);
+Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, const DeploymentRun& run);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

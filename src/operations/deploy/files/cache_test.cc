@@ -14,20 +14,20 @@ using testing::Not;
 constexpr std::string_view kServer = "/etc/redis/redis.conf", kSentinel = "/etc/redis/sentinel.conf";
 
 RenderedFiles cache_files_on(const Topology& topology, std::string_view host) {
-  return cache_files(topology, test_secrets(), topology.host(host));
+  return render_cache_files(topology, make_test_secrets(), topology.host(host));
 }
 RenderedFile cache_file_on(const Topology& topology, std::string_view host, std::string_view path) {
-  return file_at(cache_files_on(topology, host), path);
+  return get_file(cache_files_on(topology, host), path);
 }
 
 TEST(CacheFiles, MatchTheGoldenFiles) {
-  const Topology topology = whole_topology();
+  const Topology topology = make_full_topology();
   for (const char* host : {"cache1", "cache2", "monitor1"})
     expect_golden("cache", topology.host(host), cache_files_on(topology, host));
 }
 
 TEST(CacheFiles, ExistOnlyOnHostsOfTheCache) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   EXPECT_TRUE(cache_files_on(topology, "app1").empty());
   EXPECT_FALSE(has_file(cache_files_on(topology, "monitor1"), kServer));
   topology.cache.reset();
@@ -35,28 +35,28 @@ TEST(CacheFiles, ExistOnlyOnHostsOfTheCache) {
 }
 
 TEST(CacheFiles, AreCreatedOnceIfSentinelsChangeThem) {
-  EXPECT_TRUE(cache_file_on(whole_topology(), "cache1", kServer).once);
-  EXPECT_TRUE(cache_file_on(whole_topology(), "cache1", kSentinel).once);
+  EXPECT_TRUE(cache_file_on(make_full_topology(), "cache1", kServer).create_only);
+  EXPECT_TRUE(cache_file_on(make_full_topology(), "cache1", kSentinel).create_only);
 }
 
 TEST(CacheMemory, IsRaisedInRunningServersWithSentinels) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   const auto check = [&](const std::string& memory) {
     topology.cache->max_memory = memory;
-    return cache_limits_stage(topology, test_secrets(), {}).steps.at(0).check;
+    return make_cache_limits_stage(topology, make_test_secrets(), {}).steps.at(0).check;
   };
   EXPECT_THAT(check("600mb"), HasSubstr("\nlimit='629145600'\n"));
   EXPECT_THAT(check("2G"), HasSubstr("\nlimit='2000000000'\n"));
   EXPECT_THAT(check("1048576"), HasSubstr("\nlimit='1048576'\n"));
   topology.cache->sentinels.clear();
-  EXPECT_TRUE(cache_limits_stage(topology, test_secrets(), {}).steps.empty()) << "the file is written again";
+  EXPECT_TRUE(make_cache_limits_stage(topology, make_test_secrets(), {}).steps.empty()) << "the file is written again";
 }
 
 TEST(CacheFiles, FollowTheTopologyWithoutSentinels) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.cache->sentinels.clear();
   EXPECT_FALSE(has_file(cache_files_on(topology, "monitor1"), kSentinel));
-  EXPECT_FALSE(cache_file_on(topology, "cache2", kServer).once);
+  EXPECT_FALSE(cache_file_on(topology, "cache2", kServer).create_only);
   EXPECT_THAT(cache_file_on(topology, "cache2", kServer).content, HasSubstr("\nreplicaof 10.0.0.41 6379\n"));
   topology.cache->primary = "cache2";
   topology.cache->replicas = {"cache1"};
@@ -65,7 +65,7 @@ TEST(CacheFiles, FollowTheTopologyWithoutSentinels) {
 }
 
 TEST(CacheFiles, RequireAReplicaOnlyIfOneRemainsAfterTheLossOfAServer) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   const auto with_replicas = [&](std::vector<std::string> replicas) {
     topology.cache->replicas = std::move(replicas);
     return cache_file_on(topology, "cache1", kServer).content;
@@ -76,7 +76,7 @@ TEST(CacheFiles, RequireAReplicaOnlyIfOneRemainsAfterTheLossOfAServer) {
 }
 
 TEST(CacheFiles, RequireAMajorityOfTheSentinels) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   EXPECT_THAT(cache_file_on(topology, "cache1", kSentinel).content,
               HasSubstr("\nsentinel monitor config-center 10.0.0.41 6379 2\n"));
   topology.cache->sentinels = {"cache1", "cache2", "monitor1", "app1", "app2"};
@@ -85,7 +85,7 @@ TEST(CacheFiles, RequireAMajorityOfTheSentinels) {
 }
 
 TEST(CacheFiles, LetSentinelsResolveNamesIfThereAreAny) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   EXPECT_THAT(cache_file_on(topology, "cache2", kSentinel).content, HasSubstr("\nsentinel resolve-hostnames no\n"));
   for (Host& host : topology.hosts)
     host.address = host.name + ".example.org";
@@ -94,8 +94,8 @@ TEST(CacheFiles, LetSentinelsResolveNamesIfThereAreAny) {
 }
 
 TEST(CacheFiles, AreNotReadableForOtherUsers) {
-  for (const RenderedFile& file : cache_files_on(whole_topology(), "cache1")) {
-    EXPECT_EQ(file.secret, file.content.contains(test_secrets().cache) || file.content.contains("keyOfTests"))
+  for (const RenderedFile& file : cache_files_on(make_full_topology(), "cache1")) {
+    EXPECT_EQ(file.secret, file.content.contains(make_test_secrets().cache_password) || file.content.contains("keyOfTests"))
         << file.path;
     if (!file.secret) continue;
     EXPECT_EQ(file.mode & 0037, 0U) << file.path;
@@ -104,4 +104,4 @@ TEST(CacheFiles, AreNotReadableForOtherUsers) {
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -16,26 +16,26 @@ namespace cc::deploy {
 struct Topology;
 
 struct Certificates {
-  std::string authority;                   // PEM; trusted by all hosts
-  std::map<std::string, KeyPair> hosts;    // by host name
-  std::map<std::string, KeyPair> clients;  // the operator's own certificates, by their certificate_file
-  // For Security::node_certificates. The authority is another one, so that no certificate of a host names a node.
-  std::string raft_authority = {};
-  std::map<std::string, KeyPair> raft = {};  // by host name
+  std::string ca_certificate;                   // PEM; trusted by all hosts
+  std::map<std::string, CertificateAndKey> hosts;    // by host name
+  std::map<std::string, CertificateAndKey> user_provided;  // the operator's own certificates, by their certificate_file
+  // For SecuritySpec::node_certificates. The authority is another one, so that no certificate of a host names a node.
+  std::string raft_ca_certificate = {};
+  std::map<std::string, CertificateAndKey> raft_nodes = {};  // by host name
 };
 
-// Reads or creates the certificates in `folder` (0700): ca.pem and ca.key, and hosts/NAME.pem and .key for each host,
+// Reads or creates the certificates in `directory` (0700): ca.pem and ca.key, and hosts/NAME.pem and .key for each host,
 // with mode 0600; likewise those of the nodes in raft/. An authority of the operator is used and never renewed. Returns
-// an error if a certificate must be signed and ca.key is missing. `own_files`: the base folder for relative paths in
+// an error if a certificate must be signed and ca.key is missing. `base_dir`: the base folder for relative paths in
 // security.tls.
-Result<Certificates> keep_certificates(const Path& folder, const Topology& topology, const Path& own_files, Wall now);
+Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& base_dir, Timestamp now);
 
 // One certificate for these names, for installations on one machine. It is replaced when the names change.
-struct OneCertificate {
-  std::string authority;
-  KeyPair pair;
+struct StandaloneCertificate {
+  std::string ca_certificate;
+  CertificateAndKey key_pair;
 };
-Result<OneCertificate> keep_one_certificate(const Path& folder, const std::string& installation,
-                                            const std::vector<std::string>& names, Wall now);
+Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation,
+                                            const std::vector<std::string>& names, Timestamp now);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -16,24 +16,24 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr Wall kFirstDay = std::chrono::sys_days(std::chrono::year(2026) / 12 / 23);
+constexpr Timestamp kFirstDay = std::chrono::sys_days(std::chrono::year(2026) / 12 / 23);
 
 struct InstallationCertificates : testing::Test {
-  Certificates keep(Wall now = kFirstDay) {
-    return keep_certificates(folder.path() / "tls", topology, {}, now).value();
+  Certificates keep(Timestamp now = kFirstDay) {
+    return ensure_certificates(directory.path() / "tls", topology, {}, now).value();
   }
-  static std::vector<std::string> names_in(const KeyPair& pair) { return read_certificate(pair.certificate)->names; }
+  static std::vector<std::string> names_in(const CertificateAndKey& pair) { return parse_certificate(pair.certificate)->alt_names; }
 
-  TempDirectory folder;
-  Topology topology = whole_topology();
+  TempDirectory directory;
+  Topology topology = make_full_topology();
 };
 
 TEST_F(InstallationCertificates, AreCreatedOnceAndReadableOnlyByTheOperator) {
   const Certificates first = keep(), again = keep(kFirstDay + days(30));
-  EXPECT_EQ(first.authority, again.authority);
+  EXPECT_EQ(first.ca_certificate, again.ca_certificate);
   EXPECT_EQ(first.hosts.at("app1").key, again.hosts.at("app1").key);
   EXPECT_EQ(first.hosts.size(), topology.hosts.size());
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder.path() / "tls")) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(directory.path() / "tls")) {
     struct stat status{};
     ASSERT_EQ(::stat(entry.path().c_str(), &status), 0);
     EXPECT_EQ(status.st_mode & 0077, 0u) << entry.path();
@@ -55,22 +55,22 @@ TEST_F(InstallationCertificates, AreRenewedWithAThirdOfTheirTimeLeft) {
   EXPECT_EQ(keep(kFirstDay + days(250)).hosts.at("app1").certificate, first.hosts.at("app1").certificate);
   const Certificates renewed = keep(kFirstDay + days(270));
   EXPECT_NE(renewed.hosts.at("app1").certificate, first.hosts.at("app1").certificate);
-  EXPECT_EQ(renewed.authority, first.authority) << "clients need not be told of anything";
-  EXPECT_TRUE(is_signed_by(renewed.hosts.at("app1"), first.authority));
+  EXPECT_EQ(renewed.ca_certificate, first.ca_certificate) << "clients need not be told of anything";
+  EXPECT_TRUE(is_signed_by(renewed.hosts.at("app1"), first.ca_certificate));
 }
 
 TEST_F(InstallationCertificates, RemainValidWhenTheAuthorityIsRenewedWithItsKey) {
   const Certificates first = keep(), later = keep(kFirstDay + days(3000));
-  EXPECT_NE(later.authority, first.authority);
-  EXPECT_TRUE(is_signed_by(later.hosts.at("app1"), first.authority)) << "clients that have the old one go on";
+  EXPECT_NE(later.ca_certificate, first.ca_certificate);
+  EXPECT_TRUE(is_signed_by(later.hosts.at("app1"), first.ca_certificate)) << "clients that have the old one go on";
 }
 
 TEST_F(InstallationCertificates, CanBeIssuedByAnAuthorityOfTheOperator) {
-  const KeyPair own = make_certificate_authority("Example Inc", kFirstDay, days(100)).value();
-  const Path tls = folder.path() / "tls";
+  const CertificateAndKey own = make_certificate_authority("Example Inc", kFirstDay, days(100)).value();
+  const Path tls = directory.path() / "tls";
   ASSERT_TRUE(make_directories(tls, 0700));
   ASSERT_TRUE(write_file(tls / "ca.pem", own.certificate));
-  EXPECT_THAT(keep_certificates(tls, topology, {}, kFirstDay).error().message, HasSubstr("ca.key"));
+  EXPECT_THAT(ensure_certificates(tls, topology, {}, kFirstDay).error().message, HasSubstr("ca.key"));
   ASSERT_TRUE(write_file(tls / "ca.key", own.key));
   EXPECT_TRUE(is_signed_by(keep().hosts.at("db1"), own.certificate));
   ASSERT_TRUE(std::filesystem::remove(tls / "ca.key"));
@@ -78,11 +78,11 @@ TEST_F(InstallationCertificates, CanBeIssuedByAnAuthorityOfTheOperator) {
 }
 
 TEST_F(InstallationCertificates, KeepKeysOutOfErrors) {
-  ASSERT_TRUE(keep().clients.empty());
-  const Path tls = folder.path() / "tls";
+  ASSERT_TRUE(keep().user_provided.empty());
+  const Path tls = directory.path() / "tls";
   const std::string key = read_file(tls / "ca.key").value();
   ASSERT_TRUE(std::filesystem::remove(tls / "ca.pem"));
-  const auto refused = keep_certificates(tls, topology, {}, kFirstDay);
+  const auto refused = ensure_certificates(tls, topology, {}, kFirstDay);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, Not(HasSubstr(key.substr(30, 20))));
 }
@@ -90,8 +90,8 @@ TEST_F(InstallationCertificates, KeepKeysOutOfErrors) {
 TEST_F(InstallationCertificates, AreNotCreatedWithoutTls) {
   topology.security.tls.enabled = false;
   EXPECT_TRUE(keep().hosts.empty());
-  EXPECT_FALSE(std::filesystem::exists(folder.path() / "tls"));
+  EXPECT_FALSE(std::filesystem::exists(directory.path() / "tls"));
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

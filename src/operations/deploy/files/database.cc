@@ -18,92 +18,92 @@ namespace {
 
 // Debian's postgresql.conf includes conf.d, which is outside the data folder. So pg_rewind does not change these files
 // when it copies the files of the other server.
-constexpr std::string_view kValidator = "/usr/lib/postgresql/VERSION/bin/postgres -C port -D / -c config_file={}";
+constexpr std::string_view kPostgresValidator = "/usr/lib/postgresql/VERSION/bin/postgres -C port -D / -c config_file={}";
 
 // Without the version, because the settings name it.
 constexpr std::string_view kDatabaseCertificate = "/etc/postgresql/config-center";
 
-const std::string* own_setting(const Database& database, std::string_view name) {
+const std::string* find_setting_override(const DatabaseSpec& database, std::string_view name) {
   const auto found =
-      std::ranges::find_if(database.settings, [&](const auto& own) { return equal_ignoring_case(own.first, name); });
+      std::ranges::find_if(database.settings, [&](const auto& setting) { return equals_ignore_case(setting.first, name); });
   return found == database.settings.end() ? nullptr : &found->second;
 }
 
 // Debian enables TLS with a certificate that it generates.
-bool speaks_tls(const Database& database) {
-  const std::string* ssl = own_setting(database, "ssl");
+bool uses_tls(const DatabaseSpec& database) {
+  const std::string* ssl = find_setting_override(database, "ssl");
   return ssl == nullptr || !std::ranges::any_of(std::vector<std::string_view>{"off", "false", "no", "0"},
-                                                [&](auto off) { return equal_ignoring_case(off, *ssl); });
+                                                [&](auto off) { return equals_ignore_case(off, *ssl); });
 }
 
 // Otherwise the operator's own certificate is used, whose CA is unknown here.
-bool has_our_certificate(const Topology& topology) {
-  return topology.security.tls.enabled && speaks_tls(*topology.database) &&
-         own_setting(*topology.database, "ssl_cert_file") == nullptr;
+bool uses_managed_certificate(const Topology& topology) {
+  return topology.security.tls.enabled && uses_tls(*topology.database) &&
+         find_setting_override(*topology.database, "ssl_cert_file") == nullptr;
 }
 
-std::string settings_file(const Topology& topology, const Host& host) {
-  const Database& database = *topology.database;
-  PostgresServer server{.port = database.port, .overrides = database.settings};
-  if (has_our_certificate(topology)) {
+std::string render_postgres_config(const Topology& topology, const Host& host) {
+  const DatabaseSpec& database = *topology.database;
+  PostgresOptions server{.port = database.port, .overrides = database.settings};
+  if (uses_managed_certificate(topology)) {
     server.tls = TlsPaths{.certificate = fmt::format("{}.pem", kDatabaseCertificate),
                           .key = fmt::format("{}.key", kDatabaseCertificate)};
   }
   if (host.name == database.primary) {
     server.replicas = database.replicas;
   } else {
-    server.primary_conninfo = connection_to_primary(topology, host);
-    server.primary_slot_name = replication_slot(host.name);
+    server.primary_conninfo = replication_conninfo(topology, host);
+    server.primary_slot_name = replication_slot_name(host.name);
   }
-  return header_comment("To change settings, use components.database.settings in topology.yaml.") +
-         "# Settings in postgresql.auto.conf (ALTER SYSTEM) override this file.\n" + postgres_settings(server);
+  return generated_file_header("To change settings, use components.database.settings in topology.yaml.") +
+         "# Settings in postgresql.auto.conf (ALTER SYSTEM) override this file.\n" + render_postgres_settings(server);
 }
 
-struct Access {
+struct HbaRule {
   std::string type, database, role, address, method, comment;
 };
 
 // The address of a single host in the format of pg_hba.conf.
-std::string only(const Host& host) {
+std::string hba_address(const Host& host) {
   if (!is_ip_address(host.address)) return host.address;
   return host.address + (host.address.contains(':') ? "/128" : "/32");
 }
 
-std::vector<Access> accesses(const Topology& topology) {
-  const Database& database = *topology.database;
-  const std::string by_network = speaks_tls(database) ? "hostssl" : "host";
-  const auto add_host = [&](std::vector<Access>& to, std::string what, std::string_view role, const Host& from) {
-    to.push_back({by_network, std::move(what), std::string(role), only(from), "scram-sha-256", from.name});
+std::vector<HbaRule> hba_rules(const Topology& topology) {
+  const DatabaseSpec& database = *topology.database;
+  const std::string connection_type = uses_tls(database) ? "hostssl" : "host";
+  const auto add_host = [&](std::vector<HbaRule>& out, std::string database_name, std::string_view role, const Host& from) {
+    out.push_back({connection_type, std::move(database_name), std::string(role), hba_address(from), "scram-sha-256", from.name});
   };
-  std::vector<Access> all{{"local", "all", "postgres", "", "peer", "the system user postgres on this host"},
+  std::vector<HbaRule> rules{{"local", "all", "postgres", "", "peer", "the system user postgres on this host"},
                           {"local", "replication", "postgres", "", "peer", "backups"}};
   if (topology.exporters)
-    all.push_back({"local", "postgres", std::string(kExporterRole), "", "peer", "the exporter for Prometheus"});
+    rules.push_back({"local", "postgres", std::string(kExporterRole), "", "peer", "the exporter for Prometheus"});
   for (const std::string& name : topology.app.hosts)
-    add_host(all, fmt::format("\"{}\"", database.database), fmt::format("\"{}\"", database.username),
+    add_host(rules, fmt::format("\"{}\"", database.database), fmt::format("\"{}\"", database.username),
              topology.host(name));
-  if (database.replicas.empty()) return all;
-  for (const std::string& name : hosts_of(database)) {
-    add_host(all, "replication", kReplicationRole, topology.host(name));
-    add_host(all, "postgres", kRewindRole, topology.host(name));
+  if (database.replicas.empty()) return rules;
+  for (const std::string& name : server_hosts(database)) {
+    add_host(rules, "replication", kReplicationRole, topology.host(name));
+    add_host(rules, "postgres", kRewindRole, topology.host(name));
   }
-  return all;
+  return rules;
 }
 
-std::string access_file(const Topology& topology) {
-  std::string text = header_comment("This file has no settings: it is generated from the hosts of topology.yaml.") +
+std::string render_hba_file(const Topology& topology) {
+  std::string text = generated_file_header("This file has no settings: it is generated from the hosts of topology.yaml.") +
                      "#\n"
                      "# Allowed connections: from the nodes, and between the PostgreSQL servers, since each may become "
                      "the primary.\n\n";
-  for (const Access& access : accesses(topology)) {
-    text += fmt::format("{:<7} {:<17} {:<17} {:<20} {:<13}  # {}\n", access.type, access.database, access.role,
-                        access.address, access.method, access.comment);
+  for (const HbaRule& rule : hba_rules(topology)) {
+    text += fmt::format("{:<7} {:<17} {:<17} {:<20} {:<13}  # {}\n", rule.type, rule.database, rule.role,
+                        rule.address, rule.method, rule.comment);
   }
   return text;
 }
 
 // Escapes colons and backslashes in a field of the password file.
-std::string escaped(std::string_view field) {
+std::string escape_pgpass_field(std::string_view field) {
   std::string text;
   for (const char c : field) {
     if (c == ':' || c == '\\') text += '\\';
@@ -112,51 +112,51 @@ std::string escaped(std::string_view field) {
   return text;
 }
 
-std::string password_file(const Topology& topology, const Secrets& secrets) {
-  const Database& database = *topology.database;
-  std::string text = header_comment("This file has no settings.");
-  for (const std::string& name : hosts_of(database)) {
-    const std::string server = fmt::format("{}:{}", escaped(topology.host(name).address), database.port);
-    text += fmt::format("{}:replication:{}:{}\n", server, kReplicationRole, secrets.replication);
-    text += fmt::format("{}:postgres:{}:{}\n", server, kRewindRole, secrets.rewind);
+std::string render_pgpass_file(const Topology& topology, const Secrets& secrets) {
+  const DatabaseSpec& database = *topology.database;
+  std::string text = generated_file_header("This file has no settings.");
+  for (const std::string& name : server_hosts(database)) {
+    const std::string server = fmt::format("{}:{}", escape_pgpass_field(topology.host(name).address), database.port);
+    text += fmt::format("{}:replication:{}:{}\n", server, kReplicationRole, secrets.replication_password);
+    text += fmt::format("{}:postgres:{}:{}\n", server, kRewindRole, secrets.rewind_password);
   }
   return text;
 }
 
-std::string connection_as(const Topology& topology, const Host& replica, std::string_view role) {
-  const Database& database = *topology.database;
+std::string make_conninfo(const Topology& topology, const Host& replica, std::string_view role) {
+  const DatabaseSpec& database = *topology.database;
   return fmt::format("host={} port={} user={} application_name={} passfile={} sslmode={}{} connect_timeout=5",
-                     topology.host(database.primary).address, database.port, role, replica.name, kDatabasePasswords,
-                     sslmode_of(topology),
-                     has_our_certificate(topology) ? fmt::format(" sslrootcert={}", kInstalledCaFile) : "");
+                     topology.host(database.primary).address, database.port, role, replica.name, kDatabasePgpassPath,
+                     postgres_sslmode(topology),
+                     uses_managed_certificate(topology) ? fmt::format(" sslrootcert={}", kInstalledCaFile) : "");
 }
 
 }  // namespace
 
-std::string_view sslmode_of(const Topology& topology) {
-  if (has_our_certificate(topology)) return "verify-full";
-  return speaks_tls(*topology.database) ? "require" : "prefer";
+std::string_view postgres_sslmode(const Topology& topology) {
+  if (uses_managed_certificate(topology)) return "verify-full";
+  return uses_tls(*topology.database) ? "require" : "prefer";
 }
 
-std::string connection_to_primary(const Topology& topology, const Host& replica) {
-  return connection_as(topology, replica, kReplicationRole);
+std::string replication_conninfo(const Topology& topology, const Host& replica) {
+  return make_conninfo(topology, replica, kReplicationRole);
 }
 
-std::string connection_to_rewind(const Topology& topology, const Host& replica) {
-  return connection_as(topology, replica, kRewindRole) + " dbname=postgres";
+std::string rewind_conninfo(const Topology& topology, const Host& replica) {
+  return make_conninfo(topology, replica, kRewindRole) + " dbname=postgres";
 }
 
-std::string connection_to_database(const Topology& topology, const Host& reader) {
-  return fmt::format("{} dbname={}", connection_as(topology, reader, topology.database->username),
+std::string database_conninfo(const Topology& topology, const Host& reader) {
+  return fmt::format("{} dbname={}", make_conninfo(topology, reader, topology.database->username),
                      topology.database->database);
 }
 
-std::string access_to_database(const Database& database, const Host& reader) {
-  return fmt::format(R"({} "{}" "{}" {} scram-sha-256)", speaks_tls(database) ? "hostssl" : "host", database.database,
-                     database.username, only(reader));
+std::string database_hba_line(const DatabaseSpec& database, const Host& reader) {
+  return fmt::format(R"({} "{}" "{}" {} scram-sha-256)", uses_tls(database) ? "hostssl" : "host", database.database,
+                     database.username, hba_address(reader));
 }
 
-std::string quoted_setting(std::string_view value) {
+std::string quote_postgres_setting(std::string_view value) {
   std::string text = "'";
   for (const char c : value) {
     if (c == '\n') {
@@ -169,45 +169,45 @@ std::string quoted_setting(std::string_view value) {
   return text + "'";
 }
 
-std::vector<std::string> hosts_of(const Database& database) {
+std::vector<std::string> server_hosts(const DatabaseSpec& database) {
   std::vector<std::string> hosts{database.primary};
   hosts.insert(hosts.end(), database.replicas.begin(), database.replicas.end());
   return hosts;
 }
 
-ShellVariables database_variables(const Database& database) {
-  return {{"kept", std::string(kKept)},
+ShellVariables database_shell_variables(const DatabaseSpec& database) {
+  return {{"kept", std::string(kDeployStateDir)},
           {"database_port", fmt::to_string(database.port)},
           {"database_unit", std::string(kDatabaseUnit)},
-          {"database_data", std::string(kDatabaseData)},
+          {"database_data", std::string(kDatabaseDataDir)},
           {"database_programs", "/usr/lib/postgresql/VERSION/bin"},
           {"database_settings", "/etc/postgresql/VERSION/main/postgresql.conf"}};
 }
 
-std::string replication_slot(std::string_view host_name) {
+std::string replication_slot_name(std::string_view host_name) {
   std::string slot;
   for (const char c : host_name) {
-    const char small = lower(c);
-    slot += (small >= 'a' && small <= 'z') || (small >= '0' && small <= '9') ? small : '_';
+    const char lowered = to_ascii_lower(c);
+    slot += (lowered >= 'a' && lowered <= 'z') || (lowered >= '0' && lowered <= '9') ? lowered : '_';
   }
   return slot;
 }
 
-RenderedFiles database_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+RenderedFiles render_database_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!topology.database) return {};
-  if (!is_among(host.name, hosts_of(*topology.database))) return {};
+  if (!is_host_listed(host.name, server_hosts(*topology.database))) return {};
   RenderedFiles files;
-  if (has_our_certificate(topology)) files = certificate_files(secrets, host, kDatabaseCertificate, "postgres");
-  files.push_back({.path = std::string(kDatabaseSettings),
-                   .content = settings_file(topology, host),
+  if (uses_managed_certificate(topology)) files = render_certificate_files(secrets, host, kDatabaseCertificate, "postgres");
+  files.push_back({.path = std::string(kDatabaseConfigPath),
+                   .content = render_postgres_config(topology, host),
                    .owner = "postgres",
-                   .validator = std::string(kValidator)});
+                   .validate_command = std::string(kPostgresValidator)});
   files.push_back(
-      {.path = std::string(kDatabaseAccess), .content = access_file(topology), .mode = 0640, .owner = "postgres"});
+      {.path = std::string(kDatabaseHbaPath), .content = render_hba_file(topology), .mode = 0640, .owner = "postgres"});
   // Also on the primary, because it may become a replica.
   if (!topology.database->replicas.empty()) {
-    files.push_back({.path = std::string(kDatabasePasswords),
-                     .content = password_file(topology, secrets),
+    files.push_back({.path = std::string(kDatabasePgpassPath),
+                     .content = render_pgpass_file(topology, secrets),
                      .mode = 0600,
                      .owner = "postgres",
                      .secret = true});
@@ -215,4 +215,4 @@ RenderedFiles database_files(const Topology& topology, const Secrets& secrets, c
   return files;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

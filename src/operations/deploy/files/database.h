@@ -12,48 +12,48 @@
 
 namespace cc::deploy {
 
-// Each release of Debian has its own version of PostgreSQL. as_root() replaces VERSION by that of the host.
+// Each release of Debian has its own version of PostgreSQL. wrap_as_root() replaces VERSION by that of the host.
 inline constexpr std::string_view kDatabaseUnit = "postgresql@VERSION-main.service";
-inline constexpr std::string_view kDatabaseData = "/var/lib/postgresql/VERSION/main";
-inline constexpr std::string_view kDatabaseSettings = "/etc/postgresql/VERSION/main/conf.d/config-center.conf";
-inline constexpr std::string_view kDatabaseAccess = "/etc/postgresql/VERSION/main/pg_hba.conf";
-inline constexpr std::string_view kDatabasePasswords = "/var/lib/postgresql/config-center.pgpass";
+inline constexpr std::string_view kDatabaseDataDir = "/var/lib/postgresql/VERSION/main";
+inline constexpr std::string_view kDatabaseConfigPath = "/etc/postgresql/VERSION/main/conf.d/config-center.conf";
+inline constexpr std::string_view kDatabaseHbaPath = "/etc/postgresql/VERSION/main/pg_hba.conf";
+inline constexpr std::string_view kDatabasePgpassPath = "/var/lib/postgresql/config-center.pgpass";
 
-// PostgreSQL's roles for replication and monitoring. The nodes use Database::username. They must be created with
+// PostgreSQL's roles for replication and monitoring. The nodes use DatabaseSpec::username. They must be created with
 // synchronous_commit = local, because no replica exists yet that could confirm the commit.
 inline constexpr std::string_view kReplicationRole = "replicator";  // LOGIN REPLICATION
 inline constexpr std::string_view kRewindRole = "rewind";           // LOGIN, EXECUTE on the functions for pg_rewind
 inline constexpr std::string_view kExporterRole = "prometheus";  // LOGIN, member of pg_monitor; connects to the socket
 
 // A quoted value for postgresql.conf.
-std::string quoted_setting(std::string_view value);
+std::string quote_postgres_setting(std::string_view value);
 
-std::vector<std::string> hosts_of(const Database& database);  // the primary first
+std::vector<std::string> server_hosts(const DatabaseSpec& database);  // the primary first
 
 // The replication slot on the primary. It keeps the WAL until the host has received it.
-std::string replication_slot(std::string_view host_name);
+std::string replication_slot_name(std::string_view host_name);
 
 // The TLS mode of clients, for libpq: verify-full, unless the topology gives PostgreSQL another certificate or none.
-std::string_view sslmode_of(const Topology& topology);
+std::string_view postgres_sslmode(const Topology& topology);
 
 // The connection string of a replica to the primary, for libpq.
-std::string connection_to_primary(const Topology& topology, const Host& replica);
+std::string replication_conninfo(const Topology& topology, const Host& replica);
 
 // The same connection string for pg_rewind.
-std::string connection_to_rewind(const Topology& topology, const Host& replica);
+std::string rewind_conninfo(const Topology& topology, const Host& replica);
 
 // The connection string with which another host reads the database on the primary as the nodes' user, and the line of
 // pg_hba.conf that allows it.
-std::string connection_to_database(const Topology& topology, const Host& reader);
-std::string access_to_database(const Database& database, const Host& reader);
+std::string database_conninfo(const Topology& topology, const Host& reader);
+std::string database_hba_line(const DatabaseSpec& database, const Host& reader);
 
 // The variables that scripts/postgresql.sh needs, and $kept.
-ShellVariables database_variables(const Database& database);
+ShellVariables database_shell_variables(const DatabaseSpec& database);
 
 // Creates the roles, the database, and a replication slot for each replica, on the running primary.
-Step roles_step(const Topology& topology, const Secrets& secrets);
+Step make_database_roles_step(const Topology& topology, const Secrets& secrets);
 // Copies the data of a replica from the primary. On an old primary it runs pg_rewind. Refuses to replace the data of
 // another installation.
-Step copy_step(const Topology& topology, const Host& replica);
+Step make_replica_clone_step(const Topology& topology, const Host& replica);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -11,43 +11,43 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-const std::string kSettings(kDatabaseSettings), kAccess(kDatabaseAccess), kPasswords(kDatabasePasswords);
+const std::string kSettings(kDatabaseConfigPath), kAccess(kDatabaseHbaPath), kPasswords(kDatabasePgpassPath);
 
 RenderedFiles database_files_on(const Topology& topology, std::string_view host) {
-  return database_files(topology, test_secrets(), topology.host(host));
+  return render_database_files(topology, make_test_secrets(), topology.host(host));
 }
 std::string database_content_on(const Topology& topology, std::string_view host, const std::string& path) {
-  return file_at(database_files_on(topology, host), path).content;
+  return get_file(database_files_on(topology, host), path).content;
 }
 
 TEST(DatabaseFiles, MatchTheGoldenFiles) {
-  const Topology topology = whole_topology();
+  const Topology topology = make_full_topology();
   for (const char* host : {"db1", "db2", "db3"})
     expect_golden("database", topology.host(host), database_files_on(topology, host));
 }
 
 TEST(DatabaseFiles, ExistOnlyOnHostsOfTheDatabase) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   EXPECT_TRUE(database_files_on(topology, "app1").empty());
   topology.database.reset();
   EXPECT_TRUE(database_files_on(topology, "db1").empty());
 }
 
 TEST(DatabaseFiles, WaitForAReplicaOnlyOnThePrimary) {
-  const Topology topology = whole_topology();
+  const Topology topology = make_full_topology();
   EXPECT_THAT(database_content_on(topology, "db1", kSettings),
               HasSubstr("\nsynchronous_standby_names = 'ANY 1 (\"db2\", \"db3\")'\n"));
   EXPECT_THAT(database_content_on(topology, "db2", kSettings), Not(HasSubstr("synchronous_standby_names")));
 }
 
 TEST(DatabaseFiles, DoNotWaitForTheOnlyReplica) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.database->replicas = {"db2"};
   EXPECT_THAT(database_content_on(topology, "db1", kSettings), Not(HasSubstr("synchronous")));
 }
 
 TEST(DatabaseFiles, UseNoSynchronousCommitsWithoutReplicas) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.database->replicas.clear();
   EXPECT_THAT(database_content_on(topology, "db1", kSettings), Not(HasSubstr("synchronous")));
   EXPECT_THAT(database_content_on(topology, "db1", kAccess), Not(HasSubstr(kReplicationRole)));
@@ -55,7 +55,7 @@ TEST(DatabaseFiles, UseNoSynchronousCommitsWithoutReplicas) {
 }
 
 TEST(DatabaseFiles, FollowAChangedPrimary) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.database->primary = "db2";
   topology.database->replicas = {"db1", "db3"};
   EXPECT_THAT(database_content_on(topology, "db2", kSettings), HasSubstr("'ANY 1 (\"db1\", \"db3\")'"));
@@ -65,7 +65,7 @@ TEST(DatabaseFiles, FollowAChangedPrimary) {
 }
 
 TEST(DatabaseFiles, PreferTheSettingsOfTheOperator) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.database->settings = {{"shared_buffers", "1GB"},
                                  {"Max_WAL_Senders", "20"},
                                  {"log_line_prefix", "it's \\ %m\n"},
@@ -80,7 +80,7 @@ TEST(DatabaseFiles, PreferTheSettingsOfTheOperator) {
 }
 
 TEST(DatabaseFiles, AllowSingleHostsWithTlsUnlessDisabled) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   EXPECT_THAT(database_content_on(topology, "db1", kAccess),
               HasSubstr("hostssl \"config_center\"   \"config_center\"   10.0.0.21/32 "));
   topology.database->settings = {{"ssl", "OFF"}};
@@ -89,7 +89,7 @@ TEST(DatabaseFiles, AllowSingleHostsWithTlsUnlessDisabled) {
 }
 
 TEST(DatabaseFiles, SupportIpv6AddressesAndNames) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   for (Host& host : topology.hosts) {
     if (host.name == "db1") host.address = "fd00::31";
     if (host.name == "db2") host.address = "db2.example.org";
@@ -101,9 +101,9 @@ TEST(DatabaseFiles, SupportIpv6AddressesAndNames) {
 }
 
 TEST(DatabaseFiles, AllowOnlyPostgresqlToReadPasswords) {
-  for (const RenderedFile& file : database_files_on(whole_topology(), "db2")) {
+  for (const RenderedFile& file : database_files_on(make_full_topology(), "db2")) {
     EXPECT_EQ(file.owner, "postgres");
-    EXPECT_EQ(file.secret, file.content.contains(test_secrets().replication) || file.content.contains("keyOfTests"))
+    EXPECT_EQ(file.secret, file.content.contains(make_test_secrets().replication_password) || file.content.contains("keyOfTests"))
         << file.path;
     if (file.secret) {
       EXPECT_EQ(file.mode, 0600U) << file.path;
@@ -112,8 +112,8 @@ TEST(DatabaseFiles, AllowOnlyPostgresqlToReadPasswords) {
 }
 
 TEST(ReplicationSlot, TruncatesTheHostNameToTheLimitOfPostgresql) {
-  EXPECT_EQ(replication_slot("DB-2.example"), "db_2_example");
+  EXPECT_EQ(replication_slot_name("DB-2.example"), "db_2_example");
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

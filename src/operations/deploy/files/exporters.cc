@@ -11,58 +11,58 @@
 namespace cc::deploy {
 namespace {
 
-std::string heading() {
-  return header_comment("To change settings, use components.exporters in topology.yaml.");
+std::string exporters_header() {
+  return generated_file_header("To change settings, use components.exporters in topology.yaml.");
 }
 
 // The Redis exporter has its own TLS flags instead of a web configuration file.
-std::string redis_exporter_tls(const Topology& topology) {
+std::string redis_exporter_tls_flags(const Topology& topology) {
   std::string arguments;
-  if (speaks_tls(topology, *topology.cache)) arguments += fmt::format(" -tls-ca-cert-file={}", kInstalledCaFile);
+  if (uses_tls(topology, *topology.cache)) arguments += fmt::format(" -tls-ca-cert-file={}", kInstalledCaFile);
   if (topology.security.tls.enabled) {
     arguments += fmt::format(" -tls-server-cert-file={0}.pem -tls-server-key-file={0}.key -tls-server-ca-cert-file={1}",
-                             kMonitoringCertificate, kInstalledCaFile);
+                             kMonitoringCertificateStem, kInstalledCaFile);
   }
   return arguments;
 }
 
 }  // namespace
 
-RenderedFiles exporter_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+RenderedFiles render_exporter_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!topology.exporters) return {};
-  const Exporters& exporters = *topology.exporters;
+  const ExportersSpec& exporters = *topology.exporters;
   RenderedFiles files;
   const auto add = [&](std::string_view unit, RenderedFile file) {
     file.path = fmt::format("/etc/default/{}", unit);
     files.push_back(std::move(file));
-    files.push_back(start_with_network(unit));
+    files.push_back(network_online_drop_in(unit));
   };
-  add("prometheus-node-exporter", {.content = heading() + fmt::format("ARGS=\"--web.listen-address={}{}\"\n",
+  add("prometheus-node-exporter", {.content = exporters_header() + fmt::format("ARGS=\"--web.listen-address={}{}\"\n",
                                                                       listen_address(host, exporters.node_port),
-                                                                      web_argument(topology, kWebOfExporters))});
+                                                                      web_config_flag(topology, kExporterWebConfigPath))});
   // Without a password: PostgreSQL identifies local users by the socket (peer authentication).
-  if (topology.database && is_among(host.name, hosts_of(*topology.database))) {
+  if (topology.database && is_host_listed(host.name, server_hosts(*topology.database))) {
     add("prometheus-postgres-exporter",
-        {.content = heading() +
+        {.content = exporters_header() +
                     fmt::format("DATA_SOURCE_NAME='user={} host=/var/run/postgresql port={} dbname=postgres'\n"
                                 "ARGS=\"--web.listen-address={}{}\"\n",
                                 kExporterRole, topology.database->port, listen_address(host, exporters.postgres_port),
-                                web_argument(topology, kWebOfExporters)),
+                                web_config_flag(topology, kExporterWebConfigPath)),
          .mode = 0640,
          .owner = "prometheus"});  // as in Debian's package
   }
-  if (topology.cache && is_among(host.name, hosts_of(*topology.cache))) {
+  if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache))) {
     add("prometheus-redis-exporter",
-        {.content = heading() + fmt::format("REDIS_ADDR={}://{}\n"
+        {.content = exporters_header() + fmt::format("REDIS_ADDR={}://{}\n"
                                             "REDIS_PASSWORD={}\n"
                                             "ARGS=\"-web.listen-address={}{}\"\n",
-                                            speaks_tls(topology, *topology.cache) ? "rediss" : "redis",
-                                            host_and_port(host.address, topology.cache->port), secrets.cache,
-                                            listen_address(host, exporters.redis_port), redis_exporter_tls(topology)),
+                                            uses_tls(topology, *topology.cache) ? "rediss" : "redis",
+                                            format_host_and_port(host.address, topology.cache->port), secrets.cache_password,
+                                            listen_address(host, exporters.redis_port), redis_exporter_tls_flags(topology)),
          .mode = 0640,
          .secret = true});
   }
   return files;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

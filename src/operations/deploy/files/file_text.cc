@@ -6,18 +6,18 @@
 
 namespace cc::deploy {
 
-std::string header_comment(std::string_view own_settings) {
+std::string generated_file_header(std::string_view customization_hint) {
   return fmt::format(
       "# Written by config-center deploy. Your changes here are noticed, and overwritten only when you say so.\n"
       "# {}\n",
-      own_settings);
+      customization_hint);
 }
 
-std::string hosts_and_ports(const Topology& topology, const std::vector<std::string>& names, Port port) {
-  std::string all;
-  for (const std::string& name : names)
-    all += fmt::format("{}{}", all.empty() ? "" : ",", host_and_port(topology.host(name).address, port));
-  return all;
+std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port) {
+  std::string out;
+  for (const std::string& name : host_names)
+    out += fmt::format("{}{}", out.empty() ? "" : ",", format_host_and_port(topology.host(name).address, port));
+  return out;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

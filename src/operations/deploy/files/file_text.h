@@ -10,9 +10,9 @@
 namespace cc::deploy {
 
 // The comment at the beginning of a file: which program wrote it, and where to put custom settings (a sentence).
-std::string header_comment(std::string_view own_settings);
+std::string generated_file_header(std::string_view customization_hint);
 
 // "host:port" for each host name, separated by commas.
-std::string hosts_and_ports(const Topology& topology, const std::vector<std::string>& names, Port port);
+std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -12,14 +12,14 @@
 namespace cc::deploy {
 namespace {
 
-constexpr std::string_view kPasswordFile = "/etc/grafana/config-center-admin-password";
+constexpr std::string_view kGrafanaPasswordPath = "/etc/grafana/config-center-admin-password";
 constexpr std::string_view kGrafanaCertificate = "/etc/grafana/tls/host";
 
 // TLS and login settings of a data source, appended to its jsonData.
-std::string source_tls(std::string_view authority, std::string_view password) {
-  if (authority.empty()) return "";
+std::string render_datasource_tls(std::string_view ca_certificate, std::string_view password) {
+  if (ca_certificate.empty()) return "";
   std::string indented;
-  for (const std::string_view line : split(trim(authority), '\n'))
+  for (const std::string_view line : split(trim(ca_certificate), '\n'))
     indented += fmt::format("        {}\n", line);
   return fmt::format(
       "      tlsAuthWithCACert: true\n"
@@ -33,21 +33,21 @@ std::string source_tls(std::string_view authority, std::string_view password) {
 }
 
 template <class Component>
-std::string url_of(const Topology& topology, const std::optional<Component>& component) {
+std::string component_url(const Topology& topology, const std::optional<Component>& component) {
   return component ? monitoring_url(topology, component->host, component->port) : "";
 }
 
 // "Shop, by team" → "shop--by-team"
-std::string file_name_of(std::string_view name) {
+std::string slugify(std::string_view name) {
   std::string out;
   for (const char c : name)
-    out += (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9') ? lower(c) : '-';
+    out += (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || (c >= '0' && c <= '9') ? to_ascii_lower(c) : '-';
   return out;
 }
 
 // Environment variables override grafana.ini, so the operator can edit that file.
-std::string unit_settings(const Topology& topology, const Grafana& grafana, const Host& host) {
-  return header_comment("To change settings, use /etc/grafana/grafana.ini.") +
+std::string render_grafana_drop_in(const Topology& topology, const GrafanaSpec& grafana, const Host& host) {
+  return generated_file_header("To change settings, use /etc/grafana/grafana.ini.") +
          fmt::format(
              "[Service]\n"
              "{}"
@@ -55,7 +55,7 @@ std::string unit_settings(const Topology& topology, const Grafana& grafana, cons
              "Environment=GF_SECURITY_ADMIN_PASSWORD=$__file{{{}}}\n"
              "{}",
              is_ip_address(host.address) ? fmt::format("Environment=GF_SERVER_HTTP_ADDR={}\n", host.address) : "",
-             grafana.port, kPasswordFile,
+             grafana.port, kGrafanaPasswordPath,
              topology.security.tls.enabled ? fmt::format("Environment=GF_SERVER_PROTOCOL=https\n"
                                                          "Environment=GF_SERVER_CERT_FILE={0}.pem\n"
                                                          "Environment=GF_SERVER_CERT_KEY={0}.key\n",
@@ -65,13 +65,13 @@ std::string unit_settings(const Topology& topology, const Grafana& grafana, cons
 
 }  // namespace
 
-std::string data_sources(const Monitoring& monitoring, const std::string& prometheus, const std::string& alertmanager,
-                         std::string_view authority, std::string_view password) {
-  const std::string more = source_tls(authority, password);
-  std::string text = header_comment("To add data sources, create other files in this folder.") +
+std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url, const std::string& alertmanager_url,
+                         std::string_view ca_certificate, std::string_view password) {
+  const std::string tls_settings = render_datasource_tls(ca_certificate, password);
+  std::string text = generated_file_header("To add data sources, create other files in this folder.") +
                      "apiVersion: 1\n"
                      "datasources:\n";
-  if (!prometheus.empty()) {
+  if (!prometheus_url.empty()) {
     text += fmt::format(
         "  - name: Prometheus\n"
         "    uid: prometheus\n"
@@ -85,9 +85,9 @@ std::string data_sources(const Monitoring& monitoring, const std::string& promet
         "      prometheusType: Prometheus\n"
         "      timeInterval: {}\n"
         "{}",
-        prometheus, monitoring.scrape_interval, more);
+        prometheus_url, monitoring.scrape_interval, tls_settings);
   }
-  if (!alertmanager.empty()) {
+  if (!alertmanager_url.empty()) {
     text += fmt::format(
         "  - name: Alertmanager\n"
         "    uid: alertmanager\n"
@@ -98,13 +98,13 @@ std::string data_sources(const Monitoring& monitoring, const std::string& promet
         "    jsonData:\n"
         "      implementation: prometheus\n"
         "{}",
-        alertmanager, more);
+        alertmanager_url, tls_settings);
   }
   return text;
 }
 
-std::string dashboard_provider(std::string_view folder) {
-  return header_comment(
+std::string render_dashboard_provider(std::string_view directory) {
+  return generated_file_header(
              "To add dashboards, use other folders of Grafana: create them on its page, or with another file here.") +
          fmt::format(
              "apiVersion: 1\n"
@@ -119,51 +119,51 @@ std::string dashboard_provider(std::string_view folder) {
              "    updateIntervalSeconds: 30\n"
              "    options:\n"
              "      path: {}\n",
-             folder);
+             directory);
 }
 
 // The dashboards of the product, which a test parses, then those of the operator.
-std::vector<NamedText> dashboard_texts(const Monitoring& monitoring) {
-  std::vector<NamedText> all;
-  all.reserve(embedded::dashboards.size() + monitoring.dashboards.size());
+std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring) {
+  std::vector<TextFile> files;
+  files.reserve(embedded::dashboards.size() + monitoring.dashboards.size());
   for (const auto& [name, text] : embedded::dashboards) {
     const std::string_view stem = name.substr(0, name.rfind('.'));
     const auto dashboard = monitor::parse_dashboard(text, name);
     if (!dashboard) continue;
-    all.push_back({.name = fmt::format("{}.json", stem),
-                   .text = monitor::render_dashboard(*dashboard, fmt::format("config-center-{}", stem))});
+    files.push_back({.name = fmt::format("{}.json", stem),
+                   .content = monitor::render_dashboard(*dashboard, fmt::format("config-center-{}", stem))});
   }
-  for (const monitor::Dashboard& own : monitoring.dashboards) {
-    const std::string stem = "own-" + file_name_of(own.name).substr(0, 30);
-    all.push_back({.name = stem + ".json", .text = monitor::render_dashboard(own, stem)});
+  for (const monitor::Dashboard& custom : monitoring.dashboards) {
+    const std::string stem = "own-" + slugify(custom.name).substr(0, 30);
+    files.push_back({.name = stem + ".json", .content = monitor::render_dashboard(custom, stem)});
   }
-  return all;
+  return files;
 }
 
-RenderedFiles grafana_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!topology.grafana || topology.grafana->host != host.name) return {};
   RenderedFiles files{{.path = "/etc/grafana/provisioning/dashboards/config-center.yml",
-                       .content = dashboard_provider(kDashboardsFolder)},
-                      {.path = std::string(kPasswordFile),
-                       .content = secrets.grafana_admin + "\n",
+                       .content = render_dashboard_provider(kGrafanaDashboardsDir)},
+                      {.path = std::string(kGrafanaPasswordPath),
+                       .content = secrets.grafana_admin_password + "\n",
                        .mode = 0640,
                        .owner = "grafana",
                        .secret = true},
                       {.path = "/etc/systemd/system/grafana-server.service.d/config-center-settings.conf",
-                       .content = unit_settings(topology, *topology.grafana, host)},
-                      start_with_network("grafana-server")};
-  for (NamedText& dashboard : dashboard_texts(topology.monitoring))
+                       .content = render_grafana_drop_in(topology, *topology.grafana, host)},
+                      network_online_drop_in("grafana-server")};
+  for (TextFile& dashboard : render_dashboards(topology.monitoring))
     files.push_back(
-        {.path = fmt::format("{}/{}", kDashboardsFolder, dashboard.name), .content = std::move(dashboard.text)});
+        {.path = fmt::format("{}/{}", kGrafanaDashboardsDir, dashboard.name), .content = std::move(dashboard.content)});
   if (topology.security.tls.enabled) {
-    for (RenderedFile& file : certificate_files(secrets, host, kGrafanaCertificate, "grafana"))
+    for (RenderedFile& file : render_certificate_files(secrets, host, kGrafanaCertificate, "grafana"))
       files.push_back(std::move(file));
   }
   if (topology.prometheus || topology.alertmanager) {
     files.push_back({.path = "/etc/grafana/provisioning/datasources/config-center.yml",
-                     .content = data_sources(topology.monitoring, url_of(topology, topology.prometheus),
-                                             url_of(topology, topology.alertmanager), secrets.certificates.authority,
-                                             secrets.monitoring),
+                     .content = render_datasources(topology.monitoring, component_url(topology, topology.prometheus),
+                                             component_url(topology, topology.alertmanager), secrets.certificates.ca_certificate,
+                                             secrets.monitoring_password),
                      .mode = 0640,
                      .owner = "grafana",
                      .secret = topology.security.tls.enabled});
@@ -171,4 +171,4 @@ RenderedFiles grafana_files(const Topology& topology, const Secrets& secrets, co
   return files;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

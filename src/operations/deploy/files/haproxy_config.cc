@@ -9,7 +9,7 @@
 namespace cc::deploy {
 namespace {
 
-constexpr std::string_view kDefaults = R"(defaults
+constexpr std::string_view kHaproxyDefaults = R"(defaults
     log global
     mode http
     option dontlognull
@@ -31,8 +31,8 @@ constexpr std::string_view kDefaults = R"(defaults
 )";
 
 // Plain HTTP exposes tokens and passwords. So only browsers are redirected to https, and other clients get an error.
-std::string hint_section(const Balancing& balancing) {
-  const std::string port = balancing.https_port == 443 ? "" : fmt::format(":{}", balancing.https_port);
+std::string render_plain_http_frontend(const HaproxyConfig& config) {
+  const std::string port = config.https_port == 443 ? "" : fmt::format(":{}", config.https_port);
   return fmt::format(
       R"(# Plain HTTP is not served. Browsers are sent to https; programs get an error, since they would go on sending their
 # passwords and tokens in clear.
@@ -44,49 +44,49 @@ frontend plain_http
     http-request return status 400 content-type application/json lf-string '{{"error":{{"code":"invalid_argument","message":"config-center speaks HTTPS here: use https://%[req.hdr(host),regsub(:[0-9]+$,,),json(utf8s)]{port}"}}}}'
 
 )",
-      fmt::arg("bind", balancing.http_bind), fmt::arg("port", port));
+      fmt::arg("bind", config.http_bind), fmt::arg("port", port));
 }
 
-constexpr std::string_view kRunningBackend = "running";
+constexpr std::string_view kLivenessBackend = "running";
 
-std::string server_line(const BalancedNode& node, Port port, std::string_view more, std::string_view suffix = "") {
-  return fmt::format("    server {}{} {}{}{}\n", node.name, suffix, host_and_port(node.address, port),
-                     node.certificate_name.empty() ? "" : " verifyhost " + node.certificate_name, more);
+std::string render_server_line(const HaproxyServer& node, Port port, std::string_view extra_arguments, std::string_view suffix = "") {
+  return fmt::format("    server {}{} {}{}{}\n", node.name, suffix, format_host_and_port(node.address, port),
+                     node.certificate_name.empty() ? "" : " verifyhost " + node.certificate_name, extra_arguments);
 }
 
-// For Balancing::falls_back. The alert rules know these servers by the end of their names.
-std::string fallback_line(const Balancing& balancing, const BalancedNode& node, Port port, std::string_view more) {
-  if (!balancing.falls_back) return "";
-  return server_line(node, port, fmt::format("{} backup no-check track {}/{}", more, kRunningBackend, node.name),
+// For HaproxyConfig::fall_back_to_unready. The alert rules know these servers by the end of their names.
+std::string render_fallback_line(const HaproxyConfig& config, const HaproxyServer& node, Port port, std::string_view extra_arguments) {
+  if (!config.fall_back_to_unready) return "";
+  return render_server_line(node, port, fmt::format("{} backup no-check track {}/{}", extra_arguments, kLivenessBackend, node.name),
                      ":fallback");
 }
 
 // The arguments that all servers of a backend have, each after a blank.
-std::string server_arguments(const Balancing& balancing, bool is_grpc) {
+std::string server_arguments(const HaproxyConfig& config, bool is_grpc) {
   std::string arguments;
-  if (balancing.is_trusted && (is_grpc || !balancing.is_first)) arguments += " send-proxy-v2";
-  if (!balancing.server_defaults.empty()) arguments += " " + balancing.server_defaults;
+  if (config.is_trusted_proxy && (is_grpc || !config.is_edge_proxy)) arguments += " send-proxy-v2";
+  if (!config.server_defaults.empty()) arguments += " " + config.server_defaults;
   return arguments;
 }
 
 // These servers have the state of those for HTTP: one health check counts for all, and so does a drain by hand.
-std::string tracking_servers(const Balancing& balancing, const ProtocolBalancing& protocol) {
-  const std::string arguments = server_arguments(balancing, protocol.is_grpc);
+std::string render_tracking_servers(const HaproxyConfig& config, const HaproxyProtocol& protocol) {
+  const std::string arguments = server_arguments(config, protocol.is_grpc);
   std::string lines = arguments.empty() ? "" : fmt::format("    default-server{}\n", arguments);
-  for (std::size_t i = 0; i < balancing.nodes.size(); ++i) {
-    const BalancedNode& node = balancing.nodes[i];
+  for (std::size_t i = 0; i < config.nodes.size(); ++i) {
+    const HaproxyServer& node = config.nodes[i];
     const std::string_view alpn = protocol.is_grpc && !node.certificate_name.empty() ? " alpn h2" : "";
     lines +=
-        server_line(node, protocol.node_ports[i], fmt::format("{} track {}/{}", alpn, kBalancerBackend, node.name));
-    lines += fallback_line(balancing, node, protocol.node_ports[i], alpn);
+        render_server_line(node, protocol.node_ports[i], fmt::format("{} track {}/{}", alpn, kBalancerBackend, node.name));
+    lines += render_fallback_line(config, node, protocol.node_ports[i], alpn);
   }
-  return balancing.falls_back ? lines + "    option allbackups\n" : lines;
+  return config.fall_back_to_unready ? lines + "    option allbackups\n" : lines;
 }
 
-std::string running_section(const Balancing& balancing) {
+std::string render_liveness_backend(const HaproxyConfig& config) {
   std::string servers;
-  for (const BalancedNode& node : balancing.nodes)
-    servers += server_line(node, node.port, "");
+  for (const HaproxyServer& node : config.nodes)
+    servers += render_server_line(node, node.port, "");
   return fmt::format(
       R"(
 # Only checks which nodes run. While none is ready, these get the requests as NAME:fallback, and serve what they have.
@@ -96,10 +96,10 @@ backend {}
     http-check expect status 200
     default-server check inter 1s fastinter 500ms downinter 500ms fall 2 rise 1{}
 {})",
-      kRunningBackend, server_arguments(balancing, false), servers);
+      kLivenessBackend, server_arguments(config, false), servers);
 }
 
-std::string grpc_section(const Balancing& balancing, const ProtocolBalancing& protocol) {
+std::string render_grpc_section(const HaproxyConfig& config, const HaproxyProtocol& protocol) {
   return fmt::format(
       R"(
 # gRPC. A node knows a client by its connection, so connections are forwarded as a whole, and never shared. When one
@@ -118,7 +118,7 @@ listen {name}
     option redispatch 1
 {servers})",
       fmt::arg("name", protocol.name), fmt::arg("binds", fmt::format("{}", fmt::join(protocol.binds, "\n    "))),
-      fmt::arg("servers", tracking_servers(balancing, protocol)));
+      fmt::arg("servers", render_tracking_servers(config, protocol)));
 }
 
 constexpr std::string_view kHttpBackend =
@@ -137,7 +137,7 @@ std::string tls_bind_arguments(std::string_view certificates, bool is_grpc) {
   return fmt::format("ssl {} alpn {}", certificates, is_grpc ? "h2" : "http/1.1");
 }
 
-std::string balancing_tls_options() {
+std::string haproxy_tls_options() {
   return "    ssl-default-bind-options ssl-min-ver TLSv1.2\n"
          "    ssl-default-bind-ciphers "
          "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384:"
@@ -145,30 +145,30 @@ std::string balancing_tls_options() {
          "    ssl-default-server-options ssl-min-ver TLSv1.2\n";
 }
 
-std::string balancing_text(const Balancing& balancing) {
-  const bool plain_is_refused = !balancing.http_bind.empty() && !balancing.serves_http;
+std::string render_haproxy_sections(const HaproxyConfig& config) {
+  const bool rejects_plain_http = !config.http_bind.empty() && !config.serves_http;
   std::string binds;
-  if (!balancing.https_bind.empty()) binds += fmt::format("    {}\n", balancing.https_bind);
-  if (!balancing.http_bind.empty() && !plain_is_refused) binds += fmt::format("    {}\n", balancing.http_bind);
+  if (!config.https_bind.empty()) binds += fmt::format("    {}\n", config.https_bind);
+  if (!config.http_bind.empty() && !rejects_plain_http) binds += fmt::format("    {}\n", config.http_bind);
   std::string servers, routes, other_sections;
-  for (const BalancedNode& node : balancing.nodes)
-    servers += server_line(node, node.port, "") + fallback_line(balancing, node, node.port, "");
-  if (balancing.falls_back) {
+  for (const HaproxyServer& node : config.nodes)
+    servers += render_server_line(node, node.port, "") + render_fallback_line(config, node, node.port, "");
+  if (config.fall_back_to_unready) {
     servers += "    option allbackups\n";
-    other_sections = running_section(balancing);
+    other_sections = render_liveness_backend(config);
   }
-  for (const ProtocolBalancing& protocol : balancing.protocols) {
+  for (const HaproxyProtocol& protocol : config.protocols) {
     if (protocol.is_grpc) {
-      other_sections += grpc_section(balancing, protocol);
+      other_sections += render_grpc_section(config, protocol);
       continue;
     }
     for (const std::string& bind : protocol.binds)
       binds += fmt::format("    {} name {}\n", bind, protocol.name);
     routes += fmt::format("    use_backend {0} if {{ so_name {0} }}\n", protocol.name);
     other_sections +=
-        fmt::format("\nbackend {}\n{}{}", protocol.name, kHttpBackend, tracking_servers(balancing, protocol));
+        fmt::format("\nbackend {}\n{}{}", protocol.name, kHttpBackend, render_tracking_servers(config, protocol));
   }
-  return std::string(kDefaults) + (plain_is_refused ? hint_section(balancing) : "") +
+  return std::string(kHaproxyDefaults) + (rejects_plain_http ? render_plain_http_frontend(config) : "") +
          fmt::format(
              R"(frontend config_center
 {binds}    # As httplog, without queries: some clients send passwords and tokens in them.
@@ -201,10 +201,10 @@ backend {backend}
     http-check expect status 200
     default-server check inter 1s fastinter 500ms fall 2 rise 2 slowstart 10s{defaults}
 {servers}{other_sections})",
-             fmt::arg("first", balancing.is_first ? "    http-request del-header X-Forwarded-For\n" : ""),
+             fmt::arg("first", config.is_edge_proxy ? "    http-request del-header X-Forwarded-For\n" : ""),
              fmt::arg("binds", binds), fmt::arg("backend", kBalancerBackend), fmt::arg("routes", routes),
-             fmt::arg("http_backend", kHttpBackend), fmt::arg("defaults", server_arguments(balancing, false)),
+             fmt::arg("http_backend", kHttpBackend), fmt::arg("defaults", server_arguments(config, false)),
              fmt::arg("servers", servers), fmt::arg("other_sections", other_sections));
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -9,47 +9,47 @@
 
 namespace cc::deploy {
 
-struct BalancedNode {
+struct HaproxyServer {
   std::string name, address;
   Port port = 0;                 // for HTTP
   std::string certificate_name;  // that its certificate must have; empty without TLS
 };
 
 // The port of one protocol, besides those for HTTP and HTTPS.
-struct ProtocolBalancing {
+struct HaproxyProtocol {
   std::string_view name;  // of its sections: "nacos"
   bool is_grpc = false;
   std::vector<std::string> binds;  // "bind" and its arguments
-  std::vector<Port> node_ports;    // in the order of Balancing::nodes
+  std::vector<Port> node_ports;    // in the order of HaproxyConfig::nodes
 };
 
-struct Balancing {
+struct HaproxyConfig {
   std::string https_bind;   // "bind" and its arguments, where clients speak TLS; empty: nowhere
   std::string http_bind;    // address for plain HTTP; empty: none
   bool serves_http = true;  // false: plain HTTP gets a redirect, or an error that names https and `https_port`
   Port https_port = 443;
   std::string server_defaults;  // arguments of every server, without those of health checks and of the PROXY protocol
-  std::vector<BalancedNode> nodes;
-  std::vector<ProtocolBalancing> protocols;
+  std::vector<HaproxyServer> nodes;
+  std::vector<HaproxyProtocol> protocols;
   // Whether the nodes trust this proxy. gRPC then gets the client's address by the PROXY protocol. So does HTTP, unless
-  // `is_first`: X-Forwarded-For is enough then, and lets clients share connections to the nodes.
-  bool is_trusted = true;
+  // `is_edge_proxy`: X-Forwarded-For is enough then, and lets clients share connections to the nodes.
+  bool is_trusted_proxy = true;
   // Whether clients connect directly, without another proxy before it. Then client addresses in request headers are
   // removed, and nodes can trust the header of this proxy even if they only know its address range.
-  bool is_first = false;
+  bool is_edge_proxy = false;
   // Whether nodes that run but are not ready get the requests while no node is ready. A site may have only two
   // observers: the second can begin to stop before the health check has found the first one ready again.
-  bool falls_back = false;
+  bool fall_back_to_unready = false;
 };
 
 // The section "defaults", and those for clients and nodes. The caller adds "global" and the
 // frontends for statistics.
-std::string balancing_text(const Balancing& balancing);
+std::string render_haproxy_sections(const HaproxyConfig& config);
 
 // The arguments of "bind" for TLS. `certificates`: "crt FILE", once or several times.
 std::string tls_bind_arguments(std::string_view certificates, bool is_grpc);
 
 // Options for the section "global": TLS 1.2 and 1.3 with forward secrecy.
-std::string balancing_tls_options();
+std::string haproxy_tls_options();
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -23,16 +23,16 @@ std::string local_address(const Host& host) {
 }
 
 std::string listen_address(const Host& host, Port port) {
-  return host_and_port(is_ip_address(host.address) ? std::string_view(host.address) : std::string_view(), port);
+  return format_host_and_port(is_ip_address(host.address) ? std::string_view(host.address) : std::string_view(), port);
 }
 
-RenderedFile start_with_network(std::string_view unit) {
+RenderedFile network_online_drop_in(std::string_view unit) {
   return {.path = fmt::format("/etc/systemd/system/{}.service.d/config-center.conf", unit),
-          .content = header_comment(fmt::format("Own settings: systemctl edit {}", unit)) +
+          .content = generated_file_header(fmt::format("Own settings: systemctl edit {}", unit)) +
                      "[Unit]\n"
                      "# It listens on an address of this host, which may come late when the host starts.\n"
                      "Wants=network-online.target\n"
                      "After=network-online.target\n"};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -19,67 +19,67 @@ namespace {
 // Each client that waits for a change keeps a connection open, and HAProxy needs two files for each connection. HAProxy
 // computes maxconn from its file limit. With a fixed maxconn above that limit it refuses to start, but its
 // configuration check does not report this. In a container the limit may be lower than the one set in systemd.
-constexpr unsigned kConnections = 50'000;
-constexpr unsigned kFiles = 2 * kConnections + 4'000;
+constexpr unsigned kMaxBalancerConnections = 50'000;
+constexpr unsigned kBalancerFileLimit = 2 * kMaxBalancerConnections + 4'000;
 
 constexpr std::string_view kCheckScript = "/usr/libexec/config-center/check_haproxy";
 // Debian's node exporter reads additional metrics from this folder.
-constexpr std::string_view kExportedFiles = "/var/lib/prometheus/node-exporter";
+constexpr std::string_view kTextfileCollectorDir = "/var/lib/prometheus/node-exporter";
 constexpr std::string_view kAlivePath = "/alive";
-constexpr std::string_view kOwnCertificate = "/etc/haproxy/config-center/host.pem";
-constexpr std::string_view kClientsCertificate = "/etc/haproxy/config-center/clients.pem";
+constexpr std::string_view kHostCertificatePath = "/etc/haproxy/config-center/host.pem";
+constexpr std::string_view kUserCertificatePath = "/etc/haproxy/config-center/clients.pem";
 
 // Listens on all addresses of the host, because the virtual address may be on another host.
-std::string everywhere(Port port, const Host& host, const LoadBalancer& balancer) {
+std::string wildcard_bind_address(Port port, const Host& host, const LoadBalancerSpec& balancer) {
   const bool ipv6 = host.address.contains(':') || balancer.virtual_address.contains(':');
   return ipv6 ? fmt::format("[::]:{} v4v6", port) : fmt::format(":{}", port);
 }
 
-Balancing balancing_of(const Topology& topology, const Host& host) {
-  const LoadBalancer& balancer = *topology.load_balancer;
-  const Tls& tls = topology.security.tls;
+HaproxyConfig make_haproxy_config(const Topology& topology, const Host& host) {
+  const LoadBalancerSpec& balancer = *topology.load_balancer;
+  const TlsSpec& tls = topology.security.tls;
   const std::string certificates = fmt::format(
-      "crt {}{}", kOwnCertificate, tls.certificate_file.empty() ? "" : fmt::format(" crt {}", kClientsCertificate));
+      "crt {}{}", kHostCertificatePath, tls.certificate_file.empty() ? "" : fmt::format(" crt {}", kUserCertificatePath));
   const auto bind = [&](Port port, bool with_tls, bool is_grpc) {
-    return fmt::format("bind {}{}", everywhere(port, host, balancer),
+    return fmt::format("bind {}{}", wildcard_bind_address(port, host, balancer),
                        with_tls ? " " + tls_bind_arguments(certificates, is_grpc) : "");
   };
-  Balancing balancing{
+  HaproxyConfig config{
       .https_bind = tls.enabled ? bind(balancer.tls_port, true, false) : "",
       .http_bind = bind(balancer.port, false, false),
       .serves_http = tls.serves_plain_http(),
       .https_port = balancer.tls_port,
       .server_defaults = tls.enabled ? fmt::format("ssl verify required ca-file {}", kInstalledCaFile) : "",
-      .is_trusted = uses_proxy_protocol(topology),
-      .falls_back = !topology.app.site.empty()};
+      .is_trusted_proxy = uses_proxy_protocol(topology),
+      .fall_back_to_unready = !topology.app.site.empty()};
   // A certificate contains the name of its host besides the address.
   for (const std::string& name : topology.app.hosts) {
-    balancing.nodes.push_back({.name = name,
+    config.nodes.push_back({.name = name,
                                .address = topology.host(name).address,
                                .port = topology.app.port,
                                .certificate_name = tls.enabled ? name : ""});
   }
-  for (const BalancedPort& each : balanced_ports(topology)) {
-    if (balancing.protocols.empty() || balancing.protocols.back().name != each.to.name) {
-      balancing.protocols.push_back({.name = each.to.name,
-                                     .is_grpc = each.to.is_grpc,
-                                     .node_ports = std::vector<Port>(balancing.nodes.size(), each.to.port)});
+  for (const FrontendPort& frontend : frontend_ports(topology)) {
+    if (config.protocols.empty() || config.protocols.back().name != frontend.backend.name) {
+      config.protocols.push_back({.name = frontend.backend.name,
+                                     .is_grpc = frontend.backend.is_grpc,
+                                     .node_ports = std::vector<Port>(config.nodes.size(), frontend.backend.port)});
     }
-    balancing.protocols.back().binds.push_back(bind(each.port, each.tls, each.to.is_grpc));
+    config.protocols.back().binds.push_back(bind(frontend.port, frontend.tls, frontend.backend.is_grpc));
   }
-  return balancing;
+  return config;
 }
 
 // Prometheus authenticates with the certificate of its host. Without TLS the metrics need no authentication.
 std::string statistics_bind(const Topology& topology, const Host& host) {
-  const LoadBalancer& balancer = *topology.load_balancer;
-  std::string port = everywhere(balancer.stats_port, host, balancer);
+  const LoadBalancerSpec& balancer = *topology.load_balancer;
+  std::string port = wildcard_bind_address(balancer.stats_port, host, balancer);
   if (!topology.security.tls.enabled) return port;
-  return fmt::format("{} ssl crt {} ca-file {} verify optional", port, kOwnCertificate, kInstalledCaFile);
+  return fmt::format("{} ssl crt {} ca-file {} verify optional", port, kHostCertificatePath, kInstalledCaFile);
 }
 
 // A frontend for programs on the host: the check of keepalived, and the deployment.
-std::string own_section(const Topology& topology) {
+std::string render_loopback_frontend(const Topology& topology) {
   if (!topology.security.tls.enabled) return "";
   return fmt::format(
       R"(
@@ -94,7 +94,7 @@ frontend this_host
       fmt::arg("metrics", kBalancerMetricsPath));
 }
 
-std::string haproxy_cfg(const Topology& topology, const Secrets& secrets, const Host& host) {
+std::string render_haproxy_cfg(const Topology& topology, const Secrets& secrets, const Host& host) {
   const bool tls = topology.security.tls.enabled;
   return fmt::format(
       R"({header_comment}#
@@ -126,47 +126,47 @@ frontend statistics
     stats realm {name}
     stats auth {user}:{password}
 {own_section})",
-      fmt::arg("header_comment", header_comment("To change settings, use components.load_balancer in topology.yaml. To "
+      fmt::arg("header_comment", generated_file_header("To change settings, use components.load_balancer in topology.yaml. To "
                                                 "add frontends, use files in an additional folder\n"
                                                 "# for HAProxy: EXTRAOPTS=\"-S /run/haproxy-master.sock -f "
                                                 "/etc/haproxy/conf.d\" in /etc/default/haproxy.")),
       fmt::arg("backend", kBalancerBackend), fmt::arg("first", topology.app.hosts.front()),
-      fmt::arg("socket", kBalancerSocket), fmt::arg("tls_options", tls ? balancing_tls_options() : ""),
-      fmt::arg("balancing", balancing_text(balancing_of(topology, host))),
+      fmt::arg("socket", kBalancerSocket), fmt::arg("tls_options", tls ? haproxy_tls_options() : ""),
+      fmt::arg("balancing", render_haproxy_sections(make_haproxy_config(topology, host))),
       fmt::arg("certificate", tls ? " { ssl_c_used } { ssl_c_verify 0 }" : ""),
       fmt::arg("stats_bind", statistics_bind(topology, host)), fmt::arg("alive", kAlivePath),
       fmt::arg("metrics", kBalancerMetricsPath), fmt::arg("stats", kStatisticsPath), fmt::arg("name", topology.name),
-      fmt::arg("user", kStatisticsUser), fmt::arg("password", secrets.statistics),
-      fmt::arg("own_section", own_section(topology)));
+      fmt::arg("user", kStatisticsUser), fmt::arg("password", secrets.haproxy_stats_password),
+      fmt::arg("own_section", render_loopback_frontend(topology)));
 }
 
-std::string haproxy_limits() {
-  return header_comment("Own settings: systemctl edit haproxy") + fmt::format(
+std::string render_haproxy_drop_in() {
+  return generated_file_header("Own settings: systemctl edit haproxy") + fmt::format(
                                                                       R"([Service]
 # Two for each of {} connections, and some.
 LimitNOFILE={}
 )",
-                                                                      kConnections, kFiles);
+                                                                      kMaxBalancerConnections, kBalancerFileLimit);
 }
 
-std::string check_script(const LoadBalancer& balancer) {
-  return "#!/bin/bash\n" + header_comment("This file has no settings.") +
-         host_script("haproxy_check", "check_haproxy",
-                     {{"exported", std::string(kExportedFiles)},
+std::string render_haproxy_check_script(const LoadBalancerSpec& balancer) {
+  return "#!/bin/bash\n" + generated_file_header("This file has no settings.") +
+         make_host_script("haproxy_check", "check_haproxy",
+                     {{"exported", std::string(kTextfileCollectorDir)},
                       {"address", balancer.virtual_ip()},
                       {"port", std::to_string(balancer.stats_port)},
                       {"path", std::string(kAlivePath)}});
 }
 
-std::string keepalived_conf(const Topology& topology, const Secrets& secrets, const Host& host) {
-  const LoadBalancer& balancer = *topology.load_balancer;
+std::string render_keepalived_conf(const Topology& topology, const Secrets& secrets, const Host& host) {
+  const LoadBalancerSpec& balancer = *topology.load_balancer;
   std::string peers;
   unsigned priority = 100;
   for (auto name = balancer.hosts.rbegin(); *name != host.name; ++name)
     priority += 10;
   for (const std::string& name : balancer.hosts)
     if (name != host.name) peers += fmt::format("        {}\n", topology.host(name).address);
-  return header_comment("To change settings, use components.load_balancer in topology.yaml.") +
+  return generated_file_header("To change settings, use components.load_balancer in topology.yaml.") +
          fmt::format(
              R"(
 global_defs {{
@@ -219,12 +219,12 @@ vrrp_instance config_center {{
 )",
              fmt::arg("name", host.name), fmt::arg("script", kCheckScript), fmt::arg("priority", priority),
              fmt::arg("interface", balancer.interface), fmt::arg("router_id", balancer.router_id),
-             fmt::arg("address", host.address), fmt::arg("peers", peers), fmt::arg("password", secrets.vrrp),
+             fmt::arg("address", host.address), fmt::arg("peers", peers), fmt::arg("password", secrets.vrrp_password),
              fmt::arg("virtual_address", balancer.virtual_address));
 }
 
-std::string keepalived_restarts() {
-  return header_comment("Own settings: systemctl edit keepalived") +
+std::string render_keepalived_drop_in() {
+  return generated_file_header("Own settings: systemctl edit keepalived") +
          "[Service]\n"
          "# After a crash, this host would keep the address while the other host takes it as well.\n"
          "Restart=always\n"
@@ -244,44 +244,44 @@ bool uses_proxy_protocol(const Topology& topology) {
 std::string balancer_url(const Topology& topology, std::string_view address) {
   const bool tls = topology.security.tls.enabled;
   const Port port = tls ? topology.load_balancer->tls_port : topology.load_balancer->port;
-  return fmt::format("{}://{}", tls ? "https" : "http", host_and_port(address, port));
+  return fmt::format("{}://{}", tls ? "https" : "http", format_host_and_port(address, port));
 }
 
 std::string node_url(const Topology& topology, const Host& host) {
   return fmt::format("{}://{}", topology.security.tls.enabled ? "https" : "http",
-                     host_and_port(host.address, topology.app.port));
+                     format_host_and_port(host.address, topology.app.port));
 }
 
-RenderedFiles load_balancer_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   const auto& balancer = topology.load_balancer;
-  if (!balancer || !is_among(host.name, balancer->hosts)) return {};
+  if (!balancer || !is_host_listed(host.name, balancer->hosts)) return {};
   RenderedFiles files{
-      {.path = "/etc/systemd/system/haproxy.service.d/config-center.conf", .content = haproxy_limits()}};
+      {.path = "/etc/systemd/system/haproxy.service.d/config-center.conf", .content = render_haproxy_drop_in()}};
   if (topology.security.tls.enabled) {
-    const auto own = secrets.certificates.hosts.find(host.name);
+    const auto host_certificate = secrets.certificates.hosts.find(host.name);
     files.push_back(
-        joined_certificate_file(own == secrets.certificates.hosts.end() ? KeyPair{} : own->second, kOwnCertificate));
-    const auto for_clients = secrets.certificates.clients.find(topology.security.tls.certificate_file);
-    if (for_clients != secrets.certificates.clients.end())
-      files.push_back(joined_certificate_file(for_clients->second, kClientsCertificate));
+        render_combined_pem_file(host_certificate == secrets.certificates.hosts.end() ? CertificateAndKey{} : host_certificate->second, kHostCertificatePath));
+    const auto user_certificate = secrets.certificates.user_provided.find(topology.security.tls.certificate_file);
+    if (user_certificate != secrets.certificates.user_provided.end())
+      files.push_back(render_combined_pem_file(user_certificate->second, kUserCertificatePath));
   }
   files.push_back({.path = "/etc/haproxy/haproxy.cfg",
-                   .content = haproxy_cfg(topology, secrets, host),
+                   .content = render_haproxy_cfg(topology, secrets, host),
                    .mode = 0640,
                    .owner = "haproxy",
                    .secret = true,  // contains the password for the statistics
-                   .validator = "haproxy -c -f {}"});
+                   .validate_command = "haproxy -c -f {}"});
   if (balancer->virtual_address.empty()) return files;
   files.push_back(
-      {.path = "/etc/systemd/system/keepalived.service.d/config-center.conf", .content = keepalived_restarts()});
+      {.path = "/etc/systemd/system/keepalived.service.d/config-center.conf", .content = render_keepalived_drop_in()});
   // Before keepalived.conf, because keepalived checks whether the script exists.
-  files.push_back({.path = std::string(kCheckScript), .content = check_script(*balancer), .mode = 0755});
+  files.push_back({.path = std::string(kCheckScript), .content = render_haproxy_check_script(*balancer), .mode = 0755});
   files.push_back({.path = "/etc/keepalived/keepalived.conf",
-                   .content = keepalived_conf(topology, secrets, host),
+                   .content = render_keepalived_conf(topology, secrets, host),
                    .mode = 0600,
                    .secret = true,
-                   .validator = "keepalived -t -f {}"});
+                   .validate_command = "keepalived -t -f {}"});
   return files;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -1,5 +1,5 @@
 // What other parts of a deployment need to monitor the load balancer and to take nodes out of it: names in the files of
-// load_balancer_files(). HAProxy lists a node under the name of its host.
+// render_load_balancer_files(). HAProxy lists a node under the name of its host.
 #pragma once
 
 #include <string>
@@ -23,4 +23,4 @@ bool uses_proxy_protocol(const Topology& topology);
 std::string balancer_url(const Topology& topology, std::string_view address);
 std::string node_url(const Topology& topology, const Host& host);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

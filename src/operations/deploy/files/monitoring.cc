@@ -6,13 +6,13 @@
 
 namespace cc::deploy {
 
-RenderedFiles monitoring_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+RenderedFiles render_monitoring_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   RenderedFiles files;
-  for (RenderedFiles& some : std::vector{monitoring_tls_files(topology, secrets, host),
-                                         exporter_files(topology, secrets, host), prometheus_files(topology, host),
-                                         alertmanager_files(topology, host), grafana_files(topology, secrets, host)})
-    std::ranges::move(some, std::back_inserter(files));
+  for (RenderedFiles& group : std::vector{render_monitoring_tls_files(topology, secrets, host),
+                                         render_exporter_files(topology, secrets, host), render_prometheus_files(topology, host),
+                                         render_alertmanager_files(topology, host), render_grafana_files(topology, secrets, host)})
+    std::ranges::move(group, std::back_inserter(files));
   return files;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -11,38 +11,38 @@
 
 namespace cc::deploy {
 
-// The parts of monitoring_files().
-RenderedFiles prometheus_files(const Topology& topology, const Host& host);
-RenderedFiles alertmanager_files(const Topology& topology, const Host& host);
-RenderedFiles exporter_files(const Topology& topology, const Secrets& secrets, const Host& host);
-RenderedFiles grafana_files(const Topology& topology, const Secrets& secrets, const Host& host);
+// The parts of render_monitoring_files().
+RenderedFiles render_prometheus_files(const Topology& topology, const Host& host);
+RenderedFiles render_alertmanager_files(const Topology& topology, const Host& host);
+RenderedFiles render_exporter_files(const Topology& topology, const Secrets& secrets, const Host& host);
+RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
 // Files that are the same on hosts, in containers and in a playground.
-struct NamedText {
-  std::string name, text;  // name of the file, and its content
+struct TextFile {
+  std::string name, content;  // name of the file, and its content
 };
 // What the product's rules need to know about an installation.
-struct RuleSettings {
-  std::string url;           // at which the nodes serve the runbooks: "https://10.0.0.10:443"
-  std::string runbook_copy;  // URL of a page with all runbooks that needs no node; empty: none
+struct AlertRuleSettings {
+  std::string base_url;           // at which the nodes serve the runbooks: "https://10.0.0.10:443"
+  std::string runbook_mirror_url;  // URL of a page with all runbooks that needs no node; empty: none
   std::chrono::seconds backup_interval = std::chrono::days(1);  // the longest time between two scheduled backups
 };
-std::optional<std::string> public_name(const Topology& topology);  // by which people call the installation
-std::chrono::seconds backup_interval(const NodeService& app);
+std::optional<std::string> public_hostname(const Topology& topology);  // by which people call the installation
+std::chrono::seconds max_backup_interval(const AppSpec& app);
 // "data.rules.yml": the product's, the topology's
-std::vector<NamedText> rule_texts(const Monitoring& monitoring, const RuleSettings& settings);
-std::vector<NamedText> dashboard_texts(const Monitoring& monitoring);  // "nodes.json": likewise
+std::vector<TextFile> render_alert_rules(const MonitoringSpec& monitoring, const AlertRuleSettings& settings);
+std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring);  // "nodes.json": likewise
 // alertmanager.yml. Without receivers in the topology it is a template, which the operator edits.
-std::string alertmanager_text(const Monitoring& monitoring);
+std::string render_alertmanager_config(const MonitoringSpec& monitoring);
 // Provisioning of Grafana: the folder of the dashboards, and the data sources. An empty address means no data source.
-std::string dashboard_provider(std::string_view folder);
-// `authority`, `password`: TLS and login for both data sources; empty: without.
-std::string data_sources(const Monitoring& monitoring, const std::string& prometheus, const std::string& alertmanager,
-                         std::string_view authority = "", std::string_view password = "");
+std::string render_dashboard_provider(std::string_view directory);
+// `ca_certificate`, `password`: TLS and login for both data sources; empty: without.
+std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url, const std::string& alertmanager_url,
+                         std::string_view ca_certificate = "", std::string_view password = "");
 
 // The path of the nodes' metrics.
-inline constexpr std::string_view kUsualMetricsPath = "/metrics";
-std::string metrics_path(const NodeService& app);
+inline constexpr std::string_view kDefaultMetricsPath = "/metrics";
+std::string metrics_path(const AppSpec& app);
 
 inline constexpr std::string_view kPrometheusUnit = "prometheus.service";  // reads its files again on reload
 inline constexpr std::string_view kAlertmanagerUnit = "prometheus-alertmanager.service";
@@ -53,10 +53,10 @@ inline constexpr std::string_view kRedisExporterUnit = "prometheus-redis-exporte
 
 // Files in this folder contain the monitored targets. Prometheus reads them again when they change, so a new host
 // requires neither a restart nor a reload.
-inline constexpr std::string_view kTargetsFolder = "/etc/prometheus/targets/";
-inline constexpr std::string_view kRulesFolder = "/etc/prometheus/rules/";
-inline constexpr std::string_view kRunbooksFile = "/etc/prometheus/pages/runbooks.html";
-inline constexpr std::string_view kCustomFolder = "/etc/prometheus/custom.d/";  // for the operator's files
-inline constexpr std::string_view kDashboardsFolder = "/var/lib/grafana/dashboards/config-center";
+inline constexpr std::string_view kPrometheusTargetsDir = "/etc/prometheus/targets/";
+inline constexpr std::string_view kPrometheusRulesDir = "/etc/prometheus/rules/";
+inline constexpr std::string_view kRunbooksPath = "/etc/prometheus/pages/runbooks.html";
+inline constexpr std::string_view kPrometheusCustomDir = "/etc/prometheus/custom.d/";  // for the operator's files
+inline constexpr std::string_view kGrafanaDashboardsDir = "/var/lib/grafana/dashboards/config-center";
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

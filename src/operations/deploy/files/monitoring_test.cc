@@ -20,22 +20,22 @@ constexpr std::string_view kPrometheus = "/etc/prometheus/prometheus.yml",
                            kDataSources = "/etc/grafana/provisioning/datasources/config-center.yml";
 
 Topology with_grafana() {
-  Topology topology = whole_topology();
-  topology.grafana = Grafana{.host = "monitor1"};
+  Topology topology = make_full_topology();
+  topology.grafana = GrafanaSpec{.host = "monitor1"};
   return topology;
 }
 
 RenderedFiles monitoring_files_on(const Topology& topology, std::string_view host) {
-  return monitoring_files(topology, test_secrets(), topology.host(host));
+  return render_monitoring_files(topology, make_test_secrets(), topology.host(host));
 }
 std::string monitoring_content_on(const Topology& topology, std::string_view host, std::string_view path) {
-  return file_at(monitoring_files_on(topology, host), path).content;
+  return get_file(monitoring_files_on(topology, host), path).content;
 }
 
 // Without the text of the runbooks, which has its own tests.
 void expect_golden_monitoring(const Topology& topology, std::string_view host) {
   RenderedFiles files = monitoring_files_on(topology, host);
-  std::erase_if(files, [](const RenderedFile& file) { return file.path == kRunbooksFile; });
+  std::erase_if(files, [](const RenderedFile& file) { return file.path == kRunbooksPath; });
   expect_golden("monitoring", topology.host(host), files);
 }
 
@@ -51,7 +51,7 @@ TEST(MonitoringFiles, MatchTheGoldenFilesWithAdditionsOfTheTopology) {
   Topology topology = with_grafana();
   topology.hosts.push_back({.name = "monitor2", .address = "10.0.0.52"});
   topology.prometheus->host = topology.alertmanager->host = topology.grafana->host = "monitor2";
-  Monitoring& monitoring = topology.monitoring;
+  MonitoringSpec& monitoring = topology.monitoring;
   monitoring.targets = {
       {.job = "shop", .path = "/prometheus", .targets = {"10.0.0.71:9000"}, .labels = {{"team", "shop"}}}};
   monitoring.rules = {{.name = "ShopSlow",
@@ -59,7 +59,7 @@ TEST(MonitoringFiles, MatchTheGoldenFilesWithAdditionsOfTheTopology) {
                        .duration = "10m",
                        .labels = {{"severity", "warning"}},
                        .annotations = {{"summary", "The \"shop\" is slow: {{ $value }}"}}}};
-  using Type = Monitoring::Receiver::Type;
+  using Type = MonitoringSpec::Receiver::Type;
   monitoring.receivers = {
       {.name = "operators",
        .type = Type::email,
@@ -90,13 +90,13 @@ TEST(MonitoringFiles, ScrapeAllComponents) {
   for (const char* job :
        {"config-center", "haproxy", "node", "postgres", "redis", "sentinel", "prometheus", "alertmanager", "grafana"}) {
     EXPECT_THAT(jobs, HasSubstr(std::string("\n  - job_name: ") + job + "\n"));
-    EXPECT_TRUE(has_file(monitoring_files_on(with_grafana(), "monitor1"), std::string(kTargetsFolder) + job + ".json"))
+    EXPECT_TRUE(has_file(monitoring_files_on(with_grafana(), "monitor1"), std::string(kPrometheusTargetsDir) + job + ".json"))
         << job;
   }
 }
 
 TEST(MonitoringFiles, ScrapeSentinelsThroughAnExporter) {
-  const auto targets = monitoring_content_on(with_grafana(), "monitor1", std::string(kTargetsFolder) + "sentinel.json");
+  const auto targets = monitoring_content_on(with_grafana(), "monitor1", std::string(kPrometheusTargetsDir) + "sentinel.json");
   // An exporter runs on the same host if the component has one there, else on another host.
   EXPECT_THAT(targets, HasSubstr(R"({"targets":["10.0.0.42:9121"],"labels":{"host":"cache2",)"
                                  R"("instance":"10.0.0.42:26379","__param_target":"rediss://10.0.0.42:26379"}})"));
@@ -106,12 +106,12 @@ TEST(MonitoringFiles, ScrapeSentinelsThroughAnExporter) {
 
 TEST(MonitoringFiles, IncludeEveryDashboard) {
   const RenderedFiles files = monitoring_files_on(with_grafana(), "monitor1");
-  for (const auto& each : std::filesystem::directory_iterator(source_path("monitoring/dashboards")))
-    EXPECT_TRUE(has_file(files, fmt::format("{}/{}.json", kDashboardsFolder, each.path().stem().string()))) << each;
+  for (const auto& entry : std::filesystem::directory_iterator(source_path("monitoring/dashboards")))
+    EXPECT_TRUE(has_file(files, fmt::format("{}/{}.json", kGrafanaDashboardsDir, entry.path().stem().string()))) << entry;
 }
 
 TEST(MonitoringFiles, ScrapeOnlyInstalledComponents) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.database.reset();
   topology.cache.reset();
   topology.load_balancer.reset();
@@ -127,26 +127,26 @@ TEST(MonitoringFiles, ScrapeOnlyInstalledComponents) {
 }
 
 TEST(MonitoringFiles, KeepPrometheusYmlWhenHostsAreAddedOrRemoved) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   const std::string before = monitoring_content_on(topology, "monitor1", kPrometheus);
   topology.hosts.push_back({.name = "app4", .address = "fd00::24"});
   topology.app.hosts.push_back("app4");
   EXPECT_EQ(monitoring_content_on(topology, "monitor1", kPrometheus), before);
-  EXPECT_THAT(monitoring_content_on(topology, "monitor1", std::string(kTargetsFolder) + "config-center.json"),
+  EXPECT_THAT(monitoring_content_on(topology, "monitor1", std::string(kPrometheusTargetsDir) + "config-center.json"),
               HasSubstr(R"(,
   {"targets":["[fd00::24]:8849"],"labels":{"host":"app4"}}
 ])"));
 }
 
 TEST(MonitoringFiles, ScrapeNodesAtTheConfiguredPath) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.app.settings["monitoring.metrics_path"] = "/internal/metrics";
   EXPECT_THAT(monitoring_content_on(topology, "monitor1", kPrometheus),
               HasSubstr("job_name: config-center\n    metrics_path: '/internal/metrics'\n"));
 }
 
 TEST(MonitoringFiles, LinkAlertsToRunbooksOnTheNodesAndOnPrometheus) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   const auto rules = [&] {
     return monitoring_content_on(topology, "monitor1", "/etc/prometheus/rules/hosts.rules.yml");
   };
@@ -159,7 +159,7 @@ TEST(MonitoringFiles, LinkAlertsToRunbooksOnTheNodesAndOnPrometheus) {
 }
 
 TEST(MonitoringFiles, ExpectBackupsByTheSlowestSchedule) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   const auto rules = [&] {
     return monitoring_content_on(topology, "monitor1", "/etc/prometheus/rules/backups.rules.yml");
   };
@@ -171,14 +171,14 @@ TEST(MonitoringFiles, ExpectBackupsByTheSlowestSchedule) {
 }
 
 TEST(MonitoringFiles, KeepFilesOfTheOperator) {
-  const RenderedFiles files = monitoring_files_on(whole_topology(), "monitor1");
-  EXPECT_TRUE(file_at(files, kAlertmanager).once);
+  const RenderedFiles files = monitoring_files_on(make_full_topology(), "monitor1");
+  EXPECT_TRUE(get_file(files, kAlertmanager).create_only);
   for (const RenderedFile& file : files) {
-    if (file.path.starts_with(kCustomFolder)) {
-      EXPECT_TRUE(file.once) << file.path;
+    if (file.path.starts_with(kPrometheusCustomDir)) {
+      EXPECT_TRUE(file.create_only) << file.path;
     }
   }
-  EXPECT_THAT(file_at(files, kPrometheus).content, HasSubstr("\n  - /etc/prometheus/custom.d/*.rules.yml\n"));
+  EXPECT_THAT(get_file(files, kPrometheus).content, HasSubstr("\n  - /etc/prometheus/custom.d/*.rules.yml\n"));
 }
 
 TEST(MonitoringFiles, HidePasswordsFromOtherUsers) {
@@ -186,9 +186,9 @@ TEST(MonitoringFiles, HidePasswordsFromOtherUsers) {
   for (const Host& host : topology.hosts) {
     for (const RenderedFile& file : monitoring_files_on(topology, host.name)) {
       bool secret = file.content.contains("$2b$");  // a password hash
-      for (const std::string& each :
-           {test_secrets().cache, test_secrets().grafana_admin, test_secrets().monitoring, std::string("keyOfTests")})
-        secret |= file.content.contains(each);
+      for (const std::string& entry :
+           {make_test_secrets().cache_password, make_test_secrets().grafana_admin_password, make_test_secrets().monitoring_password, std::string("keyOfTests")})
+        secret |= file.content.contains(entry);
       EXPECT_EQ(file.secret, secret) << file.path;
       EXPECT_EQ(file.secret && (file.mode & 0037) != 0, false) << file.path;
     }
@@ -196,7 +196,7 @@ TEST(MonitoringFiles, HidePasswordsFromOtherUsers) {
 }
 
 TEST(MonitoringFiles, ListenOnTheAddressOfTheHost) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   EXPECT_THAT(monitoring_content_on(topology, "app1", "/etc/default/prometheus-node-exporter"),
               HasSubstr("--web.listen-address=10.0.0.21:9100"));
   for (Host& host : topology.hosts)
@@ -215,4 +215,4 @@ TEST(MonitoringFiles, ConfigureGrafanaForTheInstalledComponents) {
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

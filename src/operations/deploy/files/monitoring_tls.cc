@@ -10,43 +10,43 @@
 namespace cc::deploy {
 namespace {
 
-std::string web_text(std::string_view what, std::string_view more) {
-  return header_comment(what) + fmt::format(
+std::string render_web_config(std::string_view hint, std::string_view extra_lines) {
+  return generated_file_header(hint) + fmt::format(
                                     "tls_server_config:\n"
                                     "  cert_file: {0}.pem\n"
                                     "  key_file: {0}.key\n"
                                     "{1}",
-                                    kMonitoringCertificate, more);
+                                    kMonitoringCertificateStem, extra_lines);
 }
 
 }  // namespace
 
-RenderedFiles monitoring_tls_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+RenderedFiles render_monitoring_tls_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!topology.security.tls.enabled) return {};
   const bool prometheus = topology.prometheus && topology.prometheus->host == host.name;
   const bool alertmanager = topology.alertmanager && topology.alertmanager->host == host.name;
   if (!topology.exporters && !prometheus && !alertmanager) return {};
-  RenderedFiles files = certificate_files(secrets, host, kMonitoringCertificate, "prometheus");
+  RenderedFiles files = render_certificate_files(secrets, host, kMonitoringCertificateStem, "prometheus");
   if (topology.exporters) {
-    files.push_back({.path = std::string(kWebOfExporters),
-                     .content = web_text("This file has no settings.",
+    files.push_back({.path = std::string(kExporterWebConfigPath),
+                     .content = render_web_config("This file has no settings.",
                                          fmt::format("  client_auth_type: RequireAndVerifyClientCert\n"
                                                      "  client_ca_file: {}\n",
                                                      kInstalledCaFile))});
   }
   if (prometheus || alertmanager) {
-    files.push_back({.path = std::string(kWebWithLogin),
-                     .content = web_text("The password is \"monitoring\" in the secrets of the installation.",
+    files.push_back({.path = std::string(kBasicAuthWebConfigPath),
+                     .content = render_web_config("The password is \"monitoring\" in the secrets of the installation.",
                                          fmt::format("basic_auth_users:\n"
                                                      "  {}: {}\n",
-                                                     kMonitoringUser, password_hash(secrets.monitoring))),
+                                                     kMonitoringUser, deterministic_bcrypt_hash(secrets.monitoring_password))),
                      .mode = 0640,
                      .owner = "prometheus",
                      .secret = true});
   }
   if (prometheus) {
-    files.push_back({.path = std::string(kMonitoringPassword),
-                     .content = secrets.monitoring,
+    files.push_back({.path = std::string(kMonitoringPasswordPath),
+                     .content = secrets.monitoring_password,
                      .mode = 0640,
                      .owner = "prometheus",
                      .secret = true});
@@ -54,19 +54,19 @@ RenderedFiles monitoring_tls_files(const Topology& topology, const Secrets& secr
   return files;
 }
 
-std::string web_argument(const Topology& topology, std::string_view file) {
+std::string web_config_flag(const Topology& topology, std::string_view file) {
   return topology.security.tls.enabled ? fmt::format(" --web.config.file={}", file) : "";
 }
 
-std::string scrape_tls(const Topology& topology, std::string_view indent, bool login) {
+std::string render_scrape_tls(const Topology& topology, std::string_view indent, bool basic_auth) {
   if (!topology.security.tls.enabled) return "";
   std::string text = fmt::format(
       "{0}scheme: https\n"
       "{0}tls_config: {{ca_file: {1}, cert_file: {2}.pem, key_file: {2}.key}}\n",
-      indent, kInstalledCaFile, kMonitoringCertificate);
-  if (login)
+      indent, kInstalledCaFile, kMonitoringCertificateStem);
+  if (basic_auth)
     text += fmt::format("{}basic_auth: {{username: {}, password_file: {}}}\n", indent, kMonitoringUser,
-                        kMonitoringPassword);
+                        kMonitoringPasswordPath);
   return text;
 }
 
@@ -75,7 +75,7 @@ std::string_view monitoring_scheme(const Topology& topology) {
 }
 
 std::string monitoring_url(const Topology& topology, const std::string& host, Port port) {
-  return fmt::format("{}://{}", monitoring_scheme(topology), host_and_port(topology.host(host).address, port));
+  return fmt::format("{}://{}", monitoring_scheme(topology), format_host_and_port(topology.host(host).address, port));
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -11,19 +11,19 @@
 namespace cc::deploy {
 
 inline constexpr std::string_view kMonitoringUser = "admin";
-inline constexpr std::string_view kMonitoringCertificate = "/etc/prometheus/tls/host";  // with .pem and .key
-inline constexpr std::string_view kWebOfExporters = "/etc/prometheus/tls/exporters.yml";
-inline constexpr std::string_view kWebWithLogin = "/etc/prometheus/tls/login.yml";
-inline constexpr std::string_view kMonitoringPassword = "/etc/prometheus/tls/password";
+inline constexpr std::string_view kMonitoringCertificateStem = "/etc/prometheus/tls/host";  // with .pem and .key
+inline constexpr std::string_view kExporterWebConfigPath = "/etc/prometheus/tls/exporters.yml";
+inline constexpr std::string_view kBasicAuthWebConfigPath = "/etc/prometheus/tls/login.yml";
+inline constexpr std::string_view kMonitoringPasswordPath = "/etc/prometheus/tls/password";
 
 // The TLS files of a host that needs them. Empty without TLS.
-RenderedFiles monitoring_tls_files(const Topology& topology, const Secrets& secrets, const Host& host);
+RenderedFiles render_monitoring_tls_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
 // " --web.config.file=…", or "" without TLS.
-std::string web_argument(const Topology& topology, std::string_view file);
+std::string web_config_flag(const Topology& topology, std::string_view file);
 
 // The TLS settings of a job or of the alertmanagers in prometheus.yml: scheme, certificates, login.
-std::string scrape_tls(const Topology& topology, std::string_view indent, bool login);
+std::string render_scrape_tls(const Topology& topology, std::string_view indent, bool basic_auth);
 
 // "http" or "https".
 std::string_view monitoring_scheme(const Topology& topology);
@@ -31,4 +31,4 @@ std::string_view monitoring_scheme(const Topology& topology);
 // The URL of Prometheus or Alertmanager on the host with this name, without a path.
 std::string monitoring_url(const Topology& topology, const std::string& host, Port port);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -26,17 +26,17 @@ constexpr std::array<std::string_view, 14> kSecretSettings = {"backup.storage.cr
                                                               "security.previous_jwt_secret",
                                                               "sso.client_secret"};
 
-bool names_a_file(std::string_view name, std::string_view value) {
+bool is_file_setting(std::string_view name, std::string_view value) {
   if (value.empty()) return false;
   if (name == "monitoring.alert_rules") return !value.starts_with('[');  // otherwise the rules themselves
   return name.ends_with(kFileSuffix) || name == "database.root_certificate";
 }
 
-bool names_a_local_file(std::string_view name, std::string_view value) {
-  return names_a_file(name, value) && !value.starts_with('/');
+bool is_local_file_setting(std::string_view name, std::string_view value) {
+  return is_file_setting(name, value) && !value.starts_with('/');
 }
 
-std::string without_file_suffix(const std::string& name) {
+std::string strip_file_suffix(const std::string& name) {
   return name.ends_with(kFileSuffix) ? name.substr(0, name.size() - kFileSuffix.size()) : name;
 }
 
@@ -46,12 +46,12 @@ bool is_secret_setting(std::string_view name) {
   return std::ranges::find(kSecretSettings, name) != kSecretSettings.end();
 }
 
-Result<LocalFiles> read_local_files(const NodeService& app, const Path& folder) {
+Result<LocalFiles> read_local_files(const AppSpec& app, const Path& directory) {
   LocalFiles files;
   for (const std::string& host : app.hosts) {
-    for (const auto& [name, path] : given_settings(app, host)) {
-      if (!names_a_local_file(name, path) || files.contains(path)) continue;
-      auto content = read_file(folder / path);
+    for (const auto& [name, path] : configured_node_settings(app, host)) {
+      if (!is_local_file_setting(name, path) || files.contains(path)) continue;
+      auto content = read_file(directory / path);
       if (!content) {
         return fail(errors::LocalFileUnreadable{.setting = name, .cause = content.error()});
       }
@@ -63,36 +63,36 @@ Result<LocalFiles> read_local_files(const NodeService& app, const Path& folder) 
   return files;
 }
 
-NodeSettings files_on_host(const NodeSettings& settings) {
+NodeSettings host_file_settings(const NodeSettings& settings) {
   NodeSettings found;
   for (const auto& [name, value] : settings)
-    if (names_a_file(name, value) && value.starts_with('/')) found.emplace(name, value);
+    if (is_file_setting(name, value) && value.starts_with('/')) found.emplace(name, value);
   return found;
 }
 
-std::vector<NodeFile> extract_files(NodeSettings& settings, const LocalFiles& local, std::string_view prefix) {
+std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFiles& local_files, std::string_view path_prefix) {
   std::vector<NodeFile> files;
-  NodeSettings rest;
+  NodeSettings rewritten;
   for (const auto& [name, value] : settings) {
     if (is_secret_setting(name)) {
       files.push_back({.name = name, .content = value + "\n"});
-      rest[name + std::string(kFileSuffix)] = std::string(prefix) + name;
-    } else if (names_a_local_file(name, value)) {
-      const auto found = local.find(value);
-      files.push_back({.name = without_file_suffix(name), .content = found == local.end() ? "" : found->second});
-      rest[name] = std::string(prefix) + files.back().name;
+      rewritten[name + std::string(kFileSuffix)] = std::string(path_prefix) + name;
+    } else if (is_local_file_setting(name, value)) {
+      const auto found = local_files.find(value);
+      files.push_back({.name = strip_file_suffix(name), .content = found == local_files.end() ? "" : found->second});
+      rewritten[name] = std::string(path_prefix) + files.back().name;
     } else {
-      rest[name] = value;
+      rewritten[name] = value;
     }
   }
-  settings = std::move(rest);
+  settings = std::move(rewritten);
   return files;
 }
 
 void override_setting(NodeSettings& settings, const std::string& name, const std::string& value) {
   settings.erase(name + std::string(kFileSuffix));
-  settings.erase(without_file_suffix(name));
+  settings.erase(strip_file_suffix(name));
   settings[name] = value;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -26,23 +26,23 @@
 namespace cc::deploy {
 namespace {
 
-constexpr std::string_view kSecretsFolder = "/etc/config-center/secrets/";
+constexpr std::string_view kSecretsDirectory = "/etc/config-center/secrets/";
 // Read by the leader when the cluster is created, so every voter has it.
 constexpr std::string_view kAdministratorFile = "/etc/config-center/secrets/administrator.env";
 constexpr std::string_view kNodeCertificate = "/etc/config-center/tls/host";
 constexpr std::string_view kRaftCertificate = "/etc/config-center/tls/raft";
-constexpr std::string_view kDefaultDataFolder = "/var/lib/config-center";
+constexpr std::string_view kDefaultDataDirectory = "/var/lib/config-center";
 
 // Lists, written with one value per line.
-constexpr std::array<std::string_view, 5> kLists = {"cache.sentinels", "database.host", "raft.peers",
+constexpr std::array<std::string_view, 5> kListSettings = {"cache.sentinels", "database.host", "raft.peers",
                                                     "server.tls.plain_http_from", "server.trusted_proxies"};
 
 bool is_secret_variable(std::string_view name) {
-  constexpr std::array<std::string_view, 5> kSigns = {"SECRET", "PASSWORD", "KEY", "CREDENTIALS", "TOKEN"};
-  return std::ranges::any_of(kSigns, [&](std::string_view sign) { return name.contains(sign); });
+  constexpr std::array<std::string_view, 5> kMarkers = {"SECRET", "PASSWORD", "KEY", "CREDENTIALS", "TOKEN"};
+  return std::ranges::any_of(kMarkers, [&](std::string_view marker) { return name.contains(marker); });
 }
 
-std::set<std::string> secrets_in(const Topology& topology) {
+std::set<std::string> collect_inline_secrets(const Topology& topology) {
   std::set<std::string> secrets;
   const auto add = [&](const NodeSettings& settings) {
     for (const auto& [name, value] : settings)
@@ -61,32 +61,32 @@ std::set<std::string> secrets_in(const Topology& topology) {
 // --- settings of a node ---
 
 // The value of raft.peers: the initial members, including removed ones.
-std::string peers_of(const Topology& topology) {
-  if (topology.app.founders.empty()) return members_of(topology);
-  std::string all;
-  for (const auto& [number, address] : topology.app.founders)
-    all += fmt::format("{}{}@{}", all.empty() ? "" : ",", number, address);
-  return all;
+std::string format_initial_peers(const Topology& topology) {
+  if (topology.app.initial_members.empty()) return format_voters(topology);
+  std::string list;
+  for (const auto& [number, address] : topology.app.initial_members)
+    list += fmt::format("{}{}@{}", list.empty() ? "" : ",", number, address);
+  return list;
 }
 
-void add_database(NodeSettings& settings, const Topology& topology, const Secrets& secrets) {
-  const Database& database = *topology.database;
+void add_database_settings(NodeSettings& settings, const Topology& topology, const Secrets& secrets) {
+  const DatabaseSpec& database = *topology.database;
   // In the order of the topology. Nodes find the primary among them, so a failover does not change the settings.
   std::vector<std::string> hosts;
   for (const Host& host : topology.hosts)
-    if (is_among(host.name, hosts_of(database))) hosts.push_back(host.name);
-  settings["database.host"] = hosts_and_ports(topology, hosts, database.port);
+    if (is_host_listed(host.name, server_hosts(database))) hosts.push_back(host.name);
+  settings["database.host"] = join_endpoints(topology, hosts, database.port);
   settings["database.username"] = database.username;
   settings["database.database"] = database.database;
-  settings["database.password"] = secrets.database;
-  settings["database.sslmode"] = sslmode_of(topology);
-  if (sslmode_of(topology) == "verify-full") settings["database.root_certificate"] = kInstalledCaFile;
+  settings["database.password"] = secrets.database_password;
+  settings["database.sslmode"] = postgres_sslmode(topology);
+  if (postgres_sslmode(topology) == "verify-full") settings["database.root_certificate"] = kInstalledCaFile;
 }
 
-void add_cache(NodeSettings& settings, const Topology& topology, const Secrets& secrets) {
-  const Cache& cache = *topology.cache;
-  settings["cache.password"] = secrets.cache;
-  if (speaks_tls(topology, cache)) {
+void add_cache_settings(NodeSettings& settings, const Topology& topology, const Secrets& secrets) {
+  const CacheSpec& cache = *topology.cache;
+  settings["cache.password"] = secrets.cache_password;
+  if (uses_tls(topology, cache)) {
     settings["cache.tls.enabled"] = "true";
     settings["cache.tls.ca_file"] = kInstalledCaFile;
   }
@@ -94,16 +94,16 @@ void add_cache(NodeSettings& settings, const Topology& topology, const Secrets& 
     settings["cache.host"] = topology.host(cache.primary).address;
     settings["cache.port"] = std::to_string(cache.port);
   } else {
-    settings["cache.sentinels"] = hosts_and_ports(topology, cache.sentinels, cache.sentinel_port);
+    settings["cache.sentinels"] = join_endpoints(topology, cache.sentinels, cache.sentinel_port);
     settings["cache.sentinel_primary"] = cache.primary_name;
-    settings["cache.sentinel_password"] = secrets.cache;
+    settings["cache.sentinel_password"] = secrets.cache_password;
   }
 }
 
 // Plain HTTP is used by commands on the host, and by load balancers until they have read their new settings. So an
 // installation is switched to TLS node by node, without downtime.
-void add_tls(NodeSettings& settings, const Topology& topology) {
-  const Tls& tls = topology.security.tls;
+void add_tls_settings(NodeSettings& settings, const Topology& topology) {
+  const TlsSpec& tls = topology.security.tls;
   if (!tls.enabled) return;
   settings["server.tls.certificate_file"] = fmt::format("{}.pem", kNodeCertificate);
   settings["server.tls.key_file"] = fmt::format("{}.key", kNodeCertificate);
@@ -121,21 +121,21 @@ void add_tls(NodeSettings& settings, const Topology& topology) {
 }
 
 // Load balancers send the client addresses with the PROXY protocol. The operator's proxies are trusted in addition.
-void add_proxies(NodeSettings& settings, const Topology& topology) {
+void add_trusted_proxies(NodeSettings& settings, const Topology& topology) {
   if (!uses_proxy_protocol(topology)) return;
-  std::string& all = settings["server.trusted_proxies"];
+  std::string& list = settings["server.trusted_proxies"];
   for (const std::string& host : topology.load_balancer->hosts) {
     const std::string& address = topology.host(host).address;
-    if (is_ip_address(address)) all += (all.empty() ? "" : ",") + address;
+    if (is_ip_address(address)) list += (list.empty() ? "" : ",") + address;
   }
 }
 
-void add_environments_of_sites(NodeSettings& settings, const Topology& topology) {
+void add_observer_environments(NodeSettings& settings, const Topology& topology) {
   std::vector<std::string> parts;
   for (const Site& site : topology.sites) {
     for (const std::string& host : site.observers) {
       if (!site.environments.empty())
-        parts.push_back(fmt::format("{}={}", node_number(topology, host), fmt::join(site.environments, ",")));
+        parts.push_back(fmt::format("{}={}", node_id(topology, host), fmt::join(site.environments, ",")));
     }
   }
   if (!parts.empty()) settings["raft.observer_environments"] = fmt::format("{}", fmt::join(parts, "; "));
@@ -149,23 +149,23 @@ NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, 
       {"server.host", host.address.contains(':') ? "::" : "0.0.0.0"},
       {"server.port", std::to_string(topology.app.port)},
       {"monitoring.prometheus_port", std::to_string(topology.app.metrics_port)},
-      {"raft.secret", secrets.raft},
+      {"raft.secret", secrets.raft_secret},
   };
-  if (!secrets.raft_also.empty()) settings["raft.previous_secret"] = secrets.raft_also;
+  if (!secrets.secondary_raft_secret.empty()) settings["raft.previous_secret"] = secrets.secondary_raft_secret;
   if (topology.app.site.empty()) {  // observers get the public keys and their data keys from the leader
-    settings["security.encryption_key"] = secrets.encryption;
-    add_environments_of_sites(settings, topology);
-    settings["security.jwt_secret"] = secrets.jwt;
-    if (!secrets.jwt_also.empty()) settings["security.previous_jwt_secret"] = secrets.jwt_also;
+    settings["security.encryption_key"] = secrets.encryption_key;
+    add_observer_environments(settings, topology);
+    settings["security.jwt_secret"] = secrets.jwt_secret;
+    if (!secrets.secondary_jwt_secret.empty()) settings["security.previous_jwt_secret"] = secrets.secondary_jwt_secret;
   }
   if (topology.security.node_certificates) {
     settings["raft.tls.certificate_file"] = fmt::format("{}.pem", kRaftCertificate);
     settings["raft.tls.key_file"] = fmt::format("{}.key", kRaftCertificate);
     settings["raft.tls.ca_file"] = fmt::format("{}-ca.pem", kRaftCertificate);
   }
-  add_tls(settings, topology);
-  if (topology.database) add_database(settings, topology, secrets);
-  if (topology.cache) add_cache(settings, topology, secrets);
+  add_tls_settings(settings, topology);
+  if (topology.database) add_database_settings(settings, topology, secrets);
+  if (topology.cache) add_cache_settings(settings, topology, secrets);
   return settings;
 }
 
@@ -180,20 +180,20 @@ void add_anonymous_hosts(NodeSettings& settings, const Topology& topology) {
 }
 
 // All settings, with the values of the secrets.
-NodeSettings settings_of(const Topology& topology, const Secrets& secrets, const Host& host) {
-  const NodeService& app = topology.app;
+NodeSettings effective_node_settings(const Topology& topology, const Secrets& secrets, const Host& host) {
+  const AppSpec& app = topology.app;
   NodeSettings settings = derived_settings(topology, secrets, host);
-  for (const auto& [name, value] : given_settings(app, host.name))
+  for (const auto& [name, value] : configured_node_settings(app, host.name))
     override_setting(settings, name, value);
-  add_proxies(settings, topology);
+  add_trusted_proxies(settings, topology);
   add_anonymous_hosts(settings, topology);
   // Node IDs are computed only from the topology, because all nodes must use the same ones.
-  settings["raft.node_id"] = std::to_string(node_number(topology, host.name));
-  settings["raft.address"] = host_and_port(host.address, app.raft_port);
-  if (is_among(host.name, app.joined)) {
+  settings["raft.node_id"] = std::to_string(node_id(topology, host.name));
+  settings["raft.address"] = format_host_and_port(host.address, app.raft_port);
+  if (is_host_listed(host.name, app.joined_hosts)) {
     settings["raft.join"] = "true";
   } else {
-    settings["raft.peers"] = peers_of(topology);
+    settings["raft.peers"] = format_initial_peers(topology);
   }
   return settings;
 }
@@ -202,10 +202,10 @@ NodeSettings settings_of(const Topology& topology, const Secrets& secrets, const
 
 // Names, numbers and addresses are written without quotes, other values with them.
 std::string yaml_scalar(std::string_view text) {
-  const auto is_letter = [](char c) { return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9'); };
+  const auto is_letter = [](char c) { return (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || (c >= '0' && c <= '9'); };
   const bool plain =
       !text.empty() && (is_letter(text.front()) || text.front() == '/') && text.back() != ':' &&
-      !equal_ignoring_case(text, "null") &&
+      !equals_ignore_case(text, "null") &&
       std::ranges::all_of(text, [&](char c) { return is_letter(c) || std::string_view("._/@:+-").contains(c); });
   if (plain) return std::string(text);
   std::string quoted = "\"";
@@ -222,10 +222,10 @@ std::string yaml_scalar(std::string_view text) {
   return quoted + '"';
 }
 
-std::string yaml_member(std::string_view indent, std::string_view name, std::string_view setting,
+std::string render_yaml_member(std::string_view indent, std::string_view name, std::string_view setting,
                         std::string_view value) {
   std::string text = fmt::format("{}{}:", indent, yaml_scalar(name));
-  if (std::ranges::find(kLists, setting) == kLists.end()) return text + fmt::format(" {}\n", yaml_scalar(value));
+  if (std::ranges::find(kListSettings, setting) == kListSettings.end()) return text + fmt::format(" {}\n", yaml_scalar(value));
   text += '\n';
   for (const std::string_view member : split(value, ','))
     text += fmt::format("{}  - {}\n", indent, yaml_scalar(trim(member)));
@@ -233,68 +233,68 @@ std::string yaml_member(std::string_view indent, std::string_view name, std::str
 }
 
 // Settings without a section come first, then one section after the other.
-std::string settings_text(const NodeSettings& settings) {
-  std::string text = header_comment(
+std::string render_node_settings(const NodeSettings& settings) {
+  std::string text = generated_file_header(
       "Own settings go into components.app.settings of topology.yaml, those of one host into host_settings.\n"
       "# What there is: config-center node settings reference. What is in force: config-center node settings show " +
-      std::string(kServiceSettings));
+      std::string(kServiceSettingsPath));
   for (const auto& [name, value] : settings) {
-    if (!name.contains('.')) text += yaml_member("", name, name, value);
+    if (!name.contains('.')) text += render_yaml_member("", name, name, value);
   }
   std::string_view section;
   for (const auto& [name, value] : settings) {
     const std::size_t dot = name.find('.');
     if (dot == std::string::npos) continue;
-    const std::string_view its = std::string_view(name).substr(0, dot);
-    if (its != section) text += fmt::format("\n{}:\n", its);
-    section = its;
-    text += yaml_member("  ", std::string_view(name).substr(dot + 1), name, value);
+    const std::string_view prefix = std::string_view(name).substr(0, dot);
+    if (prefix != section) text += fmt::format("\n{}:\n", prefix);
+    section = prefix;
+    text += render_yaml_member("  ", std::string_view(name).substr(dot + 1), name, value);
   }
   return text;
 }
 
 // The maximum time for a stop according to the settings, plus a minute for slow disks.
-std::chrono::seconds stop_timeout_of(const NodeSettings& settings) {
-  std::chrono::milliseconds longest = std::chrono::seconds(60);
+std::chrono::seconds compute_stop_timeout(const NodeSettings& settings) {
+  std::chrono::milliseconds total = std::chrono::seconds(60);
   for (const char* name : {"server.drain", "server.stop_timeout"}) {
-    const auto given = settings.find(name);
-    if (given == settings.end()) continue;
-    if (const auto duration = parse_duration(given->second)) longest += *duration;
+    const auto it = settings.find(name);
+    if (it == settings.end()) continue;
+    if (const auto duration = parse_duration(it->second)) total += *duration;
   }
-  return std::max(std::chrono::ceil<std::chrono::seconds>(longest), std::chrono::seconds(90));
+  return std::max(std::chrono::ceil<std::chrono::seconds>(total), std::chrono::seconds(90));
 }
 
 // Creates the folder before the node starts. "-": the folder may be missing at that time, since systemd also applies
 // ReadWritePaths to this first command.
-std::string folder_beside(const std::string& folder) {
+std::string render_writable_dir(const std::string& directory) {
   return fmt::format(
       "ExecStartPre=+/usr/bin/install -d -m 0700 -o {user} -g {user} {folder}\nReadWritePaths=-{folder}\n",
-      fmt::arg("user", kServiceUser), fmt::arg("folder", folder));
+      fmt::arg("user", kServiceUser), fmt::arg("folder", directory));
 }
 
 // systemd creates the default data folder.
-std::string data_folders(const NodeSettings& settings) {
+std::string render_data_dirs(const NodeSettings& settings) {
   const std::string& data = settings.at("data_dir");
   std::string out =
-      data == kDefaultDataFolder ? "StateDirectory=config-center\nStateDirectoryMode=0700\n" : folder_beside(data);
+      data == kDefaultDataDirectory ? "StateDirectory=config-center\nStateDirectoryMode=0700\n" : render_writable_dir(data);
   const auto type = settings.find("backup.storage.type");
   const auto path = settings.find("backup.storage.path");
-  const bool in_folder = type == settings.end() || type->second == "local";
-  if (in_folder && path != settings.end() && path->second.starts_with('/') && !path->second.starts_with(data + "/"))
-    out += folder_beside(path->second);
+  const bool in_directory = type == settings.end() || type->second == "local";
+  if (in_directory && path != settings.end() && path->second.starts_with('/') && !path->second.starts_with(data + "/"))
+    out += render_writable_dir(path->second);
   return out;
 }
 
-std::string capabilities(const NodeService& app) {
+std::string render_capabilities(const AppSpec& app) {
   const bool privileged_port = std::min({app.port, app.raft_port, app.metrics_port}) < 1024;
   return privileged_port ? "# For a port below 1024.\nCapabilityBoundingSet=CAP_NET_BIND_SERVICE\n"
                            "AmbientCapabilities=CAP_NET_BIND_SERVICE\n"
                          : "CapabilityBoundingSet=\nAmbientCapabilities=\n";
 }
 
-std::string unit(const Topology& topology, const NodeSettings& settings) {
-  const std::string& folder = settings.at("data_dir");
-  return header_comment("Own settings: systemctl edit config-center") +
+std::string render_node_unit(const Topology& topology, const NodeSettings& settings) {
+  const std::string& directory = settings.at("data_dir");
+  return generated_file_header("Own settings: systemctl edit config-center") +
          fmt::format(
              R"([Unit]
 Description=Node of the configuration center {name}
@@ -358,74 +358,74 @@ SystemCallErrorNumber=EPERM
 [Install]
 WantedBy=multi-user.target
 )",
-             fmt::arg("name", topology.name), fmt::arg("folder", folder), fmt::arg("user", kServiceUser),
-             fmt::arg("binary", kBinary), fmt::arg("administrator", kAdministratorFile),
-             fmt::arg("settings_file", kServiceSettings), fmt::arg("stop", stop_timeout_of(settings).count()),
-             fmt::arg("data_folder", data_folders(settings)), fmt::arg("capabilities", capabilities(topology.app)));
+             fmt::arg("name", topology.name), fmt::arg("folder", directory), fmt::arg("user", kServiceUser),
+             fmt::arg("binary", kBinaryPath), fmt::arg("administrator", kAdministratorFile),
+             fmt::arg("settings_file", kServiceSettingsPath), fmt::arg("stop", compute_stop_timeout(settings).count()),
+             fmt::arg("data_folder", render_data_dirs(settings)), fmt::arg("capabilities", render_capabilities(topology.app)));
 }
 
 }  // namespace
 
-std::string without_secrets(std::string text, const Topology& topology) {
+std::string redact_secrets(std::string text, const Topology& topology) {
   constexpr std::string_view kMask = "***";
-  for (const std::string& secret : secrets_in(topology)) {
-    std::size_t at = text.find(secret);
+  for (const std::string& secret : collect_inline_secrets(topology)) {
+    std::size_t pos = text.find(secret);
     // It is written with escapes or line breaks, or is part of another one.
-    if (at == std::string::npos) return "# left out, because it contains secrets\n";
-    for (; at != std::string::npos; at = text.find(secret, at + kMask.size()))
-      text.replace(at, secret.size(), kMask);
+    if (pos == std::string::npos) return "# left out, because it contains secrets\n";
+    for (; pos != std::string::npos; pos = text.find(secret, pos + kMask.size()))
+      text.replace(pos, secret.size(), kMask);
   }
   return text;
 }
 
-ShellVariables node_variables() {
-  return {{"binary", std::string(kBinary)},
+ShellVariables node_shell_variables() {
+  return {{"binary", std::string(kBinaryPath)},
           {"node_unit", std::string(kServiceUnit)},
           {"node_user", std::string(kServiceUser)},
-          {"node_settings", std::string(kServiceSettings)}};
+          {"node_settings", std::string(kServiceSettingsPath)}};
 }
 
-std::string leader_check_script(const NodeService& app) {
-  return host_script(
+std::string leader_check_script(const AppSpec& app) {
+  return make_host_script(
       "node", "is_leader",
       {{"metrics_port", std::to_string(app.metrics_port)}, {"metrics_path", std::string(metrics_path(app))}});
 }
 
 namespace {
 
-std::string voter_at(const Topology& topology, const std::string& host) {
-  return fmt::format("{}@{}", node_number(topology, host),
-                     host_and_port(topology.host(host).address, topology.app.raft_port));
+std::string format_voter(const Topology& topology, const std::string& host) {
+  return fmt::format("{}@{}", node_id(topology, host),
+                     format_host_and_port(topology.host(host).address, topology.app.raft_port));
 }
 
 }  // namespace
 
-std::string members_of(const Topology& topology) {
-  std::string all;
+std::string format_voters(const Topology& topology) {
+  std::string list;
   for (const std::string& name : topology.app.hosts)
-    all += (all.empty() ? "" : ",") + voter_at(topology, name);
-  return all;
+    list += (list.empty() ? "" : ",") + format_voter(topology, name);
+  return list;
 }
 
-std::string other_voters_script(const Topology& topology, const std::string& host) {
-  return host_script("node", "wait_for_other_voters",
-                     node_variables() + ShellVariables{{"port", std::to_string(topology.app.port)},
-                                                       {"this_voter", voter_at(topology, host)},
-                                                       {"all_voters", members_of(topology)}});
+std::string wait_for_other_voters_script(const Topology& topology, const std::string& host) {
+  return make_host_script("node", "wait_for_other_voters",
+                     node_shell_variables() + ShellVariables{{"port", std::to_string(topology.app.port)},
+                                                       {"this_voter", format_voter(topology, host)},
+                                                       {"all_voters", format_voters(topology)}});
 }
 
-RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const Host& host) {
-  if (!is_among(host.name, topology.app.hosts)) return {};
+RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+  if (!is_host_listed(host.name, topology.app.hosts)) return {};
   RenderedFiles files;
-  if (topology.security.tls.enabled) files = certificate_files(secrets, host, kNodeCertificate, kServiceUser);
-  if (const auto own = secrets.certificates.raft.find(host.name); own != secrets.certificates.raft.end()) {
-    std::ranges::move(certificate_files(own->second, kRaftCertificate, kServiceUser), std::back_inserter(files));
+  if (topology.security.tls.enabled) files = render_certificate_files(secrets, host, kNodeCertificate, kServiceUser);
+  if (const auto raft_certificate = secrets.certificates.raft_nodes.find(host.name); raft_certificate != secrets.certificates.raft_nodes.end()) {
+    std::ranges::move(render_certificate_files(raft_certificate->second, kRaftCertificate, kServiceUser), std::back_inserter(files));
     files.push_back(
-        {.path = fmt::format("{}-ca.pem", kRaftCertificate), .content = secrets.certificates.raft_authority});
+        {.path = fmt::format("{}-ca.pem", kRaftCertificate), .content = secrets.certificates.raft_ca_certificate});
   }
-  NodeSettings named = settings_of(topology, secrets, host);
-  for (NodeFile& file : extract_files(named, secrets.local_files, kSecretsFolder)) {
-    files.push_back({.path = fmt::format("{}{}", kSecretsFolder, file.name),
+  NodeSettings settings = effective_node_settings(topology, secrets, host);
+  for (NodeFile& file : extract_setting_files(settings, secrets.local_files, kSecretsDirectory)) {
+    files.push_back({.path = fmt::format("{}{}", kSecretsDirectory, file.name),
                      .content = std::move(file.content),
                      .mode = 0600,
                      .owner = std::string(kServiceUser),
@@ -433,19 +433,19 @@ RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const 
   }
   if (topology.app.site.empty()) {
     files.push_back({.path = std::string(kAdministratorFile),
-                     .content = fmt::format("CONFIG_CENTER_ADMIN_PASSWORD={}\n", secrets.admin),
+                     .content = fmt::format("CONFIG_CENTER_ADMIN_PASSWORD={}\n", secrets.admin_password),
                      .mode = 0600,
                      .owner = std::string(kServiceUser),
                      .secret = true});
   }
   // After the secret files, because the validator reads them.
-  files.push_back({.path = std::string(kServiceSettings),
-                   .content = settings_text(named),
+  files.push_back({.path = std::string(kServiceSettingsPath),
+                   .content = render_node_settings(settings),
                    .mode = 0640,
                    .owner = std::string(kServiceUser),
-                   .validator = fmt::format("{} node settings check {{}}", kBinary)});
-  files.push_back({.path = "/etc/systemd/system/config-center.service", .content = unit(topology, named)});
+                   .validate_command = fmt::format("{} node settings check {{}}", kBinaryPath)});
+  files.push_back({.path = "/etc/systemd/system/config-center.service", .content = render_node_unit(topology, settings)});
   return files;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -11,27 +11,27 @@ namespace cc::deploy {
 
 inline constexpr std::string_view kServiceUnit = "config-center.service";
 inline constexpr std::string_view kServiceUser = "config-center";
-inline constexpr std::string_view kServiceSettings = "/etc/config-center/config.yaml";
-inline constexpr std::string_view kServiceFolder = "/opt/config-center";
-inline constexpr std::string_view kCurrentRelease = "/opt/config-center/current";  // a link to a folder in releases/
-inline constexpr std::string_view kBinary = "/opt/config-center/current/bin/config-center";
+inline constexpr std::string_view kServiceSettingsPath = "/etc/config-center/config.yaml";
+inline constexpr std::string_view kInstallDir = "/opt/config-center";
+inline constexpr std::string_view kCurrentReleaseLink = "/opt/config-center/current";  // a link to a folder in releases/
+inline constexpr std::string_view kBinaryPath = "/opt/config-center/current/bin/config-center";
 
 // All current voters, including those that joined later, in the format of raft.peers:
 // "1@10.0.0.21:7848,2@10.0.0.22:7848".
-std::string members_of(const Topology& topology);
+std::string format_voters(const Topology& topology);
 
 // The variables for `as_node` of scripts/node.sh, and $binary and $node_unit.
-ShellVariables node_variables();
+ShellVariables node_shell_variables();
 
 // A script for root that succeeds on the leader's host. The leader is restarted last, so that leadership moves only
 // once.
-std::string leader_check_script(const NodeService& app);
+std::string leader_check_script(const AppSpec& app);
 
 // A script for root on the host of a voter, before its restart. Fails if that node works and another voter does not.
-std::string other_voters_script(const Topology& topology, const std::string& host);
+std::string wait_for_other_voters_script(const Topology& topology, const std::string& host);
 
 // The text of topology.yaml with *** in place of the secrets that it contains: settings of the nodes, and variables of
 // containers.
-std::string without_secrets(std::string text, const Topology& topology);
+std::string redact_secrets(std::string text, const Topology& topology);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -16,27 +16,27 @@ constexpr std::string_view kNodeSettings = "/etc/config-center/config.yaml";
 constexpr std::string_view kUnit = "/etc/systemd/system/config-center.service";
 
 RenderedFiles node_files_on(const Topology& topology, std::string_view host) {
-  return app_files(topology, test_secrets(), topology.host(host));
+  return render_node_files(topology, make_test_secrets(), topology.host(host));
 }
 std::string settings_on(const Topology& topology, std::string_view host) {
-  return file_at(node_files_on(topology, host), kNodeSettings).content;
+  return get_file(node_files_on(topology, host), kNodeSettings).content;
 }
 std::string secret_on(const Topology& topology, std::string_view host, const std::string& name) {
-  return file_at(node_files_on(topology, host), "/etc/config-center/secrets/" + name).content;
+  return get_file(node_files_on(topology, host), "/etc/config-center/secrets/" + name).content;
 }
 
 TEST(NodeService, MatchesTheGoldenFiles) {
-  const Topology topology = whole_topology();
+  const Topology topology = make_full_topology();
   for (const std::string& host : topology.app.hosts)
     expect_golden("app", topology.host(host), node_files_on(topology, host));
 }
 
 TEST(NodeService, HasNoFilesOnHostsWithoutANode) {
-  EXPECT_THAT(node_files_on(whole_topology(), "db1"), IsEmpty());
+  EXPECT_THAT(node_files_on(make_full_topology(), "db1"), IsEmpty());
 }
 
 TEST(NodeService, NumbersNodesInTheOrderOfTheirHostsWithTheSamePeers) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.app.hosts = {"app3", "app1", "app2"};
   EXPECT_THAT(settings_on(topology, "app3"), HasSubstr("  node_id: 1\n"));
   EXPECT_THAT(settings_on(topology, "app2"), HasSubstr("  node_id: 3\n"));
@@ -47,17 +47,17 @@ TEST(NodeService, NumbersNodesInTheOrderOfTheirHostsWithTheSamePeers) {
 }
 
 TEST(NodeService, HidesSecretsInTheTextOfATopology) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.app.settings = {{"backup.storage.credentials", "ID SECRET"}, {"log.level", "warn"}};
   topology.app.host_settings["app2"] = {{"sso.client_secret", "one\"two"}};
   topology.container.environment = {{"CONFIG_CENTER_RAFT_SECRET", "three"}, {"LOG_LEVEL", "info"}};
-  EXPECT_EQ(without_secrets("a: ID SECRET\nb: 'one\"two'\nc: three\nd: warn, info\n", topology),
+  EXPECT_EQ(redact_secrets("a: ID SECRET\nb: 'one\"two'\nc: three\nd: warn, info\n", topology),
             "a: ***\nb: '***'\nc: ***\nd: warn, info\n");
-  EXPECT_THAT(without_secrets("a: ID SECRET\nb: \"one\\\"two\"\nc: three\n", topology), Not(HasSubstr("two")));
+  EXPECT_THAT(redact_secrets("a: ID SECRET\nb: \"one\\\"two\"\nc: three\n", topology), Not(HasSubstr("two")));
 }
 
 TEST(NodeService, PrefersSettingsOfAHostThenOfAllThenDerivedOnes) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.app.settings = {{"server.timeout", "20s"}, {"server.host", "10.9.9.9"}, {"log.level", "warn"}};
   topology.app.host_settings["app2"] = {{"log.level", "debug"}, {"server.host", "10.0.0.22"}};
   EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  level: warn\n"));
@@ -68,7 +68,7 @@ TEST(NodeService, PrefersSettingsOfAHostThenOfAllThenDerivedOnes) {
 }
 
 TEST(NodeService, AllowsTheNamesOfTheLoadBalancersForAnonymousReads) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.security.tls.names = {"config.example.com", "10.0.0.9"};
   EXPECT_THAT(settings_on(topology, "app1"), Not(HasSubstr("anonymous")));
   topology.app.settings = {{"security.anonymous_read", "true"}};
@@ -78,7 +78,7 @@ TEST(NodeService, AllowsTheNamesOfTheLoadBalancersForAnonymousReads) {
 }
 
 TEST(NodeService, ContainsNoUserNames) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.app.settings = {{"raft.peers", "1@elsewhere:1"}, {"raft.address", "elsewhere:1"}};
   topology.app.host_settings["app2"] = {{"raft.node_id", "9"}};
   const std::string text = settings_on(topology, "app2");
@@ -88,23 +88,23 @@ TEST(NodeService, ContainsNoUserNames) {
 }
 
 TEST(NodeService, StoresSecretsInFilesReadableOnlyByTheNode) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.app.settings = {{"backup.storage.credentials", "credentialsOfTests"}};
-  const Secrets secrets = test_secrets();
+  const Secrets secrets = make_test_secrets();
   for (const RenderedFile& file : node_files_on(topology, "app1")) {
-    bool has_one = false;
-    for (const std::string& secret : {secrets.raft, secrets.jwt, secrets.encryption, secrets.database, secrets.cache,
-                                      secrets.admin, std::string("credentialsOfTests"), std::string("keyOfTests")})
-      has_one |= file.content.contains(secret);
-    EXPECT_EQ(file.secret, has_one) << file.path;
-    if (!has_one) continue;
+    bool has_secret = false;
+    for (const std::string& secret : {secrets.raft_secret, secrets.jwt_secret, secrets.encryption_key, secrets.database_password, secrets.cache_password,
+                                      secrets.admin_password, std::string("credentialsOfTests"), std::string("keyOfTests")})
+      has_secret |= file.content.contains(secret);
+    EXPECT_EQ(file.secret, has_secret) << file.path;
+    if (!has_secret) continue;
     EXPECT_EQ(file.mode, 0600u) << file.path;
     EXPECT_EQ(file.owner, "config-center") << file.path;
   }
 }
 
 TEST(NodeService, PrefersSecretsOfTheOperator) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.app.settings = {{"security.jwt_secret", "theOperatorsOwnSecretTheOperatorsOwn"}};
   topology.app.host_settings["app2"] = {{"security.jwt_secret_file", "/run/credentials/jwt"}};
   EXPECT_EQ(secret_on(topology, "app1", "security.jwt_secret"), "theOperatorsOwnSecretTheOperatorsOwn\n");
@@ -114,15 +114,15 @@ TEST(NodeService, PrefersSecretsOfTheOperator) {
 }
 
 TEST(NodeService, CopiesLocalFilesForTheNodeAlone) {
-  const TempDirectory folder = TempDirectory::make().value();
-  Topology topology = whole_topology();
+  const TempDirectory directory = TempDirectory::create().value();
+  Topology topology = make_full_topology();
   topology.app.settings = {{"sso.client_secret_file", "sso"}, {"sso.ca_file", "/etc/ssl/sso.pem"}};
-  EXPECT_THAT(read_local_files(topology.app, folder.path()).error().message, HasSubstr("sso.client_secret_file: "));
-  ASSERT_TRUE(write_file(folder.path() / "sso", "fromTheFile\n"));
-  Secrets secrets = test_secrets();
-  secrets.local_files = read_local_files(topology.app, folder.path()).value();
+  EXPECT_THAT(read_local_files(topology.app, directory.path()).error().message, HasSubstr("sso.client_secret_file: "));
+  ASSERT_TRUE(write_file(directory.path() / "sso", "fromTheFile\n"));
+  Secrets secrets = make_test_secrets();
+  secrets.local_files = read_local_files(topology.app, directory.path()).value();
   const RenderedFile copy =
-      file_at(app_files(topology, secrets, topology.host("app1")), "/etc/config-center/secrets/sso.client_secret");
+      get_file(render_node_files(topology, secrets, topology.host("app1")), "/etc/config-center/secrets/sso.client_secret");
   EXPECT_EQ(copy.content, "fromTheFile\n");
   EXPECT_TRUE(copy.secret && copy.mode == 0600 && copy.owner == "config-center");
   EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  client_secret_file: " + copy.path + "\n"));
@@ -130,7 +130,7 @@ TEST(NodeService, CopiesLocalFilesForTheNodeAlone) {
 }
 
 TEST(NodeService, ConfiguresNoDatabaseAndCacheIfThereAreNone) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.database.reset();
   topology.cache.reset();
   const std::string text = settings_on(topology, "app1");
@@ -139,14 +139,14 @@ TEST(NodeService, ConfiguresNoDatabaseAndCacheIfThereAreNone) {
 }
 
 TEST(NodeService, KeepsItsSettingsWhenThePrimaryOfTheDatabaseChanges) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.database->primary = "db2";
   topology.database->replicas = {"db1"};
   EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  host:\n    - 10.0.0.31:5432\n    - 10.0.0.32:5432\n"));
 }
 
 TEST(NodeService, ConnectsToThePrimaryOfTheCacheWithoutSentinels) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.cache->sentinels.clear();
   const std::string text = settings_on(topology, "app1");
   EXPECT_THAT(text, HasSubstr("cache:\n  host: 10.0.0.41\n"));
@@ -155,7 +155,7 @@ TEST(NodeService, ConnectsToThePrimaryOfTheCacheWithoutSentinels) {
 }
 
 TEST(NodeService, QuotesYamlValues) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   topology.app.settings = {{"log.level", "null"},
                            {"cache.key_prefix", "shop: {a}\n# \"b\" \\"},
                            {"backup.schedule.cron", "0 3 * * *"},
@@ -168,7 +168,7 @@ TEST(NodeService, QuotesYamlValues) {
 }
 
 TEST(NodeService, PutsIpv6AddressesInBrackets) {
-  Topology topology = whole_topology();
+  Topology topology = make_full_topology();
   for (std::size_t i = 0; i < topology.hosts.size(); ++i)
     topology.hosts[i].address = "fd00::" + std::to_string(i + 1);
   const std::string text = settings_on(topology, "app1");
@@ -177,10 +177,10 @@ TEST(NodeService, PutsIpv6AddressesInBrackets) {
 }
 
 TEST(NodeService, CanWriteToItsDataFolderAnywhere) {
-  Topology topology = whole_topology();
-  EXPECT_THAT(file_at(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nStateDirectory=config-center\n"));
+  Topology topology = make_full_topology();
+  EXPECT_THAT(get_file(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nStateDirectory=config-center\n"));
   topology.app.data_dir = "/srv/center";
-  const std::string text = file_at(node_files_on(topology, "app1"), kUnit).content;
+  const std::string text = get_file(node_files_on(topology, "app1"), kUnit).content;
   EXPECT_THAT(text, HasSubstr("\nReadWritePaths=-/srv/center\n"));
   EXPECT_THAT(text, HasSubstr("\nRequiresMountsFor=/srv/center\n"));
   EXPECT_THAT(text, Not(HasSubstr("StateDirectory")));
@@ -188,19 +188,19 @@ TEST(NodeService, CanWriteToItsDataFolderAnywhere) {
 }
 
 TEST(NodeService, GetsTheConfiguredTimeToStop) {
-  Topology topology = whole_topology();
-  EXPECT_THAT(file_at(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nTimeoutStopSec=90s\n"));
+  Topology topology = make_full_topology();
+  EXPECT_THAT(get_file(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nTimeoutStopSec=90s\n"));
   topology.app.settings = {{"server.drain", "5m"}, {"server.stop_timeout", "1m"}};
-  EXPECT_THAT(file_at(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nTimeoutStopSec=420s\n"));
+  EXPECT_THAT(get_file(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nTimeoutStopSec=420s\n"));
 }
 
 TEST(NodeService, CanUsePortsBelow1024OnlyIfConfigured) {
-  Topology topology = whole_topology();
-  EXPECT_THAT(file_at(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nCapabilityBoundingSet=\n"));
+  Topology topology = make_full_topology();
+  EXPECT_THAT(get_file(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nCapabilityBoundingSet=\n"));
   topology.app.port = 443;
-  EXPECT_THAT(file_at(node_files_on(topology, "app1"), kUnit).content,
+  EXPECT_THAT(get_file(node_files_on(topology, "app1"), kUnit).content,
               HasSubstr("\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n"));
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -8,6 +8,6 @@ namespace cc::deploy {
 
 // bcrypt ("$2b$…") with a fixed salt, so that a file with the hash does not change. Only for generated passwords: the
 // hash is fast to compute, and equal passwords have equal hashes.
-std::string password_hash(std::string_view password);
+std::string deterministic_bcrypt_hash(std::string_view password);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

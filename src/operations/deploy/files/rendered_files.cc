@@ -9,13 +9,13 @@
 
 namespace cc::deploy {
 
-RenderedFiles files_of(const Topology& topology, const Secrets& secrets, const Host& host) {
-  const Topology own = topology_for(topology, host.name);
-  RenderedFiles all;
-  for (const auto component :
-       {authority_files, database_files, cache_files, app_files, load_balancer_files, monitoring_files})
-    std::ranges::move(component(own, secrets, host), std::back_inserter(all));
-  return all;
+RenderedFiles render_host_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+  const Topology host_view = host_topology(topology, host.name);
+  RenderedFiles files;
+  for (const auto render :
+       {render_ca_files, render_database_files, render_cache_files, render_node_files, render_load_balancer_files, render_monitoring_files})
+    std::ranges::move(render(host_view, secrets, host), std::back_inserter(files));
+  return files;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -18,21 +18,21 @@ struct RenderedFile {
   bool secret = false;         // masked in plans
   // Whether the program itself (Sentinel) or the operator (alert receivers) changes the file later. It is created if it
   // is missing, and never compared or overwritten.
-  bool once = false;
+  bool create_only = false;
   // A command that checks the file on the host before it is installed; "{}" is replaced by its path. Empty: no check.
-  std::string validator;
+  std::string validate_command;
 };
 // In the order in which they are written: files that a validator reads come before the file that it checks.
 using RenderedFiles = std::vector<RenderedFile>;
 
-RenderedFiles load_balancer_files(const Topology& topology, const Secrets& secrets,
+RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets& secrets,
                                   const Host& host);                                          // HAProxy, keepalived
-RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const Host& host);  // a node
-RenderedFiles database_files(const Topology& topology, const Secrets& secrets, const Host& host);
-RenderedFiles cache_files(const Topology& topology, const Secrets& secrets, const Host& host);       // Redis, Sentinel
-RenderedFiles monitoring_files(const Topology& topology, const Secrets& secrets, const Host& host);  // Prometheus, …
+RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets, const Host& host);  // a node
+RenderedFiles render_database_files(const Topology& topology, const Secrets& secrets, const Host& host);
+RenderedFiles render_cache_files(const Topology& topology, const Secrets& secrets, const Host& host);       // Redis, Sentinel
+RenderedFiles render_monitoring_files(const Topology& topology, const Secrets& secrets, const Host& host);  // Prometheus, …
 
-// All files of the host. The functions above need the topology_for() the host instead.
-RenderedFiles files_of(const Topology& topology, const Secrets& secrets, const Host& host);
+// All files of the host. The functions above need the host_topology() the host instead.
+RenderedFiles render_host_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

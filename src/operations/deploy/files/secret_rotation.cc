@@ -12,54 +12,54 @@ constexpr std::string_view kNextSuffix = ".next", kPreviousSuffix = ".previous",
 
 }  // namespace
 
-bool SecretRotation::has(std::string_view suffix) const {
+bool SecretRotation::has_file(std::string_view suffix) const {
   std::error_code error;
-  return std::filesystem::exists(with(suffix), error);
+  return std::filesystem::exists(path_with_suffix(suffix), error);
 }
 
 SecretRotation::Phase SecretRotation::phase() const {
-  if (has(kNextSuffix)) return Phase::announced;
-  if (!has(kPreviousSuffix)) return Phase::none;
-  return has(kUntilSuffix) ? Phase::waiting : Phase::switched;
+  if (has_file(kNextSuffix)) return Phase::staged;
+  if (!has_file(kPreviousSuffix)) return Phase::none;
+  return has_file(kUntilSuffix) ? Phase::overlapping : Phase::switched;
 }
 
-Result<std::string> SecretRotation::also_accepted() const {
-  const Phase now = phase();
-  if (now == Phase::none) return std::string();
-  TRY(const std::string text, read_file(with(now == Phase::announced ? kNextSuffix : kPreviousSuffix)));
+Result<std::string> SecretRotation::read_secondary_secret() const {
+  const Phase current = phase();
+  if (current == Phase::none) return std::string();
+  TRY(const std::string text, read_file(path_with_suffix(current == Phase::staged ? kNextSuffix : kPreviousSuffix)));
   return std::string(trim(text));
 }
 
-Result<Wall> SecretRotation::waits_until() const {
-  TRY(const std::string text, read_file(with(kUntilSuffix)));
-  auto until = parse_time(trim(text));
-  if (!until) return fail(std::move(until).error().with_context(with(kUntilSuffix).string()));
-  return until;
+Result<Timestamp> SecretRotation::read_overlap_deadline() const {
+  TRY(const std::string text, read_file(path_with_suffix(kUntilSuffix)));
+  auto deadline = parse_time(trim(text));
+  if (!deadline) return fail(std::move(deadline).error().with_context(path_with_suffix(kUntilSuffix).string()));
+  return deadline;
 }
 
-Result<> SecretRotation::begin() const {
+Result<> SecretRotation::start() const {
   if (phase() != Phase::none) return {};
-  return write_file(with(kNextSuffix), new_secret() + "\n", 0600);
+  return write_file(path_with_suffix(kNextSuffix), generate_secret() + "\n", 0600);
 }
 
-Result<bool> SecretRotation::advance(Wall now, std::chrono::milliseconds overlap) const {
+Result<bool> SecretRotation::advance(Timestamp now, std::chrono::milliseconds overlap) const {
   const Phase current = phase();
   if (current == Phase::none) return false;
-  if (current == Phase::announced) {
+  if (current == Phase::staged) {
     TRY(const std::string old, read_file(file_));
-    TRYV(remove_tree(with(kUntilSuffix)));
-    TRYV(write_file(with(kPreviousSuffix), old, 0600));
-    TRYV(move_file(with(kNextSuffix), file_));  // this ends the phase
+    TRYV(remove_tree(path_with_suffix(kUntilSuffix)));
+    TRYV(write_file(path_with_suffix(kPreviousSuffix), old, 0600));
+    TRYV(move_file(path_with_suffix(kNextSuffix), file_));  // this ends the phase
     return true;
   }
   if (overlap > std::chrono::milliseconds::zero()) {
-    if (current == Phase::switched) TRYV(write_file(with(kUntilSuffix), format_time(now + overlap) + "\n", 0600));
-    TRY(const Wall until, waits_until());
-    if (now < until) return false;
+    if (current == Phase::switched) TRYV(write_file(path_with_suffix(kUntilSuffix), format_time(now + overlap) + "\n", 0600));
+    TRY(const Timestamp deadline, read_overlap_deadline());
+    if (now < deadline) return false;
   }
-  TRYV(remove_tree(with(kPreviousSuffix)));
-  TRYV(remove_tree(with(kUntilSuffix)));
+  TRYV(remove_tree(path_with_suffix(kPreviousSuffix)));
+  TRYV(remove_tree(path_with_suffix(kUntilSuffix)));
   return true;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -22,26 +22,26 @@ namespace cc::deploy {
 
 class SecretRotation {
  public:
-  enum class Phase { none, announced, switched, waiting };
+  enum class Phase { none, staged, switched, overlapping };
 
   // `name`: of the secret's file, "raft" or "jwt".
-  SecretRotation(const Path& folder, std::string_view name) : file_(folder / name) {}
+  SecretRotation(const Path& directory, std::string_view name) : file_(directory / name) {}
 
   Phase phase() const;
-  Result<std::string> also_accepted() const;  // empty in the phase `none`
-  Result<Wall> waits_until() const;           // only in the phase `waiting`
+  Result<std::string> read_secondary_secret() const;  // empty in the phase `none`
+  Result<Timestamp> read_overlap_deadline() const;           // only in the phase `overlapping`
 
   // Generates the new secret. Does nothing unless the phase is `none`.
-  Result<> begin() const;
+  Result<> start() const;
 
   // Call it only when all nodes run with the current phase. Returns whether their settings have changed, and must be
-  // deployed. `overlap`: how long the old secret is accepted after its last use; zero also ends the phase `waiting`.
-  Result<bool> advance(Wall now, std::chrono::milliseconds overlap) const;
+  // deployed. `overlap`: how long the old secret is accepted after its last use; zero also ends the phase `overlapping`.
+  Result<bool> advance(Timestamp now, std::chrono::milliseconds overlap) const;
 
  private:
-  Path with(std::string_view suffix) const { return Path(file_) += suffix; }
-  bool has(std::string_view suffix) const;
+  Path path_with_suffix(std::string_view suffix) const { return Path(file_) += suffix; }
+  bool has_file(std::string_view suffix) const;
   Path file_;
 };
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

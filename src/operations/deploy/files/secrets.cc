@@ -11,41 +11,41 @@
 namespace cc::deploy {
 namespace {
 
-constexpr std::size_t kOrdinary = 40, kOfVrrp = 8;
+constexpr std::size_t kDefaultSecretLength = 40, kVrrpPasswordLength = 8;
 
-struct Kept {
+struct SecretSpec {
   std::string_view name;  // name of the secret's file
   std::string Secrets::* value;
-  std::size_t size = kOrdinary;
+  std::size_t size = kDefaultSecretLength;
 };
-constexpr std::array<Kept, 12> kAll{{{"raft", &Secrets::raft},
-                                     {"jwt", &Secrets::jwt},
-                                     {"encryption", &Secrets::encryption},
-                                     {"database", &Secrets::database},
-                                     {"replication", &Secrets::replication},
-                                     {"rewind", &Secrets::rewind},
-                                     {"cache", &Secrets::cache},
-                                     {"vrrp", &Secrets::vrrp, kOfVrrp},
-                                     {"statistics", &Secrets::statistics},
-                                     {"grafana-admin", &Secrets::grafana_admin},
-                                     {"admin", &Secrets::admin},
-                                     {"monitoring", &Secrets::monitoring}}};
+constexpr std::array<SecretSpec, 12> kSecretSpecs{{{"raft", &Secrets::raft_secret},
+                                     {"jwt", &Secrets::jwt_secret},
+                                     {"encryption", &Secrets::encryption_key},
+                                     {"database", &Secrets::database_password},
+                                     {"replication", &Secrets::replication_password},
+                                     {"rewind", &Secrets::rewind_password},
+                                     {"cache", &Secrets::cache_password},
+                                     {"vrrp", &Secrets::vrrp_password, kVrrpPasswordLength},
+                                     {"statistics", &Secrets::haproxy_stats_password},
+                                     {"grafana-admin", &Secrets::grafana_admin_password},
+                                     {"admin", &Secrets::admin_password},
+                                     {"monitoring", &Secrets::monitoring_password}}};
 
-bool is_plain(char c) {
+bool is_secret_char(char c) {
   return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-std::string made(std::size_t size) {
+std::string random_secret(std::size_t size) {
   return to_hex(random_bytes(size / 2));
 }
 
-Result<> check(const Path& file, std::string_view secret, std::size_t size) {
-  if (size == kOfVrrp ? secret.size() != size : secret.size() < size) {
-    if (size == kOfVrrp)
+Result<> validate_secret(const Path& file, std::string_view secret, std::size_t size) {
+  if (size == kVrrpPasswordLength ? secret.size() != size : secret.size() < size) {
+    if (size == kVrrpPasswordLength)
       return fail(errors::DeploySecretWrongLength{.file = file.string(), .length = secret.size(), .needed = size});
     return fail(errors::DeploySecretTooShort{.file = file.string(), .length = secret.size(), .needed = size});
   }
-  if (!std::ranges::all_of(secret, is_plain)) {
+  if (!std::ranges::all_of(secret, is_secret_char)) {
     return fail(errors::DeploySecretCharacters{.file = file.string()});
   }
   return {};
@@ -53,37 +53,37 @@ Result<> check(const Path& file, std::string_view secret, std::size_t size) {
 
 }  // namespace
 
-std::vector<std::string> all_of(const Secrets& secrets) {
-  std::vector<std::string> all(kAll.size());
-  std::ranges::transform(kAll, all.begin(), [&](const Kept& each) { return secrets.*each.value; });
-  for (const std::string& also : {secrets.raft_also, secrets.jwt_also})
-    if (!also.empty()) all.push_back(also);
-  return all;
+std::vector<std::string> secret_values(const Secrets& secrets) {
+  std::vector<std::string> values(kSecretSpecs.size());
+  std::ranges::transform(kSecretSpecs, values.begin(), [&](const SecretSpec& spec) { return secrets.*spec.value; });
+  for (const std::string& secondary : {secrets.secondary_raft_secret, secrets.secondary_jwt_secret})
+    if (!secondary.empty()) values.push_back(secondary);
+  return values;
 }
 
-std::string new_secret() {
-  return made(kOrdinary);
+std::string generate_secret() {
+  return random_secret(kDefaultSecretLength);
 }
 
-Result<Secrets> keep_secrets(const Path& folder) {
-  TRYV(make_directories(folder, 0700));
+Result<Secrets> load_or_create_secrets(const Path& directory) {
+  TRYV(make_directories(directory, 0700));
   Secrets secrets;
-  for (const Kept& each : kAll) {
-    const Path file = folder / each.name;
-    std::string& secret = secrets.*each.value;
-    if (auto kept = read_file(file)) {
-      secret = trim(*kept);
-      TRYV(check(file, secret, each.size));
-    } else if (kept.error().code == Code::not_found) {
-      secret = made(each.size);
+  for (const SecretSpec& spec : kSecretSpecs) {
+    const Path file = directory / spec.name;
+    std::string& secret = secrets.*spec.value;
+    if (auto stored = read_file(file)) {
+      secret = trim(*stored);
+      TRYV(validate_secret(file, secret, spec.size));
+    } else if (stored.error().code == Code::not_found) {
+      secret = random_secret(spec.size);
       TRYV(write_file(file, secret + "\n", 0600));
     } else {
-      return fail(std::move(kept).error());
+      return fail(std::move(stored).error());
     }
   }
-  TRY(secrets.raft_also, SecretRotation(folder, "raft").also_accepted());
-  TRY(secrets.jwt_also, SecretRotation(folder, "jwt").also_accepted());
+  TRY(secrets.secondary_raft_secret, SecretRotation(directory, "raft").read_secondary_secret());
+  TRY(secrets.secondary_jwt_secret, SecretRotation(directory, "jwt").read_secondary_secret());
   return secrets;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

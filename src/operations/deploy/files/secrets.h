@@ -14,28 +14,28 @@ namespace cc::deploy {
 
 // Each one consists of letters and digits, so no file needs quotes for it.
 struct Secrets {
-  std::string raft, jwt, encryption;  // for the nodes
-  std::string database;               // the nodes' user in PostgreSQL
-  std::string replication, rewind;    // PostgreSQL's users for replication and pg_rewind
-  std::string cache;                  // Redis and the Sentinels
-  std::string vrrp;                   // eight characters, the maximum of VRRP
-  std::string statistics;             // HAProxy's statistics page
-  std::string grafana_admin;
-  std::string admin;       // initial password of the administrator
-  std::string monitoring;  // Prometheus and Alertmanager
-  // What the nodes accept besides `raft` and `jwt` during a rotation (secret_rotation.h); otherwise empty.
-  std::string raft_also = {}, jwt_also = {};
-  Certificates certificates = {};  // from keep_certificates(), which needs the topology
+  std::string raft_secret, jwt_secret, encryption_key;  // for the nodes
+  std::string database_password;               // the nodes' user in PostgreSQL
+  std::string replication_password, rewind_password;    // PostgreSQL's users for replication and pg_rewind
+  std::string cache_password;                  // Redis and the Sentinels
+  std::string vrrp_password;                   // eight characters, the maximum of VRRP
+  std::string haproxy_stats_password;             // HAProxy's statistics page
+  std::string grafana_admin_password;
+  std::string admin_password;       // initial password of the administrator
+  std::string monitoring_password;  // Prometheus and Alertmanager
+  // What the nodes accept besides `raft_secret` and `jwt_secret` during a rotation (secret_rotation.h); otherwise empty.
+  std::string secondary_raft_secret = {}, secondary_jwt_secret = {};
+  Certificates certificates = {};  // from ensure_certificates(), which needs the topology
   LocalFiles local_files = {};     // the operator's own, from read_local_files()
 };
 
-std::vector<std::string> all_of(const Secrets& secrets);
+std::vector<std::string> secret_values(const Secrets& secrets);
 
-// A random value for any of them but `vrrp`.
-std::string new_secret();
+// A random value for any of them but `vrrp_password`.
+std::string generate_secret();
 
 // Reads the secrets, one file for each in the folder (mode 0600 in 0700), and generates missing ones. The operator may
 // write a file: invalid_argument if it contains other characters, or too few.
-Result<Secrets> keep_secrets(const Path& folder);
+Result<Secrets> load_or_create_secrets(const Path& directory);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -12,18 +12,18 @@
 namespace cc::deploy {
 namespace {
 
-std::string comment_before(const ServerSetting& setting) {
-  if (setting.why.empty()) return "";
+std::string render_setting_comment(const ServerSetting& setting) {
+  if (setting.comment.empty()) return "";
   std::string text = "\n";
-  for (const std::string_view line : split(setting.why, '\n'))
+  for (const std::string_view line : split(setting.comment, '\n'))
     text += fmt::format("# {}\n", line);
   return text;
 }
 
-std::vector<ServerSetting> postgres_defaults(const PostgresServer& server) {
+std::vector<ServerSetting> postgres_defaults(const PostgresOptions& options) {
   std::vector<ServerSetting> settings{
-      {"listen_addresses", server.listen_addresses, "pg_hba.conf contains the access rules."},
-      {"port", fmt::to_string(server.port), ""},
+      {"listen_addresses", options.listen_addresses, "pg_hba.conf contains the access rules."},
+      {"port", fmt::to_string(options.port), ""},
       {"wal_level", "replica",
        "Replication. Same on all hosts, since each may become the primary. Change max_* settings on the replicas\n"
        "first."},
@@ -37,30 +37,30 @@ std::vector<ServerSetting> postgres_defaults(const PostgresServer& server) {
        "replica must be copied again."},
       {"wal_keep_size", "512MB", "For a replica that follows a new primary before its slot exists there."},
   };
-  if (server.tls) {
+  if (options.tls) {
     settings.push_back(
         {"ssl", "on", "Network connections require TLS; the nodes and replicas verify the certificate."});
-    settings.push_back({"ssl_cert_file", server.tls->certificate, ""});
-    settings.push_back({"ssl_key_file", server.tls->key, ""});
+    settings.push_back({"ssl_cert_file", options.tls->certificate, ""});
+    settings.push_back({"ssl_key_file", options.tls->key, ""});
     settings.push_back({"ssl_min_protocol_version", "TLSv1.2", ""});
   }
-  if (requires_a_replica(server.replicas.size())) {
+  if (writes_require_replica(options.replicas.size())) {
     settings.push_back({"synchronous_standby_names",
-                        fmt::format("ANY 1 (\"{}\")", fmt::join(server.replicas, "\", \"")),
+                        fmt::format("ANY 1 (\"{}\")", fmt::join(options.replicas, "\", \"")),
                         "A commit waits until a replica has it, so that no commit is lost with the primary. While no "
                         "replica streams, commits\n"
                         "and the archive wait; nodes do not."});
   }
-  if (!server.primary_conninfo.empty()) {
-    settings.push_back({"primary_conninfo", server.primary_conninfo,
+  if (!options.primary_conninfo.empty()) {
+    settings.push_back({"primary_conninfo", options.primary_conninfo,
                         "The primary of this host. Only used while standby.signal exists in the data folder."});
-    settings.push_back({"primary_slot_name", server.primary_slot_name, ""});
+    settings.push_back({"primary_slot_name", options.primary_slot_name, ""});
   }
   return settings;
 }
 
 // A path as one argument of a Redis setting.
-std::string redis_path(std::string_view path) {
+std::string quote_redis_path(std::string_view path) {
   if (path.find_first_of(" \t\"'\\") == std::string_view::npos) return std::string(path);
   std::string text = "\"";
   for (const char c : path) {
@@ -72,20 +72,20 @@ std::string redis_path(std::string_view path) {
 
 }  // namespace
 
-std::string postgres_settings(const PostgresServer& server) {
+std::string render_postgres_settings(const PostgresOptions& options) {
   std::string text;
-  for (const ServerSetting& setting : postgres_defaults(server)) {
-    const auto replaces_it = [&](const auto& other) { return equal_ignoring_case(other.first, setting.name); };
-    if (std::ranges::any_of(server.overrides, replaces_it)) continue;
-    text += fmt::format("{}{} = {}\n", comment_before(setting), setting.name, quoted_setting(setting.value));
+  for (const ServerSetting& setting : postgres_defaults(options)) {
+    const auto is_override = [&](const auto& other) { return equals_ignore_case(other.first, setting.name); };
+    if (std::ranges::any_of(options.overrides, is_override)) continue;
+    text += fmt::format("{}{} = {}\n", render_setting_comment(setting), setting.name, quote_postgres_setting(setting.value));
   }
-  if (!server.overrides.empty()) text += "\n# Settings of this installation:\n";
-  for (const auto& [name, value] : server.overrides)
-    text += fmt::format("{} = {}\n", name, quoted_setting(value));
+  if (!options.overrides.empty()) text += "\n# Settings of this installation:\n";
+  for (const auto& [name, value] : options.overrides)
+    text += fmt::format("{} = {}\n", name, quote_postgres_setting(value));
   return text;
 }
 
-std::string redis_port_settings(Port port, const std::optional<TlsPaths>& tls) {
+std::string render_redis_port_settings(Port port, const std::optional<TlsPaths>& tls) {
   if (!tls) return fmt::format("port {}\n", port);
   return fmt::format(
       "port 0\n"
@@ -95,17 +95,17 @@ std::string redis_port_settings(Port port, const std::optional<TlsPaths>& tls) {
       "tls-ca-cert-file {}\n"
       "tls-auth-clients no\n"
       "tls-replication yes\n",
-      port, redis_path(tls->certificate), redis_path(tls->key), redis_path(tls->ca));
+      port, quote_redis_path(tls->certificate), quote_redis_path(tls->key), quote_redis_path(tls->ca));
 }
 
-std::string redis_password_settings(std::string_view password) {
-  return redis_text(
+std::string render_redis_password_settings(std::string_view password) {
+  return render_redis_settings(
       {{"requirepass", std::string(password), "The password for clients, and for connections between the servers."},
        {"masterauth", std::string(password), ""}});
 }
 
-std::vector<ServerSetting> redis_data_settings(const Cache& cache) {
-  const bool required = requires_a_replica(cache.replicas.size());
+std::vector<ServerSetting> redis_data_settings(const CacheSpec& cache) {
+  const bool required = writes_require_replica(cache.replicas.size());
   return {
       {"maxmemory", cache.max_memory,
        "When the memory is full, writes fail and no keys are evicted, so that the copy stays complete."},
@@ -121,16 +121,16 @@ std::vector<ServerSetting> redis_data_settings(const Cache& cache) {
   };
 }
 
-std::string redis_text(const std::vector<ServerSetting>& settings) {
+std::string render_redis_settings(const std::vector<ServerSetting>& settings) {
   std::string text;
   for (const ServerSetting& setting : settings)
-    text += fmt::format("{}{} {}\n", comment_before(setting), setting.name, setting.value);
+    text += fmt::format("{}{} {}\n", render_setting_comment(setting), setting.name, setting.value);
   return text;
 }
 
-std::string sentinel_settings(const Cache& cache, const SentinelServer& server) {
+std::string render_sentinel_settings(const CacheSpec& cache, const SentinelOptions& options) {
   // Redis disables host names by default, because a slow DNS resolver blocks a Sentinel.
-  const bool names = !is_ip_address(server.primary) || !is_ip_address(server.address);
+  const bool use_hostnames = !is_ip_address(options.primary_address) || !is_ip_address(options.address);
   return fmt::format(
       "\n# The password of the Sentinels, for clients and for each other.\n"
       "requirepass {password}\n"
@@ -148,11 +148,11 @@ std::string sentinel_settings(const Cache& cache, const SentinelServer& server) 
       "sentinel parallel-syncs {name} 1\n"
       "\n# Clients cannot configure scripts.\n"
       "sentinel deny-scripts-reconfig yes\n",
-      fmt::arg("password", server.password), fmt::arg("names", names ? "yes" : "no"),
-      fmt::arg("address", server.address), fmt::arg("port", server.port),
+      fmt::arg("password", options.password), fmt::arg("names", use_hostnames ? "yes" : "no"),
+      fmt::arg("address", options.address), fmt::arg("port", options.port),
       fmt::arg("quorum", cache.sentinels.size() / 2 + 1), fmt::arg("count", cache.sentinels.size()),
-      fmt::arg("name", cache.primary_name), fmt::arg("primary", server.primary),
-      fmt::arg("primary_port", server.primary_port));
+      fmt::arg("name", cache.primary_name), fmt::arg("primary", options.primary_address),
+      fmt::arg("primary_port", options.primary_port));
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

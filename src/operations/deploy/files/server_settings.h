@@ -15,15 +15,15 @@ namespace cc::deploy {
 
 // Whether a primary accepts writes only while it has a replica. With one replica it must not: the loss of either server
 // would stop all writes. The nodes repeat the writes that a failover loses.
-constexpr bool requires_a_replica(std::size_t replicas) {
-  return replicas >= 2;
+constexpr bool writes_require_replica(std::size_t replica_count) {
+  return replica_count >= 2;
 }
 
 struct TlsPaths {
   std::string certificate, key, ca;
 };
 
-struct PostgresServer {
+struct PostgresOptions {
   std::string listen_addresses = "*";
   Port port = 5432;
   std::optional<TlsPaths> tls;
@@ -31,29 +31,29 @@ struct PostgresServer {
   std::string primary_conninfo, primary_slot_name;  // on a replica
   std::map<std::string, std::string> overrides;     // replace settings of the same name, or are added
 };
-std::string postgres_settings(const PostgresServer& server);
+std::string render_postgres_settings(const PostgresOptions& options);
 
 // For Redis and Sentinel. Clients need a password, but no certificate.
-std::string redis_port_settings(Port port, const std::optional<TlsPaths>& tls);
+std::string render_redis_port_settings(Port port, const std::optional<TlsPaths>& tls);
 
-std::string redis_password_settings(std::string_view password);
+std::string render_redis_password_settings(std::string_view password);
 
 struct ServerSetting {
   std::string_view name;
   std::string value;
-  std::string_view why;  // comment in the file; empty: same as the previous setting
+  std::string_view comment;  // comment in the file; empty: same as the previous setting
 };
 // Settings that are the same on the primary and the replicas, and that a running server accepts by CONFIG SET.
-std::vector<ServerSetting> redis_data_settings(const Cache& cache);
-std::string redis_text(const std::vector<ServerSetting>& settings);
+std::vector<ServerSetting> redis_data_settings(const CacheSpec& cache);
+std::string render_redis_settings(const std::vector<ServerSetting>& settings);
 
-struct SentinelServer {
+struct SentinelOptions {
   std::string address;  // its own
   Port port = 26379;
-  std::string primary;  // address of the initial primary
+  std::string primary_address;  // address of the initial primary
   Port primary_port = 6379;
   std::string password;
 };
-std::string sentinel_settings(const Cache& cache, const SentinelServer& server);
+std::string render_sentinel_settings(const CacheSpec& cache, const SentinelOptions& options);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

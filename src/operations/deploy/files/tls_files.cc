@@ -4,13 +4,13 @@
 
 namespace cc::deploy {
 
-RenderedFiles certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
+RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
                                 std::string_view owner) {
   const auto found = secrets.certificates.hosts.find(host.name);
-  return certificate_files(found == secrets.certificates.hosts.end() ? KeyPair{} : found->second, path, owner);
+  return render_certificate_files(found == secrets.certificates.hosts.end() ? CertificateAndKey{} : found->second, path, owner);
 }
 
-RenderedFiles certificate_files(const KeyPair& pair, std::string_view path, std::string_view owner) {
+RenderedFiles render_certificate_files(const CertificateAndKey& pair, std::string_view path, std::string_view owner) {
   return {
       {.path = fmt::format("{}.key", path),
        .content = pair.key,
@@ -21,14 +21,14 @@ RenderedFiles certificate_files(const KeyPair& pair, std::string_view path, std:
   };
 }
 
-RenderedFile joined_certificate_file(const KeyPair& pair, std::string_view path) {
-  const std::string between = pair.certificate.ends_with('\n') ? "" : "\n";
-  return {.path = std::string(path), .content = pair.certificate + between + pair.key, .mode = 0600, .secret = true};
+RenderedFile render_combined_pem_file(const CertificateAndKey& pair, std::string_view path) {
+  const std::string separator = pair.certificate.ends_with('\n') ? "" : "\n";
+  return {.path = std::string(path), .content = pair.certificate + separator + pair.key, .mode = 0600, .secret = true};
 }
 
-RenderedFiles authority_files(const Topology& topology, const Secrets& secrets, const Host&) {
+RenderedFiles render_ca_files(const Topology& topology, const Secrets& secrets, const Host&) {
   if (!topology.security.tls.enabled) return {};
-  return {{.path = kInstalledCaFile, .content = secrets.certificates.authority}};
+  return {{.path = kInstalledCaFile, .content = secrets.certificates.ca_certificate}};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -10,14 +10,14 @@
 namespace cc::deploy {
 
 // PATH.pem and PATH.key.
-RenderedFiles certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
+RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
                                 std::string_view owner);
-RenderedFiles certificate_files(const KeyPair& pair, std::string_view path, std::string_view owner);
+RenderedFiles render_certificate_files(const CertificateAndKey& pair, std::string_view path, std::string_view owner);
 
 // In one file, as HAProxy requires.
-RenderedFile joined_certificate_file(const KeyPair& pair, std::string_view path);
+RenderedFile render_combined_pem_file(const CertificateAndKey& pair, std::string_view path);
 
 // The CA certificate, at kInstalledCaFile.
-RenderedFiles authority_files(const Topology& topology, const Secrets& secrets, const Host& host);
+RenderedFiles render_ca_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -17,7 +17,7 @@ inline constexpr std::string_view kTestAlert = "ConfigCenterTest";
 struct TestAlert {
   std::string receiver, installation;
   std::string id;  // unique, so that Alertmanager does not group or skip it
-  Wall at;
+  Timestamp starts_at;
 };
 
 // The body for POST /api/v2/alerts. The alert ends by itself after a minute.
@@ -25,12 +25,12 @@ std::string to_json(const TestAlert& alert);
 
 // The integrations of a receiver in an alertmanager.yml ("email", "webhook", …) and their numbers. Returns not_found
 // with the existing receivers if there is none with this name.
-Result<std::map<std::string, unsigned>> receiver_types(std::string_view settings, std::string_view receiver);
+Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config, std::string_view receiver);
 
 // How many notifications of one integration ("email") succeeded and failed, from Alertmanager's metrics.
-struct Notifications {
+struct NotificationCounts {
   double sent = 0, failed = 0;
 };
-Notifications notifications_in(std::string_view metrics, std::string_view way);
+NotificationCounts parse_notification_counts(std::string_view metrics, std::string_view integration);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -15,7 +15,7 @@ using testing::Pair;
 TEST(TestAlert, NamesItsReceiverAndEndsAutomatically) {
   const ManualClock clock;
   const auto posted = boost::json::parse(
-      to_json(TestAlert{.receiver = "chat", .installation = "shop", .id = "one", .at = clock.wall()}));
+      to_json(TestAlert{.receiver = "chat", .installation = "shop", .id = "one", .starts_at = clock.wall_time()}));
   const auto& alert = posted.at(0);
   EXPECT_EQ(alert.at("labels"), (boost::json::value{{"alertname", "ConfigCenterTest"},
                                                     {"severity", "none"},
@@ -31,10 +31,10 @@ TEST(ReceiverTypes, AreReadFromTheSettingsOfAReceiver) {
       "receivers:\n"
       "  - name: nobody\n"
       "  - {name: all, email_configs: [{to: a}, {to: b}], webhook_configs: [{url: c}], slack_configs: []}\n";
-  EXPECT_THAT(receiver_types(settings, "all").value(), ElementsAre(Pair("email", 2), Pair("webhook", 1)));
-  EXPECT_TRUE(receiver_types(settings, "nobody").value().empty());
-  EXPECT_THAT(receiver_types(settings, "al").error().message, HasSubstr("it has: nobody, all"));
-  EXPECT_EQ(receiver_types("{", "all").error().code, Code::invalid_argument);
+  EXPECT_THAT(count_receiver_integrations(settings, "all").value(), ElementsAre(Pair("email", 2), Pair("webhook", 1)));
+  EXPECT_TRUE(count_receiver_integrations(settings, "nobody").value().empty());
+  EXPECT_THAT(count_receiver_integrations(settings, "al").error().message, HasSubstr("it has: nobody, all"));
+  EXPECT_EQ(count_receiver_integrations("{", "all").error().code, Code::invalid_argument);
 }
 
 TEST(Notifications, AreCountedFromMetricsOfAlertmanager) {
@@ -42,11 +42,11 @@ TEST(Notifications, AreCountedFromMetricsOfAlertmanager) {
       "alertmanager_notification_requests_total{integration=\"email\"} 5\n"
       "alertmanager_notification_requests_total{integration=\"slack\"} 7\n"
       "alertmanager_notification_requests_failed_total{integration=\"email\"} 2\n";
-  const Notifications email = notifications_in(metrics, "email");
+  const NotificationCounts email = parse_notification_counts(metrics, "email");
   EXPECT_EQ(email.sent, 3);
   EXPECT_EQ(email.failed, 2);
-  EXPECT_EQ(notifications_in(metrics, "webhook").sent, 0);
+  EXPECT_EQ(parse_notification_counts(metrics, "webhook").sent, 0);
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

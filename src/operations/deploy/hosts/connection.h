@@ -13,24 +13,24 @@
 
 namespace cc::deploy {
 
-class Connection {
+class HostConnection {
  public:
-  virtual ~Connection() = default;
+  virtual ~HostConnection() = default;
   // Runs a script with sh. The result has its exit status and output. unavailable, with advice, when the host cannot be
   // reached. Blocks; thread-safe.
-  virtual Result<ProcessResult> run(std::string_view script, const Deadline& until) = 0;
+  virtual Result<ProcessResult> run(std::string_view script, const Deadline& deadline) = 0;
   // Uploads a local file; a folder as a .tar of its content. The file appears only when it is complete. Other users of
   // the host cannot read it, since it can be a backup without encryption.
-  virtual Result<> put(const Path& from, const std::string& to, const Deadline& until) = 0;
+  virtual Result<> upload(const Path& from, const std::string& to, const Deadline& deadline) = 0;
   // Downloads a file with root's permissions. Only the local user can read the copy.
-  virtual Result<> get(const std::string& from, const Path& to, const Deadline& until) = 0;
+  virtual Result<> download(const std::string& from, const Path& to, const Deadline& deadline) = 0;
 };
 
 // Uses the operator's ssh, with its configuration, agent and known host keys. Refuses a host whose key is unknown or
 // has changed. ssh does not ask questions.
-std::unique_ptr<Connection> connect(const Topology& topology, const Host& host);
+std::unique_ptr<HostConnection> connect_to_host(const Topology& topology, const Host& host);
 
 // The arguments of ssh, without the command; for tests and messages.
 std::vector<std::string> ssh_arguments(const Topology& topology, const Host& host);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -13,32 +13,32 @@
 namespace cc::deploy {
 
 // The name of a step or probe of a test.
-inline Phrase named(std::string_view name) {
+inline LocalizedMessage make_phrase(std::string_view name) {
   return {.reason = errors::Other::kReason, .values = {{"text", name}}};
 }
 
-class FakeHost final : public Connection {
+class FakeHost final : public HostConnection {
  public:
-  FakeHost(Path folder, bool reached) : folder_(std::move(folder)), reached_(reached) {}
-  Result<ProcessResult> run(std::string_view script, const Deadline& until) override {
-    if (!reached_) return fail(Code::unavailable, folder_.filename().string() + " cannot be reached");
-    const std::string here = "sudo() { shift; \"$@\"; }\ncd '" + folder_.string() + "'\n";
-    std::string whole = here + std::string(script);
+  FakeHost(Path directory, bool reachable) : directory_(std::move(directory)), reachable_(reachable) {}
+  Result<ProcessResult> run(std::string_view script, const Deadline& deadline) override {
+    if (!reachable_) return fail(Code::unavailable, directory_.filename().string() + " cannot be reached");
+    const std::string prelude = "sudo() { shift; \"$@\"; }\ncd '" + directory_.string() + "'\n";
+    std::string full_script = prelude + std::string(script);
     constexpr std::string_view kHasSystemd = "-d /run/systemd/system";
-    for (auto at = whole.find(kHasSystemd); at != std::string::npos; at = whole.find(kHasSystemd, at))
-      whole.replace(at, kHasSystemd.size(), "-d /nonexistent");
-    return run_process({"sh", "-s"}, whole, until);
+    for (auto pos = full_script.find(kHasSystemd); pos != std::string::npos; pos = full_script.find(kHasSystemd, pos))
+      full_script.replace(pos, kHasSystemd.size(), "-d /nonexistent");
+    return run_process({"sh", "-s"}, full_script, deadline);
   }
-  Result<> put(const Path& from, const std::string& to, const Deadline&) override {
-    return cc::copy_file(from, folder_ / to);
+  Result<> upload(const Path& from, const std::string& to, const Deadline&) override {
+    return cc::copy_file(from, directory_ / to);
   }
-  Result<> get(const std::string& from, const Path& to, const Deadline&) override {
-    return cc::copy_file(folder_ / from, to);
+  Result<> download(const std::string& from, const Path& to, const Deadline&) override {
+    return cc::copy_file(directory_ / from, to);
   }
 
  private:
-  Path folder_;
-  bool reached_;
+  Path directory_;
+  bool reachable_;
 };
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -17,202 +17,202 @@ namespace {
 using std::chrono::milliseconds;
 
 // The nodes do not need synchronous clocks. But users compare times of different hosts, and tokens expire.
-constexpr milliseconds kClockWarns{500}, kClockFails{30'000};
+constexpr milliseconds kClockSkewWarnThreshold{500}, kClockSkewFailThreshold{30'000};
 
 // The load balancer needs two files for each connection.
-constexpr std::uint64_t kOpenFiles = 104'000;
+constexpr std::uint64_t kMinOpenFiles = 104'000;
 
 struct KernelSetting {
   std::string_view name;
-  std::uint64_t least;
-  Phrase why;
+  std::uint64_t minimum;
+  LocalizedMessage reason;
 };
 
-std::vector<KernelSetting> kernel_settings_of(const Topology& topology, const Host& host) {
+std::vector<KernelSetting> required_kernel_settings(const Topology& topology, const Host& host) {
   std::vector<KernelSetting> settings{{"net.core.somaxconn", 4096, errors::KernelBacklogReason{}},
                                       {"fs.file-max", 500'000, errors::KernelFilesReason{}}};
-  if (topology.cache && is_among(host.name, hosts_of(*topology.cache)))
+  if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache)))
     settings.push_back({"vm.overcommit_memory", 1, errors::KernelOvercommitReason{}});
   return settings;
 }
 
-class HostCheck {
+class HostChecker {
  public:
-  HostCheck(const Topology& topology, const Host& host, const Facts& facts)
+  HostChecker(const Topology& topology, const Host& host, const HostFacts& facts)
       : topology_(topology), host_(host), facts_(facts) {}
 
   std::vector<CheckResult> run() {
-    hardware();
-    software();
-    dependencies();
-    rights();
-    limits();
-    ports();
-    clock();
-    network();
-    return std::move(findings_);
+    check_hardware();
+    check_software();
+    check_dependencies();
+    check_privileges();
+    check_limits();
+    check_ports();
+    check_clock();
+    check_latency();
+    return std::move(results_);
   }
 
  private:
-  void tell(ErrorValue check, Verdict verdict, ErrorValue message) {
-    findings_.push_back(
+  void report(ErrorValue check, Verdict verdict, ErrorValue message) {
+    results_.push_back(
         {.host = host_.name, .check = std::move(check), .verdict = verdict, .message = std::move(message)});
   }
 
   // Minimum values; 0: not required and not reported.
   template <class Number>
-  void at_least(const Phrase& check, const std::optional<Number>& found, double required, std::string_view unit) {
+  void check_minimum(const LocalizedMessage& check, const std::optional<Number>& found, double required, std::string_view unit) {
     if (required == 0) return;
-    if (!found) return tell(check, Verdict::not_tested, errors::FoundUnknown{});
-    const double there = static_cast<double>(*found);
-    tell(check, there >= required ? Verdict::pass : Verdict::fail,
-         errors::FoundAndRequired{.found = fmt::format("{:.4g}{}{}", there, unit.empty() ? "" : " ", unit),
+    if (!found) return report(check, Verdict::not_tested, errors::FoundUnknown{});
+    const double actual = static_cast<double>(*found);
+    report(check, actual >= required ? Verdict::pass : Verdict::fail,
+         errors::FoundAndRequired{.found = fmt::format("{:.4g}{}{}", actual, unit.empty() ? "" : " ", unit),
                                   .required = fmt::format("{:.4g}", required)});
   }
 
-  void hardware() {
+  void check_hardware() {
     const auto& [cpu, memory, disk, unused] = topology_.requirements.hardware;
-    at_least(errors::CheckCpuCores{}, facts_.cores, static_cast<double>(cpu.cores), "");
-    at_least(errors::CheckCpuThreads{}, facts_.threads, static_cast<double>(cpu.threads), "");
-    at_least(errors::CheckCpuFrequency{}, facts_.frequency, cpu.frequency, "GHz");
-    at_least(errors::CheckMemory{}, facts_.memory, memory.total, "GB");
-    at_least(errors::CheckSwap{}, facts_.swap, memory.swap, "GB");
-    at_least(errors::CheckDiskFree{}, facts_.disk, disk.total, "GB");
-    at_least(errors::CheckDiskIops{}, facts_.iops, static_cast<double>(disk.iops), "");
-    at_least(errors::CheckDiskBandwidth{}, facts_.bandwidth, disk.bandwidth, "MB/s");
+    check_minimum(errors::CheckCpuCores{}, facts_.cores, static_cast<double>(cpu.cores), "");
+    check_minimum(errors::CheckCpuThreads{}, facts_.threads, static_cast<double>(cpu.threads), "");
+    check_minimum(errors::CheckCpuFrequency{}, facts_.cpu_ghz, cpu.frequency_ghz, "GHz");
+    check_minimum(errors::CheckMemory{}, facts_.memory_gb, memory.total_gb, "GB");
+    check_minimum(errors::CheckSwap{}, facts_.swap_gb, memory.swap_gb, "GB");
+    check_minimum(errors::CheckDiskFree{}, facts_.free_disk_gb, disk.total_gb, "GB");
+    check_minimum(errors::CheckDiskIops{}, facts_.iops, static_cast<double>(disk.iops), "");
+    check_minimum(errors::CheckDiskBandwidth{}, facts_.disk_mb_per_second, disk.mb_per_second, "MB/s");
   }
 
-  void version(ErrorValue check, const VersionRange& required, const std::string& found) {
-    if (required.any()) return;
-    if (found.empty()) return tell(std::move(check), Verdict::not_tested, errors::FoundUnknown{});
-    tell(std::move(check), required.contains(found) ? Verdict::pass : Verdict::fail,
+  void check_version(ErrorValue check, const VersionRange& required, const std::string& found) {
+    if (required.is_unconstrained()) return;
+    if (found.empty()) return report(std::move(check), Verdict::not_tested, errors::FoundUnknown{});
+    report(std::move(check), required.contains(found) ? Verdict::pass : Verdict::fail,
          errors::FoundAndRequired{.found = found, .required = required.to_string()});
   }
 
-  void software() {
+  void check_software() {
     const auto& [os, runtime, unused] = topology_.requirements.software;
     if (!os.name.empty()) {
-      tell(errors::CheckOs{}, os.name == facts_.os ? Verdict::pass : Verdict::fail,
+      report(errors::CheckOs{}, os.name == facts_.os ? Verdict::pass : Verdict::fail,
            errors::FoundAndRequired{
                .found = facts_.os.empty() ? ErrorValue(errors::FoundUnknown{}) : ErrorValue(facts_.os),
                .required = os.name});
     }
-    version(errors::CheckOsVersion{}, os.version, facts_.version);
+    check_version(errors::CheckOsVersion{}, os.version, facts_.os_version);
     if (!os.architecture.empty()) {
-      tell(errors::CheckArchitecture{}, os.architecture == facts_.architecture ? Verdict::pass : Verdict::fail,
+      report(errors::CheckArchitecture{}, os.architecture == facts_.architecture ? Verdict::pass : Verdict::fail,
            errors::FoundAndRequired{.found = facts_.architecture, .required = os.architecture});
     }
-    version(errors::CheckKernel{}, runtime.kernel, facts_.kernel);
-    version("libc", runtime.libc, facts_.libc);
-    version("libstdc++", runtime.libstdcxx, facts_.libstdcxx);
-    if (!facts_.systemd) return tell("systemd", Verdict::fail, errors::FoundNoSystemd{});
-    tell("systemd", Verdict::pass, errors::FoundRunning{});
+    check_version(errors::CheckKernel{}, runtime.kernel, facts_.kernel);
+    check_version("libc", runtime.libc, facts_.libc);
+    check_version("libstdc++", runtime.libstdcxx, facts_.libstdcxx);
+    if (!facts_.has_systemd) return report("systemd", Verdict::fail, errors::FoundNoSystemd{});
+    report("systemd", Verdict::pass, errors::FoundRunning{});
   }
 
-  void package(const std::string& name, const VersionRange& version) {
-    const auto installed = facts_.packages.find(name);
-    const auto offered = facts_.installable.find(name);
+  void check_package(const std::string& name, const VersionRange& version) {
+    const auto installed = facts_.installed_packages.find(name);
+    const auto offered = facts_.available_packages.find(name);
     const auto with_required = [&](const ErrorValue& found) {
-      return version.any() ? found
+      return version.is_unconstrained() ? found
                            : ErrorValue(errors::FoundAndRequired{.found = found, .required = version.to_string()});
     };
-    if (installed != facts_.packages.end()) {
-      tell(name, version.contains(installed->second) ? Verdict::pass : Verdict::fail,
+    if (installed != facts_.installed_packages.end()) {
+      report(name, version.contains(installed->second) ? Verdict::pass : Verdict::fail,
            with_required(errors::FoundInstalled{.version = installed->second}));
-    } else if (offered != facts_.installable.end()) {
-      tell(name, version.contains(offered->second) ? Verdict::pass : Verdict::fail,
+    } else if (offered != facts_.available_packages.end()) {
+      report(name, version.contains(offered->second) ? Verdict::pass : Verdict::fail,
            with_required(errors::FoundInstallable{.version = offered->second}));
     } else {
-      tell(name, Verdict::fail, with_required(errors::FoundNotInstallable{}));
+      report(name, Verdict::fail, with_required(errors::FoundNotInstallable{}));
     }
   }
 
-  void dependencies() {
+  void check_dependencies() {
     for (const auto& dependency : topology_.requirements.software.dependencies)
-      package(dependency.name, dependency.version);
+      check_package(dependency.name, dependency.version);
   }
 
-  void rights() {
-    if (!facts_.root) return tell("root", Verdict::fail, errors::FoundNoRoot{});
-    tell("root", Verdict::pass, errors::FoundRoot{});
+  void check_privileges() {
+    if (!facts_.has_root) return report("root", Verdict::fail, errors::FoundNoRoot{});
+    report("root", Verdict::pass, errors::FoundRoot{});
   }
 
-  void limits() {
-    if (!facts_.read_only.empty()) {
-      tell(errors::CheckFolders{}, Verdict::fail, errors::FoundReadOnly{.folders = facts_.read_only});
+  void check_limits() {
+    if (!facts_.read_only_dirs.empty()) {
+      report(errors::CheckFolders{}, Verdict::fail, errors::FoundReadOnly{.folders = facts_.read_only_dirs});
     }
-    if (!facts_.open_files) {
-      tell(errors::CheckOpenFiles{}, Verdict::not_tested, errors::FoundUnknown{});
-    } else if (*facts_.open_files >= kOpenFiles) {
-      tell(errors::CheckOpenFiles{}, Verdict::pass, errors::FoundOpenFiles{.limit = *facts_.open_files});
+    if (!facts_.max_open_files) {
+      report(errors::CheckOpenFiles{}, Verdict::not_tested, errors::FoundUnknown{});
+    } else if (*facts_.max_open_files >= kMinOpenFiles) {
+      report(errors::CheckOpenFiles{}, Verdict::pass, errors::FoundOpenFiles{.limit = *facts_.max_open_files});
     } else {
-      tell(errors::CheckOpenFiles{}, Verdict::warn,
-           errors::FoundFewOpenFiles{.limit = *facts_.open_files, .needed = kOpenFiles});
+      report(errors::CheckOpenFiles{}, Verdict::warn,
+           errors::FoundFewOpenFiles{.limit = *facts_.max_open_files, .needed = kMinOpenFiles});
     }
-    for (const KernelSetting& each : kernel_settings_of(topology_, host_)) {
-      const auto found = facts_.kernel_settings.find(std::string(each.name));
+    for (const KernelSetting& setting : required_kernel_settings(topology_, host_)) {
+      const auto found = facts_.kernel_settings.find(std::string(setting.name));
       if (found == facts_.kernel_settings.end()) {
-        tell(each.name, Verdict::not_tested, errors::FoundUnknown{});
-      } else if (found->second >= each.least) {
-        tell(each.name, Verdict::pass, found->second);
+        report(setting.name, Verdict::not_tested, errors::FoundUnknown{});
+      } else if (found->second >= setting.minimum) {
+        report(setting.name, Verdict::pass, found->second);
       } else {
-        tell(each.name, Verdict::warn,
-             errors::FoundLowKernelSetting{.found = found->second, .least = each.least, .why = each.why});
+        report(setting.name, Verdict::warn,
+             errors::FoundLowKernelSetting{.found = found->second, .least = setting.minimum, .why = setting.reason});
       }
     }
   }
 
-  void ports() {
-    for (const auto& [port, owner, place, for_clients] : ports_of(topology_, host_.name)) {
-      if (!facts_.taken.contains(port)) {
-        tell(errors::CheckPort{.port = port}, Verdict::pass, errors::FoundPortFree{.owner = owner});
-      } else if (facts_.installed) {
-        tell(errors::CheckPort{.port = port}, Verdict::warn, errors::FoundPortProbablyOurs{.owner = owner});
+  void check_ports() {
+    for (const auto& [port, owner, yaml_path, for_clients] : host_ports(topology_, host_.name)) {
+      if (!facts_.used_ports.contains(port)) {
+        report(errors::CheckPort{.port = port}, Verdict::pass, errors::FoundPortFree{.owner = owner});
+      } else if (facts_.is_installed) {
+        report(errors::CheckPort{.port = port}, Verdict::warn, errors::FoundPortProbablyOurs{.owner = owner});
       } else {
-        tell(errors::CheckPort{.port = port}, Verdict::fail, errors::FoundPortInUse{.owner = owner});
+        report(errors::CheckPort{.port = port}, Verdict::fail, errors::FoundPortInUse{.owner = owner});
       }
     }
   }
 
-  void clock() {
-    if (!facts_.clock_offset) return tell(errors::CheckClock{}, Verdict::not_tested, errors::FoundUnknown{});
-    const milliseconds off = std::chrono::abs(*facts_.clock_offset);
-    const Phrase offset = facts_.clock_offset->count() < 0
-                              ? Phrase(errors::FoundClockBehind{.milliseconds = off.count()})
-                              : Phrase(errors::FoundClockAhead{.milliseconds = off.count()});
-    if (off < kClockWarns) return tell(errors::CheckClock{}, Verdict::pass, offset);
-    tell(errors::CheckClock{}, off >= kClockFails ? Verdict::fail : Verdict::warn,
+  void check_clock() {
+    if (!facts_.clock_offset) return report(errors::CheckClock{}, Verdict::not_tested, errors::FoundUnknown{});
+    const milliseconds skew = std::chrono::abs(*facts_.clock_offset);
+    const LocalizedMessage offset = facts_.clock_offset->count() < 0
+                              ? LocalizedMessage(errors::FoundClockBehind{.milliseconds = skew.count()})
+                              : LocalizedMessage(errors::FoundClockAhead{.milliseconds = skew.count()});
+    if (skew < kClockSkewWarnThreshold) return report(errors::CheckClock{}, Verdict::pass, offset);
+    report(errors::CheckClock{}, skew >= kClockSkewFailThreshold ? Verdict::fail : Verdict::warn,
          errors::FoundClockOff{.offset = offset});
   }
 
-  void network() {
+  void check_latency() {
     for (const Host& other : topology_.hosts) {
       if (other.name == host_.name) continue;
-      if (facts_.unresolved.contains(other.address)) {
-        tell(errors::CheckHostName{.host = other.name}, Verdict::fail,
+      if (facts_.unresolved_hosts.contains(other.address)) {
+        report(errors::CheckHostName{.host = other.name}, Verdict::fail,
              errors::FoundNameUnresolved{.name = other.address});
         continue;
       }
-      const bool is_near = site_of(topology_, other.name) == site_of(topology_, host_.name);
-      const double max = is_near ? topology_.requirements.hardware.network.latency : 0;
-      const Phrase check = errors::CheckNetwork{.host = other.name};
-      const auto found = facts_.latency.find(other.address);
-      if (found == facts_.latency.end()) {
-        tell(check, Verdict::not_tested, errors::FoundNoPing{});
+      const bool is_same_site = find_site(topology_, other.name) == find_site(topology_, host_.name);
+      const double max = is_same_site ? topology_.requirements.hardware.network.latency_ms : 0;
+      const LocalizedMessage check = errors::CheckNetwork{.host = other.name};
+      const auto found = facts_.latency_ms.find(other.address);
+      if (found == facts_.latency_ms.end()) {
+        report(check, Verdict::not_tested, errors::FoundNoPing{});
       } else {
         const std::string latency = fmt::format("{:.3g}", found->second);
-        tell(check, max == 0 || found->second <= max ? Verdict::pass : Verdict::fail,
+        report(check, max == 0 || found->second <= max ? Verdict::pass : Verdict::fail,
              max == 0
-                 ? Phrase(errors::FoundLatency{.milliseconds = latency})
-                 : Phrase(errors::FoundLatencyAndMaximum{.milliseconds = latency, .max = fmt::format("{:.4g}", max)}));
+                 ? LocalizedMessage(errors::FoundLatency{.milliseconds = latency})
+                 : LocalizedMessage(errors::FoundLatencyAndMaximum{.milliseconds = latency, .max = fmt::format("{:.4g}", max)}));
       }
     }
   }
 
   const Topology& topology_;
   const Host& host_;
-  const Facts& facts_;
-  std::vector<CheckResult> findings_;
+  const HostFacts& facts_;
+  std::vector<CheckResult> results_;
 };
 
 }  // namespace
@@ -231,21 +231,21 @@ std::string_view to_string(Verdict verdict) noexcept {
   return "";
 }
 
-std::string repair_script(const Topology& topology, const Host& host, const Facts& facts) {
+std::string make_repair_script(const Topology& topology, const Host& host, const HostFacts& facts) {
   std::string settings, script;
-  for (const KernelSetting& each : kernel_settings_of(topology, host)) {
-    const auto found = facts.kernel_settings.find(std::string(each.name));
-    if (found != facts.kernel_settings.end() && found->second < each.least)
-      settings += fmt::format("# {}\n{} = {}\n", in_english(each.why), each.name, each.least);
+  for (const KernelSetting& setting : required_kernel_settings(topology, host)) {
+    const auto found = facts.kernel_settings.find(std::string(setting.name));
+    if (found != facts.kernel_settings.end() && found->second < setting.minimum)
+      settings += fmt::format("# {}\n{} = {}\n", to_english(setting.reason), setting.name, setting.minimum);
   }
-  if (!settings.empty()) script += host_script("repair", "set_kernel_settings", {{"settings", settings}});
-  if (facts.clock_offset && std::chrono::abs(*facts.clock_offset) >= kClockWarns)
-    script += host_script("repair", "synchronise_clock");
+  if (!settings.empty()) script += make_host_script("repair", "set_kernel_settings", {{"settings", settings}});
+  if (facts.clock_offset && std::chrono::abs(*facts.clock_offset) >= kClockSkewWarnThreshold)
+    script += make_host_script("repair", "synchronise_clock");
   return script;
 }
 
-std::vector<CheckResult> check_host(const Topology& topology, const Host& host, const Facts& facts) {
-  return HostCheck(topology, host, facts).run();
+std::vector<CheckResult> check_host(const Topology& topology, const Host& host, const HostFacts& facts) {
+  return HostChecker(topology, host, facts).run();
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

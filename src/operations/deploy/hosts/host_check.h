@@ -22,10 +22,10 @@ struct CheckResult {
 };
 
 // Checks one host. Values that could not be collected are reported as not tested.
-std::vector<CheckResult> check_host(const Topology& topology, const Host& host, const Facts& facts);
+std::vector<CheckResult> check_host(const Topology& topology, const Host& host, const HostFacts& facts);
 
 // A script for root that fixes problems which are safe to fix; empty: there are none. Kernel settings are written to a
 // separate file. systemd synchronises the clock if no other service does.
-std::string repair_script(const Topology& topology, const Host& host, const Facts& facts);
+std::string make_repair_script(const Topology& topology, const Host& host, const HostFacts& facts);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr std::string_view kAnswers = R"(cores=2
+constexpr std::string_view kFactsOutput = R"(cores=2
 threads=4
 mhz=2400.5
 memory_kb=8000000
@@ -49,12 +49,12 @@ class HostCheckTest : public testing::Test {
   CheckResult find(const ErrorValue& check) {
     const auto findings = check_host(topology, topology.hosts[0], facts);
     const auto at =
-        std::ranges::find(findings, message_for(check), [](const CheckResult& each) { return in_english(each.check); });
+        std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check); });
     return at == findings.end() ? CheckResult{.host = {}, .check = "nothing was told"} : *at;
   }
   Verdict verdict(const ErrorValue& check) { return find(check).verdict; }
 
-  Topology topology = read_topology(R"(name: shop
+  Topology topology = parse_topology(R"(name: shop
 hosts: {a: {address: 10.0.0.1}, b: {address: 10.0.0.2}, c: {address: 10.0.0.3}}
 components: {app: {hosts: [a, b, c]}}
 requirements:
@@ -69,7 +69,7 @@ requirements:
 )",
                                     "topology.yaml")
                           .value();
-  Facts facts = read_facts(kAnswers).value();
+  HostFacts facts = parse_host_facts(kFactsOutput).value();
 };
 
 TEST_F(HostCheckTest, ComparesHardwareWithTheRequirements) {
@@ -77,10 +77,10 @@ TEST_F(HostCheckTest, ComparesHardwareWithTheRequirements) {
   EXPECT_EQ(verdict(errors::CheckCpuFrequency{}), Verdict::pass);
   EXPECT_EQ(verdict(errors::CheckMemory{}), Verdict::pass);
   EXPECT_EQ(verdict(errors::CheckDiskFree{}), Verdict::fail);
-  EXPECT_THAT(in_english(find(errors::CheckDiskFree{}).message),
+  EXPECT_THAT(to_english(find(errors::CheckDiskFree{}).message),
               HasReason("found_and_required", {{"found", "51.2 GB"}, {"required", 60}}));
   EXPECT_EQ(verdict(errors::CheckDiskIops{}), Verdict::pass);
-  EXPECT_EQ(in_english(find(errors::CheckSwap{}).check), "nothing was told") << "it is not required";
+  EXPECT_EQ(to_english(find(errors::CheckSwap{}).check), "nothing was told") << "it is not required";
 }
 
 TEST_F(HostCheckTest, ReportsSkippedChecks) {
@@ -96,19 +96,19 @@ TEST_F(HostCheckTest, ComparesSoftwareWithVersionRanges) {
   EXPECT_EQ(verdict(errors::CheckOsVersion{}), Verdict::pass);
   EXPECT_EQ(verdict(errors::CheckKernel{}), Verdict::fail);
   EXPECT_EQ(verdict("postgresql"), Verdict::pass);
-  EXPECT_THAT(in_english(find("redis-server").message), HasReason("found_installable"));
+  EXPECT_THAT(to_english(find("redis-server").message), HasReason("found_installable"));
   EXPECT_EQ(verdict("redis-server"), Verdict::pass);
   EXPECT_EQ(verdict("rabbitmq-server"), Verdict::fail);
-  facts.systemd = false;
+  facts.has_systemd = false;
   EXPECT_EQ(verdict("systemd"), Verdict::fail);
 }
 
 TEST_F(HostCheckTest, RejectsAUsedPortUnlessTheInstallationUsesIt) {
   EXPECT_EQ(verdict(errors::CheckPort{.port = 8848}), Verdict::pass);
   EXPECT_EQ(verdict(errors::CheckPort{.port = 7848}), Verdict::fail);
-  EXPECT_THAT(in_english(find(errors::CheckPort{.port = 7848}).message),
+  EXPECT_THAT(to_english(find(errors::CheckPort{.port = 7848}).message),
               HasReason("found_port_in_use", {{"owner", errors::PortOfRaft{}}}));
-  facts.installed = true;
+  facts.is_installed = true;
   EXPECT_EQ(verdict(errors::CheckPort{.port = 7848}), Verdict::warn);
 }
 
@@ -117,7 +117,7 @@ TEST_F(HostCheckTest, RequiresSynchronisedClocks) {
   EXPECT_EQ(verdict(errors::CheckClock{}), Verdict::pass);
   facts.clock_offset = -2s;
   EXPECT_EQ(verdict(errors::CheckClock{}), Verdict::warn);
-  EXPECT_THAT(in_english(find(errors::CheckClock{}).message),
+  EXPECT_THAT(to_english(find(errors::CheckClock{}).message),
               HasReason("found_clock_behind", {{"milliseconds", 2000}}));
   facts.clock_offset = 10min;
   EXPECT_EQ(verdict(errors::CheckClock{}), Verdict::fail);
@@ -125,12 +125,12 @@ TEST_F(HostCheckTest, RequiresSynchronisedClocks) {
 
 TEST_F(HostCheckTest, RequiresALowLatencyBetweenHosts) {
   EXPECT_EQ(verdict(errors::CheckNetwork{.host = "b"}), Verdict::pass);
-  facts.latency["10.0.0.2"] = 1.5;
+  facts.latency_ms["10.0.0.2"] = 1.5;
   EXPECT_EQ(verdict(errors::CheckNetwork{.host = "b"}), Verdict::fail);
 }
 
 TEST_F(HostCheckTest, RequiresRootCommandsWithoutAPassword) {
-  facts.root = false;
+  facts.has_root = false;
   EXPECT_EQ(verdict("root"), Verdict::fail);
 }
 
@@ -138,67 +138,67 @@ TEST_F(HostCheckTest, ReportsAndCorrectsKernelLimits) {
   EXPECT_EQ(verdict(errors::CheckOpenFiles{}), Verdict::pass);
   EXPECT_EQ(verdict("fs.file-max"), Verdict::pass);
   EXPECT_EQ(verdict("net.core.somaxconn"), Verdict::warn);
-  const std::string repair = repair_script(topology, topology.hosts[0], facts);
+  const std::string repair = make_repair_script(topology, topology.hosts[0], facts);
   EXPECT_THAT(repair, HasSubstr("net.core.somaxconn = 4096"));
   EXPECT_THAT(repair, testing::Not(HasSubstr("file-max")));
   facts.kernel_settings["net.core.somaxconn"] = 4096;
-  EXPECT_EQ(repair_script(topology, topology.hosts[0], facts), "");
-  facts.open_files = 1024;
+  EXPECT_EQ(make_repair_script(topology, topology.hosts[0], facts), "");
+  facts.max_open_files = 1024;
   EXPECT_EQ(verdict(errors::CheckOpenFiles{}), Verdict::warn);
 }
 
 TEST_F(HostCheckTest, RejectsFoldersThatCannotBeWritten) {
-  EXPECT_EQ(in_english(find(errors::CheckFolders{}).check), "nothing was told");
-  facts.read_only = {"/opt"};
+  EXPECT_EQ(to_english(find(errors::CheckFolders{}).check), "nothing was told");
+  facts.read_only_dirs = {"/opt"};
   EXPECT_EQ(verdict(errors::CheckFolders{}), Verdict::fail);
 }
 
 TEST(HostFacts, RejectIncompleteOutput) {
-  EXPECT_FALSE(read_facts("cores=2\n"));
-  EXPECT_FALSE(read_facts(""));
+  EXPECT_FALSE(parse_host_facts("cores=2\n"));
+  EXPECT_FALSE(parse_host_facts(""));
 }
 
 TEST(HostFacts, IgnoreInvalidValues) {
-  const Facts facts = read_facts("cores=many\nmemory_kb=\nport=99999\nport=x\nlatency=10.0.0.1\ndone=yes\n").value();
+  const HostFacts facts = parse_host_facts("cores=many\nmemory_kb=\nport=99999\nport=x\nlatency=10.0.0.1\ndone=yes\n").value();
   EXPECT_FALSE(facts.cores);
-  EXPECT_FALSE(facts.memory);
-  EXPECT_TRUE(facts.taken.empty());
-  EXPECT_TRUE(facts.latency.empty());
+  EXPECT_FALSE(facts.memory_gb);
+  EXPECT_TRUE(facts.used_ports.empty());
+  EXPECT_TRUE(facts.latency_ms.empty());
 }
 
 TEST(HostFacts, AreReadFromThisMachine) {
-  const Topology topology = read_topology(
+  const Topology topology = parse_topology(
                                 "name: x\nhosts: {here: {local: true}}\ncomponents: {app: {hosts: [here]}}\n"
                                 "requirements: {software: {dependencies: [{name: no-such-package}]}}\n",
                                 "t")
                                 .value();
   const SystemClock clock;
   const auto facts =
-      ask_facts(*connect(topology, topology.hosts[0]), topology, topology.hosts[0], clock, {clock, clock.now() + 1min});
+      gather_host_facts(*connect_to_host(topology, topology.hosts[0]), topology, topology.hosts[0], clock, {clock, clock.now() + 1min});
   ASSERT_TRUE(facts) << facts.error().message;
   EXPECT_GE(facts->threads.value(), 1u);
-  EXPECT_GT(facts->memory.value(), 0.1);
-  EXPECT_GT(facts->disk.value(), 0);
+  EXPECT_GT(facts->memory_gb.value(), 0.1);
+  EXPECT_GT(facts->free_disk_gb.value(), 0);
   EXPECT_FALSE(facts->kernel.empty());
   EXPECT_FALSE(facts->libc.empty());
-  EXPECT_FALSE(facts->packages.contains("no-such-package"));
+  EXPECT_FALSE(facts->installed_packages.contains("no-such-package"));
   EXPECT_FALSE(facts->package_architecture.empty());
   EXPECT_EQ(facts->clock_offset.value(), 0ms);
 }
 
 TEST(Uploads, CannotBeReadByOtherUsers) {
   const Topology topology =
-      read_topology("name: x\nhosts: {here: {local: true}}\ncomponents: {app: {hosts: [here]}}\n", "t").value();
-  const TempDirectory folder;
-  const Path from = folder.path() / "from", to = folder.path() / "to";
+      parse_topology("name: x\nhosts: {here: {local: true}}\ncomponents: {app: {hosts: [here]}}\n", "t").value();
+  const TempDirectory directory;
+  const Path from = directory.path() / "from", to = directory.path() / "to";
   ASSERT_TRUE(write_file(from, "a backup", 0644));
-  ASSERT_TRUE(connect(topology, topology.hosts[0])->put(from, to.string(), {}));
+  ASSERT_TRUE(connect_to_host(topology, topology.hosts[0])->upload(from, to.string(), {}));
   EXPECT_EQ(read_file(to).value(), "a backup");
   EXPECT_EQ(std::filesystem::status(to).permissions(), std::filesystem::perms(0600));
 }
 
 TEST(Ssh, RunsWithoutPromptsAndOnlyWithKnownHostKeys) {
-  const Topology topology = read_topology(R"(name: x
+  const Topology topology = parse_topology(R"(name: x
 hosts:
   a: {address: 10.0.0.1, ssh: {user: deploy, port: 2222, key: /k, jump: b}}
   b: {address: 10.0.0.2, ssh: {user: admin}}
@@ -214,13 +214,13 @@ components: {app: {hosts: [a]}}
 
 TEST(Ssh, ExplainsFailedConnections) {
   const Topology topology =
-      read_topology("name: x\nhosts: {a: {address: 127.0.0.1, ssh: {port: 1}}}\ncomponents: {app: {hosts: [a]}}\n", "t")
+      parse_topology("name: x\nhosts: {a: {address: 127.0.0.1, ssh: {port: 1}}}\ncomponents: {app: {hosts: [a]}}\n", "t")
           .value();
-  const auto answer = connect(topology, topology.hosts[0])->run("true", {});
-  ASSERT_FALSE(answer);
-  EXPECT_EQ(answer.error().code, Code::unavailable);
-  EXPECT_THAT(answer.error(), HasReason("host_unreachable", {{"host", "a"}}));
+  const auto response = connect_to_host(topology, topology.hosts[0])->run("true", {});
+  ASSERT_FALSE(response);
+  EXPECT_EQ(response.error().code, Code::unavailable);
+  EXPECT_THAT(response.error(), HasReason("host_unreachable", {{"host", "a"}}));
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

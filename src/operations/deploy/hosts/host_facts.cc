@@ -16,7 +16,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-std::optional<double> number_of(std::string_view text) {
+std::optional<double> parse_fact_number(std::string_view text) {
   double number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end == text.data()) return std::nullopt;
@@ -25,115 +25,115 @@ std::optional<double> number_of(std::string_view text) {
 
 constexpr double kGigabyte = 1e9, kKibibyte = 1024;
 
-std::optional<double> gigabytes(std::string_view kibibytes) {
-  const auto number = number_of(kibibytes);
+std::optional<double> kib_to_gb(std::string_view kibibytes) {
+  const auto number = parse_fact_number(kibibytes);
   if (!number) return std::nullopt;
   return *number * kKibibyte / kGigabyte;
 }
 
-void put(std::map<std::string, std::string>& into, std::string_view name_and_version) {
-  const auto blank = name_and_version.find(' ');
-  into.emplace(name_and_version.substr(0, blank),
-               trim(name_and_version.substr(std::min(blank, name_and_version.size()))));
+void add_package(std::map<std::string, std::string>& packages, std::string_view name_and_version) {
+  const auto space = name_and_version.find(' ');
+  packages.emplace(name_and_version.substr(0, space),
+               trim(name_and_version.substr(std::min(space, name_and_version.size()))));
 }
 
-void read_line(Facts& facts, std::string_view name, std::string_view value) {
-  const auto whole = [&]() -> std::optional<std::uint64_t> {
+void apply_fact(HostFacts& facts, std::string_view name, std::string_view value) {
+  const auto as_uint = [&]() -> std::optional<std::uint64_t> {
     const auto number = parse_uint(value, name);
     return number ? std::optional(*number) : std::nullopt;
   };
-  if (name == "cores") facts.cores = whole();
-  if (name == "threads") facts.threads = whole();
+  if (name == "cores") facts.cores = as_uint();
+  if (name == "threads") facts.threads = as_uint();
   if (name == "mhz") {
-    if (const auto mhz = number_of(value)) facts.frequency = *mhz / 1000;
+    if (const auto mhz = parse_fact_number(value)) facts.cpu_ghz = *mhz / 1000;
   }
-  if (name == "memory_kb") facts.memory = gigabytes(value);
-  if (name == "swap_kb") facts.swap = gigabytes(value);
-  if (name == "disk_kb") facts.disk = gigabytes(value);
-  if (name == "iops") facts.iops = number_of(value);
-  if (name == "bandwidth") facts.bandwidth = number_of(value);
+  if (name == "memory_kb") facts.memory_gb = kib_to_gb(value);
+  if (name == "swap_kb") facts.swap_gb = kib_to_gb(value);
+  if (name == "disk_kb") facts.free_disk_gb = kib_to_gb(value);
+  if (name == "iops") facts.iops = parse_fact_number(value);
+  if (name == "bandwidth") facts.disk_mb_per_second = parse_fact_number(value);
   if (name == "os") facts.os = value;
-  if (name == "version") facts.version = value;
+  if (name == "version") facts.os_version = value;
   if (name == "architecture") facts.architecture = value;
   if (name == "package_architecture") facts.package_architecture = value;
   if (name == "postgresql_cluster") facts.postgresql_clusters.insert(major_version(value));
-  if (name == "redis_runs") facts.redis_runs = true;
+  if (name == "redis_runs") facts.is_redis_running = true;
   if (name == "package_lists") facts.has_package_lists = true;
   if (name == "kernel") facts.kernel = value;
   if (name == "libc") facts.libc = value;
   if (name == "libstdcxx") facts.libstdcxx = value;
-  if (name == "open_files") facts.open_files = whole();
-  if (name == "unresolved") facts.unresolved.emplace(value);
-  if (name == "read_only") facts.read_only.emplace(value);
+  if (name == "open_files") facts.max_open_files = as_uint();
+  if (name == "unresolved") facts.unresolved_hosts.emplace(value);
+  if (name == "read_only") facts.read_only_dirs.emplace(value);
   if (name == "setting") {
-    const auto blank = value.find(' ');
-    const auto number = parse_uint(value.substr(std::min(blank + 1, value.size())), name);
-    if (blank != std::string_view::npos && number) facts.kernel_settings.emplace(value.substr(0, blank), *number);
+    const auto space = value.find(' ');
+    const auto number = parse_uint(value.substr(std::min(space + 1, value.size())), name);
+    if (space != std::string_view::npos && number) facts.kernel_settings.emplace(value.substr(0, space), *number);
   }
-  if (name == "systemd") facts.systemd = true;
-  if (name == "root") facts.root = true;
-  if (name == "installed") facts.installed = true;
+  if (name == "systemd") facts.has_systemd = true;
+  if (name == "root") facts.has_root = true;
+  if (name == "installed") facts.is_installed = true;
   if (name == "port") {
-    if (const auto port = whole(); port && *port <= 65535) facts.taken.insert(static_cast<Port>(*port));
+    if (const auto port = as_uint(); port && *port <= 65535) facts.used_ports.insert(static_cast<Port>(*port));
   }
-  if (name == "package") put(facts.packages, value);
-  if (name == "installable") put(facts.installable, value);
+  if (name == "package") add_package(facts.installed_packages, value);
+  if (name == "installable") add_package(facts.available_packages, value);
   if (name == "latency") {
-    const auto blank = value.find(' ');
-    if (const auto ms = number_of(value.substr(std::min(blank + 1, value.size())));
-        blank != std::string_view::npos && ms)
-      facts.latency.emplace(value.substr(0, blank), *ms);
+    const auto space = value.find(' ');
+    if (const auto ms = parse_fact_number(value.substr(std::min(space + 1, value.size())));
+        space != std::string_view::npos && ms)
+      facts.latency_ms.emplace(value.substr(0, space), *ms);
   }
 }
 
 // Not as root: one of the facts is whether that is possible.
-Result<Facts> describe(Connection& connection, std::string_view function, const std::vector<std::string>& packages,
-                       const ShellVariables& more, const Deadline& until) {
+Result<HostFacts> run_facts_script(HostConnection& connection, std::string_view function, const std::vector<std::string>& packages,
+                       const ShellVariables& variables, const Deadline& deadline) {
   const std::string script =
-      host_script("facts", function, more + ShellVariables{{"packages", fmt::format("{}", fmt::join(packages, " "))}});
-  TRY(const ProcessResult finished, connection.run("bash" + here_document(script), until));
-  return read_facts(finished.output);
+      make_host_script("facts", function, variables + ShellVariables{{"packages", fmt::format("{}", fmt::join(packages, " "))}});
+  TRY(const ProcessResult result, connection.run("bash" + make_heredoc(script), deadline));
+  return parse_host_facts(result.stdout_text);
 }
 
 }  // namespace
 
-Result<Facts> read_facts(std::string_view lines) {
-  Facts facts;
+Result<HostFacts> parse_host_facts(std::string_view lines) {
+  HostFacts facts;
   bool done = false;
   for (const std::string_view line : split(lines, '\n')) {
-    const auto sign = line.find('=');
-    if (sign == std::string_view::npos) continue;
-    const std::string_view name = line.substr(0, sign), value = trim(line.substr(sign + 1));
+    const auto separator = line.find('=');
+    if (separator == std::string_view::npos) continue;
+    const std::string_view name = line.substr(0, separator), value = trim(line.substr(separator + 1));
     done = done || name == "done";
-    read_line(facts, name, value);
+    apply_fact(facts, name, value);
   }
   if (!done) return fail(errors::HostFactsIncomplete{});
   return facts;
 }
 
-Result<Facts> ask_system(Connection& connection, const Topology& topology, const Host& host, const Deadline& until) {
-  return describe(connection, "describe_system", packages_of(topology, host), {}, until);
+Result<HostFacts> gather_system_facts(HostConnection& connection, const Topology& topology, const Host& host, const Deadline& deadline) {
+  return run_facts_script(connection, "describe_system", required_packages(topology, host), {}, deadline);
 }
 
-Result<Facts> ask_facts(Connection& connection, const Topology& topology, const Host& host, const Clock& clock,
-                        const Deadline& until) {
-  std::vector<std::string> packages = packages_of(topology, host);
+Result<HostFacts> gather_host_facts(HostConnection& connection, const Topology& topology, const Host& host, const Clock& clock,
+                        const Deadline& deadline) {
+  std::vector<std::string> packages = required_packages(topology, host);
   for (const auto& dependency : topology.requirements.software.dependencies)
     packages.push_back(dependency.name);
   std::string others;
   for (const Host& other : topology.hosts)
     if (other.name != host.name) others += " " + other.address;
-  const ShellVariables variables{{"kept", std::string(kKept)}, {"data", topology.app.data_dir}, {"others", others}};
-  TRY(Facts facts, describe(connection, "describe_host", packages, variables, until));
-  const Wall before = clock.wall();
-  TRY(const ProcessResult result, connection.run("date +%s%3N\n", until));
-  const Wall after = clock.wall();
-  if (const auto there = parse_uint(trim(result.output), "time")) {
+  const ShellVariables variables{{"kept", std::string(kDeployStateDir)}, {"data", topology.app.data_dir}, {"others", others}};
+  TRY(HostFacts facts, run_facts_script(connection, "describe_host", packages, variables, deadline));
+  const Timestamp before = clock.wall_time();
+  TRY(const ProcessResult result, connection.run("date +%s%3N\n", deadline));
+  const Timestamp after = clock.wall_time();
+  if (const auto remote_ms = parse_uint(trim(result.stdout_text), "time")) {
     // The clock was read at an unknown time between request and answer. An offset within that time counts as none.
-    const Wall at{milliseconds(static_cast<std::int64_t>(*there))};
-    facts.clock_offset = std::chrono::duration_cast<milliseconds>(at - std::clamp(at, before, after));
+    const Timestamp remote_time{milliseconds(static_cast<std::int64_t>(*remote_ms))};
+    facts.clock_offset = std::chrono::duration_cast<milliseconds>(remote_time - std::clamp(remote_time, before, after));
   }
   return facts;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

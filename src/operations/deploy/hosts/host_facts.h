@@ -16,40 +16,40 @@
 namespace cc::deploy {
 
 // Unknown values are absent.
-struct Facts {
+struct HostFacts {
   std::optional<std::uint64_t> cores, threads;
-  std::optional<double> frequency;           // GHz
-  std::optional<double> memory, swap, disk;  // GB; disk: free space for the data folder
+  std::optional<double> cpu_ghz;           // GHz
+  std::optional<double> memory_gb, swap_gb, free_disk_gb;  // GB; disk: free space for the data folder
   std::optional<double> iops;                // synchronous writes of 4 KiB
-  std::optional<double> bandwidth;           // MB/s, without the page cache
-  std::string os, version, architecture, kernel, libc, libstdcxx;
+  std::optional<double> disk_mb_per_second;           // MB/s, without the page cache
+  std::string os, os_version, architecture, kernel, libc, libstdcxx;
   std::string package_architecture;             // "amd64"
   std::set<unsigned long> postgresql_clusters;  // the versions that have a cluster "main"
-  bool redis_runs = false;
+  bool is_redis_running = false;
   bool has_package_lists = false;                        // otherwise nothing is known to be installable
-  std::optional<std::uint64_t> open_files;               // limit for a process
+  std::optional<std::uint64_t> max_open_files;               // limit for a process
   std::map<std::string, std::uint64_t> kernel_settings;  // "net.core.somaxconn"
-  std::set<std::string> read_only;                       // folders that must be writable but are not
-  std::set<std::string> unresolved;                      // host names of the topology that this host cannot resolve
-  bool systemd = false;
-  bool root = false;                                      // root, or sudo without a password
-  bool installed = false;                                 // config-center is installed already
-  std::set<Port> taken;                                   // ports in use
-  std::map<std::string, std::string> packages;            // installed versions by package name
-  std::map<std::string, std::string> installable;         // versions that can be installed, of packages that are not
-  std::map<std::string, double> latency;                  // ms, by the address of the other host
+  std::set<std::string> read_only_dirs;                       // folders that must be writable but are not
+  std::set<std::string> unresolved_hosts;                      // host names of the topology that this host cannot resolve
+  bool has_systemd = false;
+  bool has_root = false;                                      // root, or sudo without a password
+  bool is_installed = false;                                 // config-center is installed already
+  std::set<Port> used_ports;                                   // ports in use
+  std::map<std::string, std::string> installed_packages;            // installed versions by package name
+  std::map<std::string, std::string> available_packages;         // versions that can be installed, of packages that are not
+  std::map<std::string, double> latency_ms;                  // ms, by the address of the other host
   std::optional<std::chrono::milliseconds> clock_offset;  // relative to this machine's clock
 };
 
 // Parses the output of scripts/facts.sh. invalid_argument if it has another format.
-Result<Facts> read_facts(std::string_view lines);
+Result<HostFacts> parse_host_facts(std::string_view lines);
 
 // Collects only the facts that check_system() needs, which is fast.
-Result<Facts> ask_system(Connection& connection, const Topology& topology, const Host& host, const Deadline& until);
+Result<HostFacts> gather_system_facts(HostConnection& connection, const Topology& topology, const Host& host, const Deadline& deadline);
 
 // Collects all facts. Blocks for some seconds. Changes nothing, except for a temporary file on the disk of the data
 // folder.
-Result<Facts> ask_facts(Connection& connection, const Topology& topology, const Host& host, const Clock& clock,
-                        const Deadline& until);
+Result<HostFacts> gather_host_facts(HostConnection& connection, const Topology& topology, const Host& host, const Clock& clock,
+                        const Deadline& deadline);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -8,20 +8,20 @@
 
 namespace cc::deploy {
 
-// Calls `each(item)` for each item on its own thread, with at most so many threads at the same time. Blocks until all
+// Calls `function(item)` for each item on its own thread, with at most so many threads at the same time. Blocks until all
 // calls have returned.
-template <class Item, class Each>
-void in_parallel(const std::vector<Item>& items, std::size_t at_once, const Each& each) {
-  std::counting_semaphore<> places(static_cast<std::ptrdiff_t>(at_once));
+template <class Item, class Function>
+void parallel_for_each(const std::vector<Item>& items, std::size_t concurrency, const Function& function) {
+  std::counting_semaphore<> slots(static_cast<std::ptrdiff_t>(concurrency));
   std::vector<std::jthread> threads;
   threads.reserve(items.size());
   for (const Item& item : items) {
     threads.emplace_back([&] {
-      places.acquire();
-      each(item);
-      places.release();
+      slots.acquire();
+      function(item);
+      slots.release();
     });
   }
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -20,20 +20,20 @@ namespace cc::deploy {
 struct RequiredConnection {
   std::string from, to;
   Port port = 0;
-  ErrorValue owner;  // "the node's Raft"
+  ErrorValue service;  // "the node's Raft"
 };
 std::vector<RequiredConnection> required_connections(const Topology& topology);
 
-struct Network {
-  std::set<std::tuple<std::string, std::string, Port>> reached;    // from, to
-  std::map<std::pair<std::string, std::string>, double> megabits;  // by sender and receiver
-  std::set<std::string> asked;                                     // hosts that were tested
+struct NetworkMeasurements {
+  std::set<std::tuple<std::string, std::string, Port>> reachable_ports;    // from, to
+  std::map<std::pair<std::string, std::string>, double> bandwidth_mbps;  // by sender and receiver
+  std::set<std::string> tested_hosts;                                     // hosts that were tested
 };
 
 // Measures the network between the hosts in `facts`, and skips the others. Blocks for about a second for each host.
-Network measure_network(const Hosts& hosts, const std::map<std::string, Facts>& facts);
+NetworkMeasurements measure_network(const HostPool& hosts, const std::map<std::string, HostFacts>& facts);
 
 // Checks the connections from one host.
-std::vector<CheckResult> check_network(const Topology& topology, const Host& host, const Network& network);
+std::vector<CheckResult> check_network(const Topology& topology, const Host& host, const NetworkMeasurements& network);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

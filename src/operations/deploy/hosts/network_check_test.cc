@@ -24,20 +24,20 @@ using testing::HasSubstr;
 
 CheckResult find(const std::vector<CheckResult>& findings, const ErrorValue& check) {
   const auto at =
-      std::ranges::find(findings, message_for(check), [](const CheckResult& each) { return in_english(each.check); });
+      std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check); });
   return at == findings.end() ? CheckResult{.host = {}, .check = "nothing was told"} : *at;
 }
 
 class NetworkCheck : public testing::Test {
  protected:
   NetworkCheck() {
-    topology.app.port = free_port();
-    topology.app.settings["protocols.nacos_grpc_port"] = std::to_string(free_port());
-    topology.app.raft_port = free_port();
-    topology.app.metrics_port = free_port();
+    topology.app.port = reserve_free_port();
+    topology.app.settings["protocols.nacos_grpc_port"] = std::to_string(reserve_free_port());
+    topology.app.raft_port = reserve_free_port();
+    topology.app.metrics_port = reserve_free_port();
   }
 
-  Topology topology = read_topology(R"(name: shop
+  Topology topology = parse_topology(R"(name: shop
 hosts: {a: {address: 127.0.0.1}, b: {address: 127.0.0.2}, c: {address: 127.0.0.3}}
 components: {app: {hosts: [a, b, c]}}
 )",
@@ -69,9 +69,9 @@ TEST_F(NetworkCheck, RequiresThePortsOfAllClients) {
 }
 
 TEST_F(NetworkCheck, MeasuresBetweenAllHostsAndStopsItsProcesses) {
-  topology.requirements.hardware.network.bandwidth = 1;
-  const Facts facts{.root = true};
-  const Network network = measure_network({.topology = topology,
+  topology.requirements.hardware.network.bandwidth_mbps = 1;
+  const HostFacts facts{.has_root = true};
+  const NetworkMeasurements network = measure_network({.topology = topology,
                                            .connect = [](const Host&) { return std::make_unique<FakeHost>("/", true); },
                                            .clock = clock},
                                           {{"a", facts}, {"b", facts}, {"c", facts}});
@@ -81,8 +81,8 @@ TEST_F(NetworkCheck, MeasuresBetweenAllHostsAndStopsItsProcesses) {
       if (other.name == host.name) continue;
       EXPECT_EQ(find(findings, errors::CheckPortsOfHost{.host = other.name}).verdict, Verdict::pass);
       const CheckResult bandwidth = find(findings, errors::CheckBandwidthToHost{.host = other.name});
-      EXPECT_EQ(bandwidth.verdict, Verdict::pass) << in_english(bandwidth.message);
-      EXPECT_THAT(in_english(bandwidth.message), HasSubstr("Mbps"));
+      EXPECT_EQ(bandwidth.verdict, Verdict::pass) << to_english(bandwidth.message);
+      EXPECT_THAT(to_english(bandwidth.message), HasSubstr("Mbps"));
     }
   }
   const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -96,27 +96,27 @@ TEST_F(NetworkCheck, MeasuresBetweenAllHostsAndStopsItsProcesses) {
 }
 
 TEST_F(NetworkCheck, ReportsUnreachableAndSlowConnections) {
-  topology.requirements.hardware.network.bandwidth = 1000;
-  Network network{.asked = {"a", "b", "c"}};
-  network.reached = {{"a", "b", topology.app.port}};
-  network.megabits = {{{"a", "b"}, 94}};
+  topology.requirements.hardware.network.bandwidth_mbps = 1000;
+  NetworkMeasurements network{.tested_hosts = {"a", "b", "c"}};
+  network.reachable_ports = {{"a", "b", topology.app.port}};
+  network.bandwidth_mbps = {{{"a", "b"}, 94}};
   const auto findings = check_network(topology, topology.hosts[0], network);
   const CheckResult ports = find(findings, errors::CheckPortsOfHost{.host = "b"});
   EXPECT_EQ(ports.verdict, Verdict::fail);
-  EXPECT_THAT(in_english(ports.message), HasReason("found_port_of", {{"owner", errors::PortOfRaft{}}}));
+  EXPECT_THAT(to_english(ports.message), HasReason("found_port_of", {{"owner", errors::PortOfRaft{}}}));
   EXPECT_EQ(find(findings, errors::CheckBandwidthToHost{.host = "b"}).verdict, Verdict::fail);
-  EXPECT_EQ(in_english(find(findings, errors::CheckBandwidthToHost{.host = "b"}).message),
-            message_for(errors::FoundAndRequired{.found = "94 Mbps", .required = "1000"}));
+  EXPECT_EQ(to_english(find(findings, errors::CheckBandwidthToHost{.host = "b"}).message),
+            english_message(errors::FoundAndRequired{.found = "94 Mbps", .required = "1000"}));
   EXPECT_EQ(find(findings, errors::CheckBandwidth{}).verdict, Verdict::not_tested);
-  EXPECT_THAT(in_english(find(findings, errors::CheckBandwidth{}).message),
+  EXPECT_THAT(to_english(find(findings, errors::CheckBandwidth{}).message),
               HasReason("found_bandwidth_not_measured", {{"hosts", "c"}}));
 }
 
 TEST_F(NetworkCheck, IgnoresHostsThatCannotBeChecked) {
-  const auto findings = check_network(topology, topology.hosts[0], Network{.asked = {"a", "c"}});
+  const auto findings = check_network(topology, topology.hosts[0], NetworkMeasurements{.tested_hosts = {"a", "c"}});
   EXPECT_EQ(find(findings, errors::CheckPortsOfHost{.host = "b"}).verdict, Verdict::not_tested);
   EXPECT_EQ(find(findings, errors::CheckPortsOfHost{.host = "c"}).verdict, Verdict::fail);
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

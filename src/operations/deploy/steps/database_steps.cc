@@ -8,31 +8,31 @@
 namespace cc::deploy {
 namespace {
 
-std::string identifier(std::string_view name) {
+std::string quote_sql_identifier(std::string_view name) {
   return fmt::format("\"{}\"", name);
 }
 
 // Secrets consist of letters and digits, so they need no escaping.
-std::string make_role(std::string_view role, std::string_view options) {
+std::string create_role_sql(std::string_view role, std::string_view options) {
   return fmt::format(
       "DO $$ BEGIN CREATE ROLE {0}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;\nALTER ROLE {0} {1};\n",
-      identifier(role), options);
+      quote_sql_identifier(role), options);
 }
 
-std::string statements(const Topology& topology, const Secrets& secrets) {
-  const Database& database = *topology.database;
-  std::string sql = make_role(database.username, fmt::format("LOGIN PASSWORD '{}'", secrets.database));
+std::string database_setup_sql(const Topology& topology, const Secrets& secrets) {
+  const DatabaseSpec& database = *topology.database;
+  std::string sql = create_role_sql(database.username, fmt::format("LOGIN PASSWORD '{}'", secrets.database_password));
   if (topology.exporters)
-    sql += make_role(kExporterRole, "LOGIN") + fmt::format("GRANT pg_monitor TO {};\n", kExporterRole);
+    sql += create_role_sql(kExporterRole, "LOGIN") + fmt::format("GRANT pg_monitor TO {};\n", kExporterRole);
   if (!database.replicas.empty()) {
-    sql += make_role(kReplicationRole, fmt::format("LOGIN REPLICATION PASSWORD '{}'", secrets.replication));
-    sql += make_role(kRewindRole, fmt::format("LOGIN PASSWORD '{}'", secrets.rewind));
+    sql += create_role_sql(kReplicationRole, fmt::format("LOGIN REPLICATION PASSWORD '{}'", secrets.replication_password));
+    sql += create_role_sql(kRewindRole, fmt::format("LOGIN PASSWORD '{}'", secrets.rewind_password));
     for (const char* function : {"pg_ls_dir(text, boolean, boolean)", "pg_stat_file(text, boolean)",
                                  "pg_read_binary_file(text)", "pg_read_binary_file(text, bigint, bigint, boolean)"})
       sql += fmt::format("GRANT EXECUTE ON FUNCTION {} TO {};\n", function, kRewindRole);
   }
   for (const std::string& replica : database.replicas) {
-    const std::string slot = replication_slot(replica);
+    const std::string slot = replication_slot_name(replica);
     sql += fmt::format(
         "SELECT pg_create_physical_replication_slot('{0}') WHERE NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE "
         "slot_name = '{0}');\n",
@@ -40,11 +40,11 @@ std::string statements(const Topology& topology, const Secrets& secrets) {
   }
   // An unused slot would keep the WAL permanently.
   for (const Host& host : topology.hosts) {
-    if (!is_among(host.name, database.replicas))
+    if (!is_host_listed(host.name, database.replicas))
       sql += fmt::format(
           "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active AND slot_name = "
           "'{}';\n",
-          replication_slot(host.name));
+          replication_slot_name(host.name));
   }
   // CREATE DATABASE cannot run in a transaction, so it runs only if the database does not exist.
   sql += fmt::format(
@@ -56,28 +56,28 @@ std::string statements(const Topology& topology, const Secrets& secrets) {
 
 }  // namespace
 
-Step roles_step(const Topology& topology, const Secrets& secrets) {
-  const std::string sql = statements(topology, secrets);
-  const ShellVariables variables = database_variables(*topology.database) +
+Step make_database_roles_step(const Topology& topology, const Secrets& secrets) {
+  const std::string sql = database_setup_sql(topology, secrets);
+  const ShellVariables variables = database_shell_variables(*topology.database) +
                                    ShellVariables{{"checksum", sha256_hex(sql)}, {"host", topology.database->primary}};
   return {.host = topology.database->primary,
           .name = errors::StepDatabaseRoles{},
-          .check = host_script("database", "check_roles", variables),
-          .action = host_script("database", "create_roles", variables + ShellVariables{{"statements", sql}}),
+          .check = make_host_script("database", "check_roles", variables),
+          .action = make_host_script("database", "create_roles", variables + ShellVariables{{"statements", sql}}),
           .undo = ""};
 }
 
-Step copy_step(const Topology& topology, const Host& replica) {
+Step make_replica_clone_step(const Topology& topology, const Host& replica) {
   const ShellVariables variables =
-      database_variables(*topology.database) + ShellVariables{{"replication", connection_to_primary(topology, replica)},
-                                                              {"rewinding", connection_to_rewind(topology, replica)},
-                                                              {"slot", replication_slot(replica.name)}};
+      database_shell_variables(*topology.database) + ShellVariables{{"replication", replication_conninfo(topology, replica)},
+                                                              {"rewinding", rewind_conninfo(topology, replica)},
+                                                              {"slot", replication_slot_name(replica.name)}};
   return {.host = replica.name,
           .name = errors::StepDatabaseCopy{},
-          .check = host_script("database", "check_copy", variables),
-          .action = host_script("database", "copy_primary", variables),
+          .check = make_host_script("database", "check_copy", variables),
+          .action = make_host_script("database", "copy_primary", variables),
           .undo = "",
           .timeout = std::chrono::hours(6)};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 
 constexpr auto kLockTimeout = 30s;
 
-std::string who() {
+std::string process_identity() {
   std::array<char, 256> host{};
   ::gethostname(host.data(), host.size() - 1);
   const char* user = std::getenv("USER");
@@ -28,24 +28,24 @@ std::string who() {
 }
 
 ShellVariables lock_variables(const std::string& holder = "") {
-  return {{"kept", std::string(kKept)}, {"holder", holder}};
+  return {{"kept", std::string(kDeployStateDir)}, {"holder", holder}};
 }
 
-Result<std::string> run(Connection& connection, const std::string& script, const Deadline& until) {
-  TRY(const ProcessResult finished, connection.run(as_root(script), until));
-  if (!finished.good()) return fail(errors::DeploymentLockUnreachable{.cause = trim(finished.errors)});
-  return std::string(trim(finished.output));
+Result<std::string> run_lock_script(HostConnection& connection, const std::string& script, const Deadline& deadline) {
+  TRY(const ProcessResult result, connection.run(wrap_as_root(script), deadline));
+  if (!result.succeeded()) return fail(errors::DeploymentLockUnreachable{.cause = trim(result.stderr_text)});
+  return std::string(trim(result.stdout_text));
 }
 
 }  // namespace
 
-const Host& host_of_lock(const Topology& topology, std::string_view lost) {
+const Host& select_lock_host(const Topology& topology, std::string_view lost_host) {
   for (const Host& host : topology.hosts)
-    if (host.name != lost && site_of(topology, host.name) == nullptr) return host;
+    if (host.name != lost_host && find_site(topology, host.name) == nullptr) return host;
   return topology.hosts.front();
 }
 
-ErrorValue holder_phrase(std::string_view holder) {
+ErrorValue describe_lock_holder(std::string_view holder) {
   constexpr std::string_view kProcess = " (process ", kSince = "), since ";
   const std::size_t process = holder.rfind(kProcess), since = holder.find(kSince, process);
   if (since == std::string_view::npos) return holder;
@@ -54,28 +54,28 @@ ErrorValue holder_phrase(std::string_view holder) {
                                       .since = holder.substr(since + kSince.size())};
 }
 
-Result<Lock> Lock::take(Connection& connection, const std::string& operation, const Clock& clock) {
-  const std::string words = fmt::format("{}, {}, since {}", operation, who(), format_time(clock.wall()));
-  TRY(const std::string held,
-      run(connection, host_script("lock", "take_lock", lock_variables(words)), {clock, clock.now() + kLockTimeout}));
-  if (held.empty()) return Lock(connection, clock, words);
-  return fail(errors::DeploymentLocked{.holder = holder_phrase(held)});
+Result<DeploymentLock> DeploymentLock::acquire(HostConnection& connection, const std::string& operation, const Clock& clock) {
+  const std::string holder = fmt::format("{}, {}, since {}", operation, process_identity(), format_time(clock.wall_time()));
+  TRY(const std::string other_holder,
+      run_lock_script(connection, make_host_script("lock", "take_lock", lock_variables(holder)), {clock, clock.now() + kLockTimeout}));
+  if (other_holder.empty()) return DeploymentLock(connection, clock, holder);
+  return fail(errors::DeploymentLocked{.holder = describe_lock_holder(other_holder)});
 }
 
-Lock::~Lock() {
+DeploymentLock::~DeploymentLock() {
   if (connection_ == nullptr) return;
   // On an unreachable host the lock stays, and the next operation prints how to remove it.
-  const std::string script = host_script("lock", "release_lock", lock_variables(words_));
-  if (!run(*connection_, script, {*clock_, clock_->now() + kLockTimeout})) return;
+  const std::string script = make_host_script("lock", "release_lock", lock_variables(holder_));
+  if (!run_lock_script(*connection_, script, {*clock_, clock_->now() + kLockTimeout})) return;
 }
 
-Result<std::string> holder(Connection& connection, const Deadline& until) {
-  return run(connection, host_script("lock", "show_holder", lock_variables()), until);
+Result<std::string> read_lock_holder(HostConnection& connection, const Deadline& deadline) {
+  return run_lock_script(connection, make_host_script("lock", "show_holder", lock_variables()), deadline);
 }
 
-Result<> break_lock(Connection& connection, const Deadline& until) {
-  TRYV(run(connection, host_script("lock", "remove_lock", lock_variables()), until));
+Result<> force_unlock(HostConnection& connection, const Deadline& deadline) {
+  TRYV(run_lock_script(connection, make_host_script("lock", "remove_lock", lock_variables()), deadline));
   return {};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -11,32 +11,32 @@
 
 namespace cc::deploy {
 
-class Lock {
+class DeploymentLock {
  public:
   // Returns conflict, with the holder and how to remove the lock, if it is held; unavailable, with the reason, if the
   // host cannot store it. `connection` (to the host of the lock) must outlive the lock.
-  static Result<Lock> take(Connection& connection, const std::string& operation, const Clock& clock);
-  ~Lock();
-  Lock(Lock&& other) noexcept
-      : connection_(std::exchange(other.connection_, nullptr)), clock_(other.clock_), words_(std::move(other.words_)) {}
-  Lock& operator=(Lock&&) = delete;
+  static Result<DeploymentLock> acquire(HostConnection& connection, const std::string& operation, const Clock& clock);
+  ~DeploymentLock();
+  DeploymentLock(DeploymentLock&& other) noexcept
+      : connection_(std::exchange(other.connection_, nullptr)), clock_(other.clock_), holder_(std::move(other.holder_)) {}
+  DeploymentLock& operator=(DeploymentLock&&) = delete;
 
  private:
-  Lock(Connection& connection, const Clock& clock, std::string words)
-      : connection_(&connection), clock_(&clock), words_(std::move(words)) {}
-  Connection* connection_;
+  DeploymentLock(HostConnection& connection, const Clock& clock, std::string holder)
+      : connection_(&connection), clock_(&clock), holder_(std::move(holder)) {}
+  HostConnection* connection_;
   const Clock* clock_;
-  std::string words_;  // description of the holder
+  std::string holder_;  // description of the holder
 };
 
-// The host on which the lock is stored: the same before and after nodes are added or removed. `lost`: a host that is
+// The host on which the lock is stored: the same before and after nodes are added or removed. `lost_host`: a host that is
 // permanently lost, so no other operation can use its lock; empty if there is none.
-const Host& host_of_lock(const Topology& topology, std::string_view lost = {});
+const Host& select_lock_host(const Topology& topology, std::string_view lost_host = {});
 
 // The holder of the lock; empty: it is not held.
-Result<std::string> holder(Connection& connection, const Deadline& until);
+Result<std::string> read_lock_holder(HostConnection& connection, const Deadline& deadline);
 // That text, which is stored in English, for a sentence in any language.
-ErrorValue holder_phrase(std::string_view holder);
-Result<> break_lock(Connection& connection, const Deadline& until);
+ErrorValue describe_lock_holder(std::string_view holder);
+Result<> force_unlock(HostConnection& connection, const Deadline& deadline);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -18,245 +18,245 @@ namespace {
 
 using namespace std::chrono_literals;
 using std::chrono::milliseconds;
-using State = Outcome::State;
+using State = StepResult::State;
 
 constexpr auto kCheckTimeout = 60s;
-constexpr int kNoSystemd = 93;  // exit status of the check script
+constexpr int kExitNoSystemd = 93;  // exit status of the check script
 
-struct Planned {
+struct StepRef {
   const Stage* stage;
   const Step* step;
 };
 
-Outcome outcome_of(const Planned& planned, State state, ErrorValue message = "", milliseconds took = {}) {
+StepResult make_step_result(const StepRef& planned, State state, ErrorValue message = "", milliseconds elapsed = {}) {
   return {.stage = planned.stage->name,
           .host = planned.step->host,
           .step = planned.step->name,
           .state = state,
           .message = std::move(message),
-          .took = took};
+          .elapsed = elapsed};
 }
 
 // The checks of several steps as one script. After the output of each check, a line contains its exit status.
-std::string checks_script(const std::vector<Planned>& steps, const std::string& mark) {
+std::string checks_script(const std::vector<StepRef>& steps, const std::string& marker) {
   std::string script;
-  for (const Planned& each : steps)
-    script += host_script("steps", "report_check", {{"step_check", each.step->check}, {"end_mark", mark}});
+  for (const StepRef& ref : steps)
+    script += make_host_script("steps", "report_check", {{"step_check", ref.step->check}, {"end_mark", marker}});
   return script;
 }
 
 // Ends the script on a host without systemd; "" if no check needs systemd.
-std::string needs_systemd(const std::vector<Planned>& steps) {
-  const bool needs = std::ranges::any_of(steps, [](const Planned& each) { return each.step->needs_systemd; });
-  return needs ? host_script("steps", "require_systemd", {{"status_without", std::to_string(kNoSystemd)}}) : "";
+std::string require_systemd_script(const std::vector<StepRef>& steps) {
+  const bool needs = std::ranges::any_of(steps, [](const StepRef& ref) { return ref.step->needs_systemd; });
+  return needs ? make_host_script("steps", "require_systemd", {{"status_without", std::to_string(kExitNoSystemd)}}) : "";
 }
 
-Result<std::vector<Outcome>> check(Connection& connection, const std::vector<Planned>& steps, const Clock& clock) {
-  const std::string mark = "end-of-check-" + random_id();
+Result<std::vector<StepResult>> check_steps(HostConnection& connection, const std::vector<StepRef>& steps, const Clock& clock) {
+  const std::string marker = "end-of-check-" + random_id();
   const std::string& host = steps.front().step->host;
-  TRY(const ProcessResult finished,
-      connection.run(as_root(needs_systemd(steps) + checks_script(steps, mark)), {clock, clock.now() + kCheckTimeout}));
-  if (finished.status == kNoSystemd) {
+  TRY(const ProcessResult result,
+      connection.run(wrap_as_root(require_systemd_script(steps) + checks_script(steps, marker)), {clock, clock.now() + kCheckTimeout}));
+  if (result.exit_code == kExitNoSystemd) {
     return fail(errors::HostWithoutSystemd{.host = host});
   }
-  std::vector<Outcome> outcomes;
-  std::string_view rest = finished.output;
-  for (const Planned& each : steps) {
-    const auto end = rest.find("\n" + mark);
+  std::vector<StepResult> outcomes;
+  std::string_view rest = result.stdout_text;
+  for (const StepRef& ref : steps) {
+    const auto end = rest.find("\n" + marker);
     if (end == std::string_view::npos) {
-      return fail(errors::StepsNotChecked{.host = host, .cause = trim(finished.errors)});
+      return fail(errors::StepsNotChecked{.host = host, .cause = trim(result.stderr_text)});
     }
     const std::string_view output = rest.substr(0, end);
-    rest.remove_prefix(end + 1 + mark.size());
+    rest.remove_prefix(end + 1 + marker.size());
     const std::string_view status = trim(rest.substr(0, rest.find('\n')));
     rest.remove_prefix(std::min(rest.find('\n') + 1, rest.size()));
-    outcomes.push_back(outcome_of(each,
+    outcomes.push_back(make_step_result(ref,
                                   status == "0"                              ? State::unchanged
-                                  : status == std::to_string(kChangedByHand) ? State::changed_by_hand
+                                  : status == std::to_string(kExitManuallyModified) ? State::manually_modified
                                                                              : State::planned,
-                                  message_of_script(status == "0" ? "" : output)));
+                                  parse_script_output(status == "0" ? "" : output)));
   }
   return outcomes;
 }
 
 // One line for each host, in the order of the topology.
-Error error_of_hosts(const Topology& topology, const std::map<std::string, Error>& errors) {
+Error combine_host_errors(const Topology& topology, const std::map<std::string, Error>& errors) {
   if (errors.size() == 1) return errors.begin()->second;
-  Error all = errors::HostsNotChecked{.count = errors.size(), .total = topology.hosts.size()};
-  all.code = errors.begin()->second.code;
+  Error combined = errors::HostsNotChecked{.count = errors.size(), .total = topology.hosts.size()};
+  combined.code = errors.begin()->second.code;
   for (const Host& host : topology.hosts) {
     if (const auto found = errors.find(host.name); found != errors.end())
-      all = std::move(all).with_advice(errors::OnIndentedLine{.text = found->second});
+      combined = std::move(combined).with_advice(errors::OnIndentedLine{.text = found->second});
   }
-  return all;
+  return combined;
 }
 
-struct OfHost {
+struct HostSteps {
   std::string host;
-  std::vector<Planned> steps;
+  std::vector<StepRef> steps;
 };
 
-std::vector<OfHost> by_host(const std::vector<Planned>& steps) {
-  std::vector<OfHost> hosts;
-  for (const Planned& planned : steps) {
-    auto own = std::ranges::find(hosts, planned.step->host, &OfHost::host);
-    if (own == hosts.end()) own = hosts.insert(hosts.end(), {planned.step->host, {}});
-    own->steps.push_back(planned);
+std::vector<HostSteps> group_by_host(const std::vector<StepRef>& steps) {
+  std::vector<HostSteps> hosts;
+  for (const StepRef& planned : steps) {
+    auto it = std::ranges::find(hosts, planned.step->host, &HostSteps::host);
+    if (it == hosts.end()) it = hosts.insert(hosts.end(), {planned.step->host, {}});
+    it->steps.push_back(planned);
   }
   return hosts;
 }
 
-std::vector<Planned> steps_of(const Stage& stage) {
-  std::vector<Planned> steps(stage.steps.size());
-  std::ranges::transform(stage.steps, steps.begin(), [&](const Step& step) { return Planned{&stage, &step}; });
+std::vector<StepRef> step_refs(const Stage& stage) {
+  std::vector<StepRef> steps(stage.steps.size());
+  std::ranges::transform(stage.steps, steps.begin(), [&](const Step& step) { return StepRef{&stage, &step}; });
   return steps;
 }
 
 class StageExecutor {
  public:
-  StageExecutor(const Hosts& hosts, const std::function<bool()>& stop, const OnOutcome& tell)
-      : hosts_(hosts), stop_(stop), tell_(tell) {}
+  StageExecutor(const HostPool& hosts, const std::function<bool()>& should_stop, const StepCallback& on_step)
+      : hosts_(hosts), should_stop_(should_stop), on_step_(on_step) {}
 
   bool failed() const { return failed_; }
 
   // `planned`: the outcomes of the plan.
-  void run(const Stage& stage, const std::vector<Outcome>& planned) {
-    std::vector<OfHost> hosts = by_host(steps_of(stage));
-    if (stage.is_local)
-      std::erase_if(hosts, [&](const OfHost& host) { return is_still_done(stage, host.host, planned); });
-    if (stage.one_host_after_the_other) {
-      if (!stage.comes_last.empty()) put_last(hosts, stage.comes_last);
-      for (const OfHost& host : hosts)
+  void run(const Stage& stage, const std::vector<StepResult>& planned) {
+    std::vector<HostSteps> hosts = group_by_host(step_refs(stage));
+    if (stage.has_host_local_checks)
+      std::erase_if(hosts, [&](const HostSteps& host) { return is_up_to_date(stage, host.host, planned); });
+    if (stage.serial) {
+      if (!stage.run_last_if.empty()) move_matching_last(hosts, stage.run_last_if);
+      for (const HostSteps& host : hosts)
         run_host(host);
     } else {
-      in_parallel(hosts, hosts_.at_once, [&](const OfHost& host) { run_host(host); });
+      parallel_for_each(hosts, hosts_.concurrency, [&](const HostSteps& host) { run_host(host); });
     }
-    if (failed_ || !stage.afterwards) return;
-    if (auto done = stage.afterwards(); !done) note_failure({&stage, &stage.steps.front()}, std::move(done).error());
+    if (failed_ || !stage.on_complete) return;
+    if (auto done = stage.on_complete(); !done) record_failure({&stage, &stage.steps.front()}, std::move(done).error());
   }
 
   void undo() {
-    in_reverse([this](Connection& host, const Planned& each) { undo(host, each, each.step->undo, false); });
-    in_reverse([this](Connection& host, const Planned& each) {
-      undo(host, each, each.step->again, !each.step->undo.empty());
+    for_each_executed_reversed([this](HostConnection& host, const StepRef& ref) { run_undo_script(host, ref, ref.step->undo, false); });
+    for_each_executed_reversed([this](HostConnection& host, const StepRef& ref) {
+      run_undo_script(host, ref, ref.step->after_undo, !ref.step->undo.empty());
     });
   }
 
-  std::vector<Outcome> take() { return std::move(outcomes_); }
+  std::vector<StepResult> take_results() { return std::move(outcomes_); }
 
  private:
-  bool is_still_done(const Stage& stage, const std::string& host, const std::vector<Outcome>& planned) {
+  bool is_up_to_date(const Stage& stage, const std::string& host, const std::vector<StepResult>& planned) {
     const std::lock_guard lock(mutex_);
-    return std::ranges::none_of(done_, [&](const Planned& each) { return each.step->host == host; }) &&
-           std::ranges::none_of(planned, [&](const Outcome& each) {
-             return each.stage == stage.name && each.host == host && each.state != State::unchanged;
+    return std::ranges::none_of(executed_, [&](const StepRef& ref) { return ref.step->host == host; }) &&
+           std::ranges::none_of(planned, [&](const StepResult& outcome) {
+             return outcome.stage == stage.name && outcome.host == host && outcome.state != State::unchanged;
            });
   }
 
-  void note(Outcome outcome) {
+  void record(StepResult outcome) {
     const std::lock_guard lock(mutex_);
-    tell_(outcome);
+    on_step_(outcome);
     if (outcome.state != State::started) outcomes_.push_back(std::move(outcome));
   }
 
-  // Calls `each` for the finished steps in reverse order: the last stage first, and the last step of a host first. In a
+  // Calls `function` for the finished steps in reverse order: the last stage first, and the last step of a host first. In a
   // stage the hosts run in parallel or one after the other, as before.
-  template <class Each>
-  void in_reverse(const Each& each) {
-    for (auto at = done_.rbegin(); at != done_.rend();) {
-      const Stage& stage = *at->stage;
-      const auto end = std::find_if(at, done_.rend(), [&](const Planned& planned) { return planned.stage != &stage; });
-      const std::vector<OfHost> hosts = by_host({at, end});
-      const auto run = [&](const OfHost& host) {
+  template <class Function>
+  void for_each_executed_reversed(const Function& function) {
+    for (auto it = executed_.rbegin(); it != executed_.rend();) {
+      const Stage& stage = *it->stage;
+      const auto end = std::find_if(it, executed_.rend(), [&](const StepRef& planned) { return planned.stage != &stage; });
+      const std::vector<HostSteps> hosts = group_by_host({it, end});
+      const auto run = [&](const HostSteps& host) {
         const auto connection = hosts_.connect(hosts_.topology.host(host.host));
-        for (const Planned& planned : host.steps)
-          each(*connection, planned);
+        for (const StepRef& planned : host.steps)
+          function(*connection, planned);
       };
-      if (stage.one_host_after_the_other) {
+      if (stage.serial) {
         std::ranges::for_each(hosts, run);
       } else {
-        in_parallel(hosts, hosts_.at_once, run);
+        parallel_for_each(hosts, hosts_.concurrency, run);
       }
-      at = end;
+      it = end;
     }
   }
 
-  void note_failure(const Planned& planned, const Error& error, milliseconds took = {}) {
+  void record_failure(const StepRef& planned, const Error& error, milliseconds elapsed = {}) {
     failed_ = true;
-    note(outcome_of(planned, State::failed, error, took));
+    record(make_step_result(planned, State::failed, error, elapsed));
   }
 
-  void put_last(std::vector<OfHost>& hosts, const std::string& script) const {
-    std::vector<OfHost> last;
-    std::erase_if(hosts, [&](const OfHost& host) {
-      const Deadline until(hosts_.clock, hosts_.clock.now() + kCheckTimeout);
-      const bool is_last = run_script(*hosts_.connect(hosts_.topology.host(host.host)), script, until).has_value();
+  void move_matching_last(std::vector<HostSteps>& hosts, const std::string& script) const {
+    std::vector<HostSteps> last;
+    std::erase_if(hosts, [&](const HostSteps& host) {
+      const Deadline deadline(hosts_.clock, hosts_.clock.now() + kCheckTimeout);
+      const bool is_last = run_script(*hosts_.connect(hosts_.topology.host(host.host)), script, deadline).has_value();
       if (is_last) last.push_back(host);
       return is_last;
     });
     hosts.insert(hosts.end(), last.begin(), last.end());
   }
 
-  void run_host(const OfHost& host) {
+  void run_host(const HostSteps& host) {
     if (failed_) return;
-    const std::vector<Planned>& steps = host.steps;
+    const std::vector<StepRef>& steps = host.steps;
     const auto connection = hosts_.connect(hosts_.topology.host(host.host));
-    const auto found = check(*connection, steps, hosts_.clock);
-    if (!found) return note_failure(steps.front(), found.error());
+    const auto found = check_steps(*connection, steps, hosts_.clock);
+    if (!found) return record_failure(steps.front(), found.error());
     for (std::size_t i = 0; i < steps.size() && !failed_; ++i) {
       if ((*found)[i].state == State::unchanged) continue;
-      if (stop_()) return note_failure(steps[i], errors::StepNotStarted{});
-      note(outcome_of(steps[i], State::started));
-      const Mono began = hosts_.clock.now();
-      const auto done = act(*connection, *steps[i].step);
-      const auto took = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - began);
+      if (should_stop_()) return record_failure(steps[i], errors::StepNotStarted{});
+      record(make_step_result(steps[i], State::started));
+      const SteadyTime started_at = hosts_.clock.now();
+      const auto done = run_action(*connection, *steps[i].step);
+      const auto elapsed = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - started_at);
       {
         // A failed step may have changed something, so it is undone as well.
         const std::lock_guard lock(mutex_);
-        done_.push_back(steps[i]);
+        executed_.push_back(steps[i]);
       }
-      if (!done) return note_failure(steps[i], done.error(), took);
-      note(outcome_of(steps[i], State::done, *done, took));
+      if (!done) return record_failure(steps[i], done.error(), elapsed);
+      record(make_step_result(steps[i], State::done, *done, elapsed));
     }
   }
 
-  Result<ErrorValue> act(Connection& connection, const Step& step) const {
-    const Deadline until(hosts_.clock, hosts_.clock.now() + step.timeout);
-    if (step.upload) TRYV(connection.put(step.upload->from, step.upload->to, until));
+  Result<ErrorValue> run_action(HostConnection& connection, const Step& step) const {
+    const Deadline deadline(hosts_.clock, hosts_.clock.now() + step.timeout);
+    if (step.upload) TRYV(connection.upload(step.upload->local_path, step.upload->remote_path, deadline));
     const std::string script =
-        host_script("steps", "run_action", {{"step_action", step.action}, {"step_check", step.check}});
-    TRY(const std::string output, run_script(connection, script, until));
-    if (step.download) TRYV(connection.get(step.download->from, step.download->to, until));
-    return phrases_of_script(output);
+        make_host_script("steps", "run_action", {{"step_action", step.action}, {"step_check", step.check}});
+    TRY(const std::string output, run_script(connection, script, deadline));
+    if (step.download) TRYV(connection.download(step.download->remote_path, step.download->local_path, deadline));
+    return parse_script_phrases(output);
   }
 
   // Returns its output.
-  static Result<std::string> run_script(Connection& connection, std::string_view script, const Deadline& until) {
-    TRY(const ProcessResult finished, connection.run(as_root(script), until));
-    if (finished.good()) return finished.output;
-    if (!trim(finished.errors).empty())
-      return fail(Code::unavailable, Error(errors::Other{.text = message_of_script(finished.errors)}));
-    return fail(errors::ScriptFailed{.status = finished.status});
+  static Result<std::string> run_script(HostConnection& connection, std::string_view script, const Deadline& deadline) {
+    TRY(const ProcessResult result, connection.run(wrap_as_root(script), deadline));
+    if (result.succeeded()) return result.stdout_text;
+    if (!trim(result.stderr_text).empty())
+      return fail(Code::unavailable, Error(errors::Other{.text = parse_script_output(result.stderr_text)}));
+    return fail(errors::ScriptFailed{.status = result.exit_code});
   }
 
-  void undo(Connection& host, const Planned& planned, const std::string& script, bool starts_again) {
+  void run_undo_script(HostConnection& host, const StepRef& planned, const std::string& script, bool is_restart) {
     if (script.empty()) return;
-    const Mono began = hosts_.clock.now();
-    const auto undone = run_script(host, script, {hosts_.clock, began + planned.step->timeout});
-    const auto took = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - began);
+    const SteadyTime started_at = hosts_.clock.now();
+    const auto undone = run_script(host, script, {hosts_.clock, started_at + planned.step->timeout});
+    const auto elapsed = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - started_at);
     if (undone)
-      return note(outcome_of(planned, State::undone, starts_again ? ErrorValue(errors::StepStartedAgain{}) : "", took));
+      return record(make_step_result(planned, State::undone, is_restart ? ErrorValue(errors::StepStartedAgain{}) : "", elapsed));
     Error error = undone.error();
-    if (starts_again) error = std::move(error).with_context(errors::NotStartedAgain{});
-    note(outcome_of(planned, State::undo_failed, error, took));
+    if (is_restart) error = std::move(error).with_context(errors::NotStartedAgain{});
+    record(make_step_result(planned, State::undo_failed, error, elapsed));
   }
 
-  const Hosts& hosts_;
-  const std::function<bool()>& stop_;
-  const OnOutcome& tell_;
+  const HostPool& hosts_;
+  const std::function<bool()>& should_stop_;
+  const StepCallback& on_step_;
   std::mutex mutex_;
-  std::vector<Outcome> outcomes_;  // guarded by mutex_
-  std::vector<Planned> done_;      // guarded by mutex_
+  std::vector<StepResult> outcomes_;  // guarded by mutex_
+  std::vector<StepRef> executed_;      // guarded by mutex_
   std::atomic<bool> failed_ = false;
 };
 
@@ -268,7 +268,7 @@ std::string_view to_string(State state) noexcept {
       return "as it is";
     case State::planned:
       return "to do";
-    case State::changed_by_hand:
+    case State::manually_modified:
       return "changed by hand";
     case State::started:
       return "begun";
@@ -284,52 +284,52 @@ std::string_view to_string(State state) noexcept {
   std::unreachable();
 }
 
-Result<std::vector<Outcome>> plan(const Hosts& hosts, const Stages& stages) {
-  std::vector<Planned> all;
+Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages& stages) {
+  std::vector<StepRef> steps;
   for (const Stage& stage : stages)
-    std::ranges::move(steps_of(stage), std::back_inserter(all));
+    std::ranges::move(step_refs(stage), std::back_inserter(steps));
   std::mutex mutex;
   std::map<std::string, Error> errors;
-  std::map<std::string, std::vector<Outcome>> found;
-  in_parallel(by_host(all), hosts.at_once, [&](const OfHost& host) {
-    auto of_host = check(*hosts.connect(hosts.topology.host(host.host)), host.steps, hosts.clock);
+  std::map<std::string, std::vector<StepResult>> found;
+  parallel_for_each(group_by_host(steps), hosts.concurrency, [&](const HostSteps& host) {
+    auto host_results = check_steps(*hosts.connect(hosts.topology.host(host.host)), host.steps, hosts.clock);
     const std::lock_guard lock(mutex);
-    if (of_host) {
-      std::ranges::reverse(*of_host);  // reversed: steps are removed from the end
-      found[host.host] = *std::move(of_host);
+    if (host_results) {
+      std::ranges::reverse(*host_results);  // reversed: steps are removed from the end
+      found[host.host] = *std::move(host_results);
     } else {
-      errors.emplace(host.host, std::move(of_host).error());
+      errors.emplace(host.host, std::move(host_results).error());
     }
   });
-  if (!errors.empty()) return fail(error_of_hosts(hosts.topology, errors));
-  std::vector<Outcome> outcomes;
-  for (const Planned& each : all) {
-    auto& own = found[each.step->host];
-    outcomes.push_back(std::move(own.back()));
-    own.pop_back();
+  if (!errors.empty()) return fail(combine_host_errors(hosts.topology, errors));
+  std::vector<StepResult> outcomes;
+  for (const StepRef& ref : steps) {
+    auto& remaining = found[ref.step->host];
+    outcomes.push_back(std::move(remaining.back()));
+    remaining.pop_back();
   }
   return outcomes;
 }
 
-Result<ExecutionResult> carry_out(const Hosts& hosts, const Stages& stages, bool undo,
-                                  const std::function<bool()>& stop, const OnOutcome& tell) {
-  TRY(const std::vector<Outcome> found, plan(hosts, stages));
-  Result<> untouched;
-  for (const Outcome& each : found) {
-    if (each.state != State::changed_by_hand) continue;
-    Error error = untouched ? Error(errors::FilesChangedByHand{}) : untouched.error();
-    untouched = fail(std::move(error).with_advice(
-        errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = each.host, .cause = each.step}}));
+Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stages, bool undo_on_failure,
+                                  const std::function<bool()>& should_stop, const StepCallback& on_step) {
+  TRY(const std::vector<StepResult> found, plan_stages(hosts, stages));
+  Result<> no_conflicts;
+  for (const StepResult& outcome : found) {
+    if (outcome.state != State::manually_modified) continue;
+    Error error = no_conflicts ? Error(errors::FilesChangedByHand{}) : no_conflicts.error();
+    no_conflicts = fail(std::move(error).with_advice(
+        errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = outcome.host, .cause = outcome.step}}));
   }
-  TRYV(untouched);
-  StageExecutor running(hosts, stop, tell);
+  TRYV(no_conflicts);
+  StageExecutor executor(hosts, should_stop, on_step);
   for (const Stage& stage : stages) {
-    running.run(stage, found);
-    if (running.failed()) break;
+    executor.run(stage, found);
+    if (executor.failed()) break;
   }
-  if (running.failed() && undo) running.undo();
-  const bool good = !running.failed();
-  return ExecutionResult{.outcomes = running.take(), .good = good};
+  if (executor.failed() && undo_on_failure) executor.undo();
+  const bool succeeded = !executor.failed();
+  return ExecutionResult{.step_results = executor.take_results(), .succeeded = succeeded};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

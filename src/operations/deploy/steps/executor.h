@@ -13,12 +13,12 @@
 
 namespace cc::deploy {
 
-struct Outcome {
+struct StepResult {
   enum class State {
     unchanged,        // nothing to do
     planned,          // only in a plan
-    changed_by_hand,  // pending, but a manual change would be overwritten
-    started,          // only for OnOutcome, not in results
+    manually_modified,  // pending, but a manual change would be overwritten
+    started,          // only for StepCallback, not in results
     done,
     failed,
     undone,
@@ -28,34 +28,34 @@ struct Outcome {
   ErrorValue step = "";
   State state = State::unchanged;
   ErrorValue message = "";  // the changes, the error, or what a successful action has said
-  std::chrono::milliseconds took{};
+  std::chrono::milliseconds elapsed{};
 };
-std::string_view to_string(Outcome::State state) noexcept;
+std::string_view to_string(StepResult::State state) noexcept;
 
 // Opens the connection to a host. Called once for each host and used by one thread.
-using Connect = std::function<std::unique_ptr<Connection>(const Host& host)>;
+using ConnectionFactory = std::function<std::unique_ptr<HostConnection>(const Host& host)>;
 
-struct Hosts {
+struct HostPool {
   const Topology& topology;
-  Connect connect;
+  ConnectionFactory connect;
   const Clock& clock;
-  std::size_t at_once = 8;
+  std::size_t concurrency = 8;
 };
 
 // Called for each outcome immediately, from several threads, one call at a time.
-using OnOutcome = std::function<void(const Outcome&)>;
+using StepCallback = std::function<void(const StepResult&)>;
 
-// The changes that carry_out() would make. Changes nothing. The error lists all hosts that cannot be checked.
-Result<std::vector<Outcome>> plan(const Hosts& hosts, const Stages& stages);
+// The changes that execute_stages() would make. Changes nothing. The error lists all hosts that cannot be checked.
+Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages& stages);
 
 struct ExecutionResult {
-  std::vector<Outcome> outcomes;  // in the order of time, without unchanged steps
-  bool good = true;               // no step failed
+  std::vector<StepResult> step_results;  // in the order of time, without unchanged steps
+  bool succeeded = true;               // no step failed
 };
-// Stops at the first stage in which a step fails, after the other hosts have finished their current step. With `undo`,
+// Stops at the first stage in which a step fails, after the other hosts have finished their current step. With `undo_on_failure`,
 // all steps of this run are then undone, the last one of each host first. conflict, before anything is changed, when a
-// file was changed by hand. `stop` is called between steps; true counts as a failure.
-Result<ExecutionResult> carry_out(const Hosts& hosts, const Stages& stages, bool undo,
-                                  const std::function<bool()>& stop, const OnOutcome& tell);
+// file was changed by hand. `should_stop` is called between steps; true counts as a failure.
+Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stages, bool undo_on_failure,
+                                  const std::function<bool()>& should_stop, const StepCallback& on_step);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

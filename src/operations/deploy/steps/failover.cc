@@ -16,149 +16,149 @@ namespace {
 
 using namespace std::chrono_literals;
 
-Step fence(const Topology& after, const std::string& old_primary) {
+Step fence_step(const Topology& target, const std::string& old_primary) {
   const ShellVariables variables =
-      database_variables(*after.database) + ShellVariables{{"successor", after.database->primary}};
+      database_shell_variables(*target.database) + ShellVariables{{"successor", target.database->primary}};
   return {.host = old_primary,
           .name = errors::StepStopOldPrimary{},
-          .check = host_script("database", "check_fenced", variables),
-          .action = host_script("database", "fence", variables),
+          .check = make_host_script("database", "check_fenced", variables),
+          .action = make_host_script("database", "fence", variables),
           .undo = ""};
 }
 
-Step promote(const Topology& after) {
-  const ShellVariables variables = database_variables(*after.database);
-  return {.host = after.database->primary,
+Step promote_step(const Topology& target) {
+  const ShellVariables variables = database_shell_variables(*target.database);
+  return {.host = target.database->primary,
           .name = errors::StepPromoteDatabase{},
-          .check = host_script("database", "check_promoted", variables),
-          .action = host_script("database", "promote", variables),
+          .check = make_host_script("database", "check_promoted", variables),
+          .action = make_host_script("database", "promote", variables),
           .undo = ""};
 }
 
-Stage no_replicas_stage(const Database& database) {
+Stage no_replicas_stage(const DatabaseSpec& database) {
   Stage stage{.name = "new hosts of the database"};
-  for (const std::string& host : hosts_of(database)) {
+  for (const std::string& host : server_hosts(database)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepNoReplica{},
-                           .check = host_script("database_move", "check_no_replica", database_variables(database)),
-                           .action = host_script("database_move", "refuse_replica", database_variables(database)),
+                           .check = make_host_script("database_move", "check_no_replica", database_shell_variables(database)),
+                           .action = make_host_script("database_move", "refuse_replica", database_shell_variables(database)),
                            .undo = ""});
   }
   return stage;
 }
 
-Step read_only_step(const Topology& before, const Host& successor) {
-  const ShellVariables variables = database_variables(*before.database) +
-                                   ShellVariables{{"access_file", std::string(kDatabaseAccess)},
-                                                  {"access", access_to_database(*before.database, successor)}};
-  return {.host = before.database->primary,
+Step read_only_step(const Topology& current, const Host& successor) {
+  const ShellVariables variables = database_shell_variables(*current.database) +
+                                   ShellVariables{{"access_file", std::string(kDatabaseHbaPath)},
+                                                  {"access", database_hba_line(*current.database, successor)}};
+  return {.host = current.database->primary,
           .name = errors::StepReadOnlyPrimary{},
-          .check = host_script("database_move", "check_read_only", variables),
-          .action = host_script("database_move", "make_read_only", variables),
-          .undo = host_script("database_move", "make_writable", variables)};
+          .check = make_host_script("database_move", "check_read_only", variables),
+          .action = make_host_script("database_move", "make_read_only", variables),
+          .undo = make_host_script("database_move", "make_writable", variables)};
 }
 
-Step dump_step(const DesiredState& after, const Topology& before, const Host& successor) {
-  const Database& database = *after.topology.database;
+Step dump_step(const DesiredState& target, const Topology& current, const Host& successor) {
+  const DatabaseSpec& database = *target.topology.database;
   const ShellVariables variables =
-      database_variables(database) + ShellVariables{{"name", database.database},
+      database_shell_variables(database) + ShellVariables{{"name", database.database},
                                                     {"owner", database.username},
-                                                    {"password", after.secrets.database},
-                                                    {"source", connection_to_database(before, successor)},
-                                                    {"marker", after.run.kept() + "/database-moved"},
+                                                    {"password", target.secrets.database_password},
+                                                    {"source", database_conninfo(current, successor)},
+                                                    {"marker", target.run.state_dir() + "/database-moved"},
                                                     {"phrase", std::string(errors::WillBeCreated::kReason)}};
   return {.host = successor.name,
           .name = errors::StepDatabaseCopy{},
-          .check = host_script("common", "check_marker", variables),
+          .check = make_host_script("common", "check_marker", variables),
           .action =
-              host_script("database_move", "copy_database", variables) + host_script("common", "set_marker", variables),
+              make_host_script("database_move", "copy_database", variables) + make_host_script("common", "set_marker", variables),
           .undo = "",
           .timeout = 6h};
 }
 
 }  // namespace
 
-Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& database) {
+Result<std::string> find_most_advanced_replica(const HostPool& hosts, const DatabaseSpec& database) {
   std::string best;
-  Error none = errors::NoReplicaReachable{};
+  Error error = errors::NoReplicaReachable{};
   std::uint64_t highest = 0;
   for (const std::string& replica : database.replicas) {
-    const std::string script = host_script("database", "received_position", database_variables(database));
+    const std::string script = make_host_script("database", "received_position", database_shell_variables(database));
     const auto result =
-        hosts.connect(hosts.topology.host(replica))->run(as_root(script), {hosts.clock, hosts.clock.now() + 30s});
-    const auto at =
-        result && result->good() ? parse_uint(trim(result->output), "position") : parse_uint("", "position");
-    if (!at) {
-      const ErrorValue cause = result ? message_of_script(result->errors) : ErrorValue(result.error());
-      none = std::move(none).with_advice(
+        hosts.connect(hosts.topology.host(replica))->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + 30s});
+    const auto position =
+        result && result->succeeded() ? parse_uint(trim(result->stdout_text), "position") : parse_uint("", "position");
+    if (!position) {
+      const ErrorValue cause = result ? parse_script_output(result->stderr_text) : ErrorValue(result.error());
+      error = std::move(error).with_advice(
           errors::AfterSemicolon{.text = errors::ErrorOfHost{.host = replica, .cause = cause}});
-    } else if (best.empty() || *at > highest) {
+    } else if (best.empty() || *position > highest) {
       best = replica;
-      highest = *at;
+      highest = *position;
     }
   }
   if (!best.empty()) return best;
-  return fail(std::move(none));
+  return fail(std::move(error));
 }
 
-Stages database_failover(const DesiredState& after, const std::string& old_primary, bool lost) {
+Stages make_database_failover_stages(const DesiredState& target, const std::string& old_primary, bool primary_lost) {
   Stages stages;
-  if (!lost) stages.push_back({.name = "fence", .steps = {fence(after.topology, old_primary)}});
-  stages.push_back({.name = "promote", .steps = {promote(after.topology)}});
-  DesiredState desired = after;
-  desired.waits_for_voters = !lost;  // the lost host may have had one
-  for (Stage& stage : stages_of(desired)) {
-    if (lost) std::erase_if(stage.steps, [&](const Step& step) { return step.host == old_primary; });
+  if (!primary_lost) stages.push_back({.name = "fence", .steps = {fence_step(target.topology, old_primary)}});
+  stages.push_back({.name = "promote", .steps = {promote_step(target.topology)}});
+  DesiredState desired = target;
+  desired.wait_for_voters = !primary_lost;  // the lost host may have had one
+  for (Stage& stage : make_deployment_stages(desired)) {
+    if (primary_lost) std::erase_if(stage.steps, [&](const Step& step) { return step.host == old_primary; });
     stages.push_back(std::move(stage));
   }
   return stages;
 }
 
-Stages database_move(const DesiredState& after, const Topology& before) {
-  const Host& successor = after.topology.host(after.topology.database->primary);
-  Stages stages{no_replicas_stage(*after.topology.database)};
-  for (Stage& stage : stages_of(after)) {
+Stages make_database_migration_stages(const DesiredState& target, const Topology& current) {
+  const Host& successor = target.topology.host(target.topology.database->primary);
+  Stages stages{no_replicas_stage(*target.topology.database)};
+  for (Stage& stage : make_deployment_stages(target)) {
     if (stage.name == kRemovedServicesStage) continue;
     std::erase_if(stage.steps, [&](const Step& step) { return step.host != successor.name; });
     stages.push_back(std::move(stage));
     if (stages.back().name == kDatabaseRolesStage) break;
   }
-  stages.push_back({.name = "fence", .steps = {read_only_step(before, successor)}});
-  stages.push_back({.name = "move", .steps = {dump_step(after, before, successor)}});
+  stages.push_back({.name = "fence", .steps = {read_only_step(current, successor)}});
+  stages.push_back({.name = "move", .steps = {dump_step(target, current, successor)}});
   return stages;
 }
 
-Stages after_database_move(const DesiredState& after) {
-  Stages stages = stages_of(after);
+Stages make_database_cutover_stages(const DesiredState& target) {
+  Stages stages = make_deployment_stages(target);
   const auto removal = std::ranges::find(stages, kRemovedServicesStage, &Stage::name);
   std::rotate(removal, removal + 1, stages.end());
   return stages;
 }
 
-std::string promoted_by_failed_failover(const std::vector<Record>& records) {
-  for (const Record& record : std::views::reverse(records)) {
-    const bool is_completed = !record.state.empty() || record.operation == "destroy";
+std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records) {
+  for (const DeploymentRecord& record : std::views::reverse(records)) {
+    const bool is_completed = !record.fingerprint.empty() || record.operation == "destroy";
     if (is_completed && record.result == "good") break;
-    const auto promoted = std::ranges::find_if(record.outcomes, [](const Outcome& each) {
-      return in_english(each.step) == in_english(errors::StepPromoteDatabase{}) && each.state == Outcome::State::done;
+    const auto promoted = std::ranges::find_if(record.step_results, [](const StepResult& outcome) {
+      return to_english(outcome.step) == to_english(errors::StepPromoteDatabase{}) && outcome.state == StepResult::State::done;
     });
-    if (promoted != record.outcomes.end()) return promoted->host;
+    if (promoted != record.step_results.end()) return promoted->host;
   }
   return "";
 }
 
-Stages cache_failover(const Topology& topology, const Secrets& secrets, const Run& run) {
+Stages make_cache_failover_stages(const Topology& topology, const Secrets& secrets, const DeploymentRun& run) {
   const Host& host = topology.host(topology.cache->sentinels.front());
-  const ShellVariables variables = cache_role_variables(topology, secrets, host) +
-                                   ShellVariables{{"marker", run.kept() + "/cache-failover"},
+  const ShellVariables variables = cache_role_shell_variables(topology, secrets, host) +
+                                   ShellVariables{{"marker", run.state_dir() + "/cache-failover"},
                                                   {"phrase", std::string(errors::WillBeSelected::kReason)}};
   Step step{
       .host = host.name,
       .name = errors::StepPromoteCache{},
-      .check = host_script("common", "check_marker", variables),
-      .action = host_script("cache_roles", "fail_over", variables) + host_script("common", "set_marker", variables),
+      .check = make_host_script("common", "check_marker", variables),
+      .action = make_host_script("cache_roles", "fail_over", variables) + make_host_script("common", "set_marker", variables),
       .undo = ""};
   return {{.name = "failover", .steps = {std::move(step)}}};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

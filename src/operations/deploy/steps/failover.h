@@ -12,25 +12,25 @@
 namespace cc::deploy {
 
 // The replica that has received the most WAL from the primary.
-Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& database);
+Result<std::string> find_most_advanced_replica(const HostPool& hosts, const DatabaseSpec& database);
 
-// `after`: the installation with the new topology. The old primary is stopped first, so that there are never two. A
+// `target`: the installation with the new topology. The old primary is stopped first, so that there are never two. A
 // lost one is configured by a later deployment. This must not be undone: after the promotion the old primary lacks new
 // data.
-Stages database_failover(const DesiredState& after, const std::string& old_primary, bool lost);
+Stages make_database_failover_stages(const DesiredState& target, const std::string& old_primary, bool primary_lost);
 
 // The host that a failover has promoted to the primary of PostgreSQL before it failed: the topology still has the old
 // primary. Empty if there is none. `records`: of the installation, the newest last.
-std::string promoted_by_failed_failover(const std::vector<Record>& records);
+std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records);
 
 // Moves the database to hosts that cannot be replicas, because they have another major version, in two operations.
 // The first makes the old primary read-only, and copies its data to the new one. No node knows that yet, so it can be
 // undone. The second must not be undone: it is a deployment that stops the old servers last, so that nodes can always
 // read.
-Stages database_move(const DesiredState& after, const Topology& before);
-Stages after_database_move(const DesiredState& after);
+Stages make_database_migration_stages(const DesiredState& target, const Topology& current);
+Stages make_database_cutover_stages(const DesiredState& target);
 
 // Refuses while a replica has an older major version than another server.
-Stages cache_failover(const Topology& topology, const Secrets& secrets, const Run& run);
+Stages make_cache_failover_stages(const Topology& topology, const Secrets& secrets, const DeploymentRun& run);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

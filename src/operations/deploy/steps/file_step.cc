@@ -14,7 +14,7 @@
 namespace cc::deploy {
 namespace {
 
-std::string for_basic_expression(std::string_view text) {
+std::string escape_basic_regex(std::string_view text) {
   std::string escaped;
   for (const char c : text) {
     if (std::string_view(R"(\/.*[]^$&)").contains(c)) escaped += '\\';
@@ -25,40 +25,40 @@ std::string for_basic_expression(std::string_view text) {
 
 }  // namespace
 
-std::string masking(const RenderedFile& file, const Secrets& secrets) {
+std::string secret_masking_script(const RenderedFile& file, const Secrets& secrets) {
   if (!file.secret) return "";
   std::set<std::string> masks;
   for (const std::string_view line : split(file.content, '\n')) {
     auto begin = std::string_view::npos;
-    for (const std::string& secret : all_of(secrets))
+    for (const std::string& secret : secret_values(secrets))
       begin = std::min(begin, line.find(secret));
     if (begin == std::string_view::npos) continue;
-    masks.insert(fmt::format(R"(s/^\({}\).*/\1••••/)", for_basic_expression(line.substr(0, begin))));
+    masks.insert(fmt::format(R"(s/^\({}\).*/\1••••/)", escape_basic_regex(line.substr(0, begin))));
   }
   return masks.empty() ? "s/.*/••••/" : fmt::to_string(fmt::join(masks, "\n"));
 }
 
-Step file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const Run& run,
+Step make_file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const DeploymentRun& run,
                bool overwrite) {
   const std::string content = file.content.ends_with('\n') ? file.content : file.content + "\n";
-  const std::string fresh = file.path + ".config-center-new";
-  std::string validator = file.validator;
-  if (const auto place = validator.find("{}"); place != std::string::npos) validator.replace(place, 2, fresh);
-  const ShellVariables place{{"file", file.path}, {"kept", std::string(kKept)}, {"run", run.kept()}};
-  const ShellVariables all =
-      place + ShellVariables{{"content", content},
+  const std::string temp_path = file.path + ".config-center-new";
+  std::string validator = file.validate_command;
+  if (const auto pos = validator.find("{}"); pos != std::string::npos) validator.replace(pos, 2, temp_path);
+  const ShellVariables paths{{"file", file.path}, {"kept", std::string(kDeployStateDir)}, {"run", run.state_dir()}};
+  const ShellVariables variables =
+      paths + ShellVariables{{"content", content},
                              {"mode", fmt::format("{:o}", file.mode)},
                              {"owner", file.owner},
-                             {"masks", masking(file, secrets)},
-                             {"status_if_changed_by_hand", std::to_string(overwrite ? 1 : kChangedByHand)},
-                             {"new", fresh},
+                             {"masks", secret_masking_script(file, secrets)},
+                             {"status_if_changed_by_hand", std::to_string(overwrite ? 1 : kExitManuallyModified)},
+                             {"new", temp_path},
                              {"validator", validator},
-                             {"writer", file.once ? unit_of(file.path) : ""}};
+                             {"writer", file.create_only ? owning_unit(file.path) : ""}};
   return {.host = host,
           .name = errors::StepFile{.path = file.path},
-          .check = file.once ? host_script("files", "check_created", place) : host_script("files", "check_file", all),
-          .action = host_script("files", "write_file", all),
-          .undo = host_script("files", "restore_file", place)};
+          .check = file.create_only ? make_host_script("files", "check_created", paths) : make_host_script("files", "check_file", variables),
+          .action = make_host_script("files", "write_file", variables),
+          .undo = make_host_script("files", "restore_file", paths)};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -9,10 +9,10 @@
 namespace cc::deploy {
 
 // `masked`: the check does not print the content. `overwrite`: replaces the file even if it was changed manually.
-Step file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const Run& run,
+Step make_file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const DeploymentRun& run,
                bool overwrite);
 
 // A script for sed that masks the secrets in a diff, including old secrets that are not known any more.
-std::string masking(const RenderedFile& file, const Secrets& secrets);
+std::string secret_masking_script(const RenderedFile& file, const Secrets& secrets);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

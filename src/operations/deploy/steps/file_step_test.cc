@@ -17,12 +17,12 @@ using testing::HasSubstr;
 using testing::Not;
 
 TEST(FileStep, HidesOldAndNewSecrets) {
-  const Secrets secrets = test_secrets();
-  const RenderedFile file{.path = "/etc/x", .content = "port 1\nrequirepass " + secrets.cache + "\n", .secret = true};
+  const Secrets secrets = make_test_secrets();
+  const RenderedFile file{.path = "/etc/x", .content = "port 1\nrequirepass " + secrets.cache_password + "\n", .secret = true};
   // The whole value is masked, because an old secret is not known.
-  EXPECT_EQ(masking(file, secrets), R"(s/^\(requirepass \).*/\1••••/)");
-  EXPECT_EQ(masking({.path = "/etc/x", .content = "x\n"}, secrets), "");
-  EXPECT_EQ(masking({.path = "/etc/x", .content = "own\n", .secret = true}, secrets), "s/.*/••••/")
+  EXPECT_EQ(secret_masking_script(file, secrets), R"(s/^\(requirepass \).*/\1••••/)");
+  EXPECT_EQ(secret_masking_script({.path = "/etc/x", .content = "x\n"}, secrets), "");
+  EXPECT_EQ(secret_masking_script({.path = "/etc/x", .content = "own\n", .secret = true}, secrets), "s/.*/••••/")
       << "of a secret that is not ours nothing at all";
 }
 
@@ -31,13 +31,13 @@ class StepScripts : public testing::Test {
  protected:
   // The owner of the files is the user of the test, who may not be root.
   ProcessResult run(const std::string& script) const {
-    return run_process({"bash", "-eu"}, "chown() { :; }\n" + with_kept_folder(script, kept()), Deadline()).value();
+    return run_process({"bash", "-eu"}, "chown() { :; }\n" + replace_state_dir(script, state_dir()), Deadline()).value();
   }
-  bool succeeds(const std::string& script) const { return run(script).good(); }
-  Path kept() const { return directory.path() / "kept"; }
+  bool succeeds(const std::string& script) const { return run(script).succeeded(); }
+  Path state_dir() const { return directory.path() / "kept"; }
   Step step_for(RenderedFile file, bool overwrite = false) const {
     file.path = settings().string();
-    return file_step("a", file, test_secrets(), {}, overwrite);
+    return make_file_step("a", file, make_test_secrets(), {}, overwrite);
   }
   Path settings() const { return directory.path() / "settings.conf"; }
 
@@ -47,10 +47,10 @@ class StepScripts : public testing::Test {
 TEST_F(StepScripts, ValidateAFileBeforeReplacingIt) {
   ASSERT_TRUE(write_file(settings(), "old\n"));
   EXPECT_THAT(
-      in_english(message_of_script(run(step_for({.content = "bad\n", .validator = "grep good {}"}).action).errors)),
+      to_english(parse_script_output(run(step_for({.content = "bad\n", .validate_command = "grep good {}"}).action).stderr_text)),
       HasReason("file_validation_failed"));
   EXPECT_EQ(read_file(settings()).value(), "old\n");
-  const Step step = step_for({.content = "it's good\n", .validator = "grep good {}"});
+  const Step step = step_for({.content = "it's good\n", .validate_command = "grep good {}"});
   EXPECT_TRUE(succeeds(step.action));
   EXPECT_EQ(read_file(settings()).value(), "it's good\n");
   EXPECT_TRUE(succeeds(step.undo));
@@ -59,28 +59,28 @@ TEST_F(StepScripts, ValidateAFileBeforeReplacingIt) {
 
 TEST_F(StepScripts, StopAtAManualChangeUnlessItMayBeOverwritten) {
   ASSERT_TRUE(succeeds(step_for({.content = "first\n"}).action));
-  EXPECT_EQ(run(step_for({.content = "second\n"}).check).status, 1);
+  EXPECT_EQ(run(step_for({.content = "second\n"}).check).exit_code, 1);
   ASSERT_TRUE(write_file(settings(), "by hand\n"));
-  EXPECT_EQ(run(step_for({.content = "second\n"}).check).status, kChangedByHand);
-  EXPECT_EQ(run(step_for({.content = "second\n"}, true).check).status, 1);
+  EXPECT_EQ(run(step_for({.content = "second\n"}).check).exit_code, kExitManuallyModified);
+  EXPECT_EQ(run(step_for({.content = "second\n"}, true).check).exit_code, 1);
 }
 
 TEST_F(StepScripts, ShowNoSecretsInTheDifferences) {
-  const std::string secret = test_secrets().cache;
+  const std::string secret = make_test_secrets().cache_password;
   ASSERT_TRUE(write_file(settings(), "port 1\nrequirepass earlier\n"));
-  const std::string shown =
-      run(step_for({.content = "port 2\nrequirepass " + secret + "\n", .secret = true}).check).output;
-  EXPECT_THAT(shown, HasSubstr("+port 2\n requirepass ••••"));
-  EXPECT_THAT(shown, Not(testing::AnyOf(HasSubstr("earlier"), HasSubstr(secret))));
+  const std::string printed =
+      run(step_for({.content = "port 2\nrequirepass " + secret + "\n", .secret = true}).check).stdout_text;
+  EXPECT_THAT(printed, HasSubstr("+port 2\n requirepass ••••"));
+  EXPECT_THAT(printed, Not(testing::AnyOf(HasSubstr("earlier"), HasSubstr(secret))));
 }
 
 TEST_F(StepScripts, CreateAFileOnceThatItsProgramChangesItself) {
-  const Step step = step_for({.content = "x\n", .once = true});
+  const Step step = step_for({.content = "x\n", .create_only = true});
   EXPECT_FALSE(succeeds(step.check));
   ASSERT_TRUE(succeeds(step.action));
   ASSERT_TRUE(write_file(settings(), "changed by its program\n"));
   EXPECT_TRUE(succeeds(step.check));
-  EXPECT_THAT(file_step("a", {.path = "/etc/redis/sentinel.conf", .once = true}, test_secrets(), {}, false).action,
+  EXPECT_THAT(make_file_step("a", {.path = "/etc/redis/sentinel.conf", .create_only = true}, make_test_secrets(), {}, false).action,
               HasSubstr("\nwriter='redis-sentinel.service'\n"))
       << "is stopped first";
 }
@@ -88,8 +88,8 @@ TEST_F(StepScripts, CreateAFileOnceThatItsProgramChangesItself) {
 TEST_F(StepScripts, KeepAFileThatTheFailedStepHasNotChanged) {
   const Path file = directory.path() / "haproxy.cfg";
   ASSERT_TRUE(write_file(file, "old\n"));
-  ASSERT_TRUE(write_file(kept(), ""));  // no folder can be created there, as on a full disk
-  const Step step = file_step("a", {.path = file.string(), .content = "new\n"}, test_secrets(), {}, false);
+  ASSERT_TRUE(write_file(state_dir(), ""));  // no folder can be created there, as on a full disk
+  const Step step = make_file_step("a", {.path = file.string(), .content = "new\n"}, make_test_secrets(), {}, false);
   EXPECT_FALSE(succeeds(step.action));
   EXPECT_TRUE(succeeds(step.undo));
   EXPECT_EQ(read_file(file).value_or("(there is no such file)"), "old\n");
@@ -100,28 +100,28 @@ TEST_F(StepScripts, DoNotStopAServiceThatTheFailedStepHasNotChanged) {
   ASSERT_TRUE(make_directories(bin));
   ASSERT_TRUE(write_file(bin / "systemctl", "#!/bin/sh\necho \"$@\" >>" + calls.string() + "\n", 0755));
   const std::string path = "PATH=" + bin.string() + ":$PATH\n";
-  const Service service{.component = "load_balancer", .host = "a", .unit = "haproxy.service", .ready = "true"};
-  const Step step = running_step(service, {}, "", {});
-  ASSERT_TRUE(write_file(kept(), ""));  // no folder can be created there, as on a full disk
+  const SystemdService service{.component = "load_balancer", .host = "a", .unit = "haproxy.service", .readiness_script = "true"};
+  const Step step = make_ensure_running_step(service, {}, "", {});
+  ASSERT_TRUE(write_file(state_dir(), ""));  // no folder can be created there, as on a full disk
   EXPECT_FALSE(succeeds(path + step.action));
-  EXPECT_TRUE(succeeds(path + step.undo) && succeeds(path + step.again));
+  EXPECT_TRUE(succeeds(path + step.undo) && succeeds(path + step.after_undo));
   EXPECT_FALSE(read_file(calls)) << "systemctl was called";
 }
 
 TEST(Script, QuotesWordsAndDocuments) {
-  EXPECT_EQ(shell_word("it's"), R"('it'\''s')");
-  EXPECT_EQ(here_document("a"), " <<'end-of-text'\na\nend-of-text\n");
-  EXPECT_EQ(here_document("a\nend-of-text\n"), " <<'end-of-text-'\na\nend-of-text\nend-of-text-\n");
+  EXPECT_EQ(shell_quote("it's"), R"('it'\''s')");
+  EXPECT_EQ(make_heredoc("a"), " <<'end-of-text'\na\nend-of-text\n");
+  EXPECT_EQ(make_heredoc("a\nend-of-text\n"), " <<'end-of-text-'\na\nend-of-text\nend-of-text-\n");
 }
 
 TEST(Service, DependsOnItsFiles) {
-  EXPECT_EQ(unit_of("/etc/haproxy/haproxy.cfg"), "haproxy.service");
-  EXPECT_EQ(unit_of("/etc/systemd/system/haproxy.service.d/config-center.conf"), "haproxy.service");
-  EXPECT_EQ(unit_of("/etc/prometheus/alertmanager.yml"), "prometheus-alertmanager.service");
-  EXPECT_EQ(unit_of("/etc/prometheus/prometheus.yml"), "prometheus.service");
-  EXPECT_EQ(unit_of("/etc/prometheus/targets/node.json"), "") << "read without a restart";
-  EXPECT_EQ(unit_of("/usr/libexec/config-center/check_haproxy"), "");
+  EXPECT_EQ(owning_unit("/etc/haproxy/haproxy.cfg"), "haproxy.service");
+  EXPECT_EQ(owning_unit("/etc/systemd/system/haproxy.service.d/config-center.conf"), "haproxy.service");
+  EXPECT_EQ(owning_unit("/etc/prometheus/alertmanager.yml"), "prometheus-alertmanager.service");
+  EXPECT_EQ(owning_unit("/etc/prometheus/prometheus.yml"), "prometheus.service");
+  EXPECT_EQ(owning_unit("/etc/prometheus/targets/node.json"), "") << "read without a restart";
+  EXPECT_EQ(owning_unit("/usr/libexec/config-center/check_haproxy"), "");
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -15,50 +15,50 @@
 namespace cc::deploy {
 namespace {
 
-Step packages_step(const Topology& topology, const Host& host) {
+Step install_packages_step(const Topology& topology, const Host& host) {
   const ShellVariables variables =
       apt_variables(topology) +
-      ShellVariables{{"packages", fmt::format("{}", fmt::join(packages_of(topology, host), " "))}};
+      ShellVariables{{"packages", fmt::format("{}", fmt::join(required_packages(topology, host), " "))}};
   return {.host = host.name,
           .name = errors::StepPackages{},
-          .check = host_script("install", "check_packages", variables),
-          .action = host_script("install", "install_packages", variables),
+          .check = make_host_script("install", "check_packages", variables),
+          .action = make_host_script("install", "install_packages", variables),
           .undo = "",
           .timeout = std::chrono::minutes(15)};
 }
 
-Step user_step(const Topology& topology, const Host& host) {
-  const ShellVariables variables{{"service_folder", std::string(kServiceFolder)}, {"data", topology.app.data_dir}};
+Step create_user_step(const Topology& topology, const Host& host) {
+  const ShellVariables variables{{"service_folder", std::string(kInstallDir)}, {"data", topology.app.data_dir}};
   return {.host = host.name,
           .name = errors::StepUser{},
-          .check = host_script("install", "check_user", variables),
-          .action = host_script("install", "create_user", variables),
+          .check = make_host_script("install", "check_user", variables),
+          .action = make_host_script("install", "create_user", variables),
           .undo = ""};
 }
 
 }  // namespace
 
-std::vector<std::string> packages_of(const Topology& topology, const Host& host) {
-  if (const Site* site = site_of(topology, host.name)) return packages_of(site_topology(topology, *site), host);
+std::vector<std::string> required_packages(const Topology& topology, const Host& host) {
+  if (const Site* site = find_site(topology, host.name)) return required_packages(site_topology(topology, *site), host);
   std::vector<std::string> packages;
-  const auto add_if = [&](bool has, std::string_view package) {
-    if (has) packages.emplace_back(package);
+  const auto add_if = [&](bool is_needed, std::string_view package) {
+    if (is_needed) packages.emplace_back(package);
   };
   if (const auto& database = topology.database) {
-    const bool has = is_among(host.name, hosts_of(*database));
-    add_if(has, "postgresql");
-    add_if(has && topology.exporters, "prometheus-postgres-exporter");
+    const bool is_needed = is_host_listed(host.name, server_hosts(*database));
+    add_if(is_needed, "postgresql");
+    add_if(is_needed && topology.exporters, "prometheus-postgres-exporter");
   }
   if (const auto& cache = topology.cache) {
-    const bool has = is_among(host.name, hosts_of(*cache));
-    add_if(has, "redis-server");
-    add_if(has && topology.exporters, "prometheus-redis-exporter");
-    add_if(is_among(host.name, cache->sentinels), "redis-sentinel");
+    const bool is_needed = is_host_listed(host.name, server_hosts(*cache));
+    add_if(is_needed, "redis-server");
+    add_if(is_needed && topology.exporters, "prometheus-redis-exporter");
+    add_if(is_host_listed(host.name, cache->sentinels), "redis-sentinel");
   }
   if (const auto& balancer = topology.load_balancer) {
-    const bool has = is_among(host.name, balancer->hosts);
-    add_if(has, "haproxy");
-    add_if(has && !balancer->virtual_address.empty(), "keepalived");
+    const bool is_needed = is_host_listed(host.name, balancer->hosts);
+    add_if(is_needed, "haproxy");
+    add_if(is_needed && !balancer->virtual_address.empty(), "keepalived");
   }
   add_if(topology.prometheus && topology.prometheus->host == host.name, "prometheus");
   add_if(topology.alertmanager && topology.alertmanager->host == host.name, "prometheus-alertmanager");
@@ -67,15 +67,15 @@ std::vector<std::string> packages_of(const Topology& topology, const Host& host)
   return packages;
 }
 
-Stage install_stage(const Topology& topology) {
-  Stage stage{.name = "install", .is_local = true};
+Stage make_install_stage(const Topology& topology) {
+  Stage stage{.name = "install", .has_host_local_checks = true};
   for (const Host& host : topology.hosts) {
-    if (!topology.packages.empty()) stage.steps.push_back(package_files_step(topology, host));
-    if (!packages_of(topology, host).empty()) stage.steps.push_back(packages_step(topology, host));
-    if (is_among(host.name, all_nodes(topology))) stage.steps.push_back(user_step(topology, host));
+    if (!topology.packages_dir.empty()) stage.steps.push_back(make_local_repository_step(topology, host));
+    if (!required_packages(topology, host).empty()) stage.steps.push_back(install_packages_step(topology, host));
+    if (is_host_listed(host.name, all_node_hosts(topology))) stage.steps.push_back(create_user_step(topology, host));
   }
-  if (topology.grafana) stage.steps.push_back(grafana_step(topology));
+  if (topology.grafana) stage.steps.push_back(make_grafana_install_step(topology));
   return stage;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -10,8 +10,8 @@
 namespace cc::deploy {
 
 // The Debian packages that a host needs for its components.
-std::vector<std::string> packages_of(const Topology& topology, const Host& host);
+std::vector<std::string> required_packages(const Topology& topology, const Host& host);
 
-Stage install_stage(const Topology& topology);
+Stage make_install_stage(const Topology& topology);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

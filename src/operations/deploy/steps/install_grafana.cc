@@ -19,41 +19,41 @@ ShellVariables grafana_variables(const Topology& topology) {
 }
 
 // The variables of probe_grafana_file: why the operator's files have no Grafana, if they have none.
-ShellVariables missing_grafana_file(const Topology& topology) {
+ShellVariables grafana_file_variables(const Topology& topology) {
   const auto problem = [](std::string_view phrase, const std::string& path) {
     return ShellVariables{{"problem", std::string(phrase)}, {"path", path}};
   };
   std::error_code error;
   if (const std::string& file = topology.grafana->package; !file.empty())
     return problem(std::filesystem::is_regular_file(file, error) ? "" : errors::GrafanaFileMissing::kReason, file);
-  for (const auto& each : std::filesystem::directory_iterator(topology.packages, error)) {
-    if (each.path().filename().string().starts_with("grafana_") && each.path().extension() == ".deb")
+  for (const auto& entry : std::filesystem::directory_iterator(topology.packages_dir, error)) {
+    if (entry.path().filename().string().starts_with("grafana_") && entry.path().extension() == ".deb")
       return problem("", "");
   }
-  return problem(errors::GrafanaNotInPackages::kReason, topology.packages);
+  return problem(errors::GrafanaNotInPackages::kReason, topology.packages_dir);
 }
 
 }  // namespace
 
-Step grafana_step(const Topology& topology) {
-  const Grafana& grafana = *topology.grafana;
+Step make_grafana_install_step(const Topology& topology) {
+  const GrafanaSpec& grafana = *topology.grafana;
   const std::string_view install = !grafana.package.empty()     ? "install_grafana_from_file"
-                                   : !topology.packages.empty() ? "install_grafana_from_package_files"
+                                   : !topology.packages_dir.empty() ? "install_grafana_from_package_files"
                                                                 : "install_grafana_from_repository";
   Step step{.host = grafana.host,
             .name = errors::StepGrafanaPackage{},
-            .check = host_script("grafana", "check_grafana"),
-            .action = host_script("grafana", install, grafana_variables(topology)),
+            .check = make_host_script("grafana", "check_grafana"),
+            .action = make_host_script("grafana", install, grafana_variables(topology)),
             .undo = "",
             .timeout = std::chrono::minutes(15)};
-  if (!grafana.package.empty()) step.upload = Upload{.from = grafana.package, .to = std::string(kUploadedGrafana)};
+  if (!grafana.package.empty()) step.upload = Upload{.local_path = grafana.package, .remote_path = std::string(kUploadedGrafana)};
   return step;
 }
 
-std::string grafana_source_script(const Topology& topology) {
-  if (topology.grafana->package.empty() && topology.packages.empty())
-    return host_script("grafana", "probe_grafana_repository", grafana_variables(topology));
-  return host_script("grafana", "probe_grafana_file", missing_grafana_file(topology));
+std::string grafana_source_check_script(const Topology& topology) {
+  if (topology.grafana->package.empty() && topology.packages_dir.empty())
+    return make_host_script("grafana", "probe_grafana_repository", grafana_variables(topology));
+  return make_host_script("grafana", "probe_grafana_file", grafana_file_variables(topology));
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -13,27 +13,27 @@
 namespace cc::deploy {
 
 // Checks that all nodes have the same state. Reads the complete state of each node.
-Probe same_state(const Topology& topology);
+Probe make_state_consistency_probe(const Topology& topology);
 
 // What each node does for its own folder (server/node/maintenance.h). In the archive: statistics, also of tables that
 // are parts, which PostgreSQL never looks at by itself; room of what was deleted; indexes that are mostly empty, made
 // anew beside the old ones; the part for the next month.
-Stage databases_stage(const Topology& topology, const Run& run);
+Stage make_database_maintenance_stage(const Topology& topology, const DeploymentRun& run);
 
 // Deletes old releases, which can be installed again from their packages; data that deployments keep for a rollback;
 // and files of interrupted runs.
-Stage cleaning_stage(const Topology& topology);
+Stage make_cleanup_stage(const Topology& topology);
 
 // Updates the package lists of the hosts if they are older than a day.
-Stage package_lists_stage(const Topology& topology);
+Stage make_apt_update_stage(const Topology& topology);
 // The pending security updates of the packages that run on a host, and of their dependencies. If the topology names
 // package files: all newer versions in them. Only a plan: it changes nothing.
-Stage updates_stage(const Topology& topology, const Secrets& secrets);
+Stage make_pending_updates_stage(const Topology& topology, const Secrets& secrets);
 // Installs the updates on these hosts, one after the other. Before the next host, its services must be ready and the
 // health checks must succeed. Replicas are updated before primaries, and the leader is the last node.
-Stages updates_stages(const Topology& topology, const Secrets& secrets, const std::vector<std::string>& hosts);
+Stages make_rolling_update_stages(const Topology& topology, const Secrets& secrets, const std::vector<std::string>& hosts);
 
 // Writes metrics about the maintenance for Prometheus, which the node exporter of each host reads.
-Stage report_stage(const Topology& topology, const Run& run);
+Stage make_maintenance_metrics_stage(const Topology& topology, const DeploymentRun& run);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -5,33 +5,33 @@
 
 namespace cc::deploy {
 
-Stage cleaning_stage(const Topology& topology) {
+Stage make_cleanup_stage(const Topology& topology) {
   Stage stage{.name = "cleaning"};
   const ShellVariables variables{
-      {"program_folder", std::string(kServiceFolder)}, {"kept", std::string(kKept)}, {"data", topology.app.data_dir}};
+      {"program_folder", std::string(kInstallDir)}, {"kept", std::string(kDeployStateDir)}, {"data", topology.app.data_dir}};
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepLeftovers{},
-                           .check = host_script("cleaning", "check_leftovers", variables),
-                           .action = host_script("cleaning", "delete_leftovers", variables),
+                           .check = make_host_script("cleaning", "check_leftovers", variables),
+                           .action = make_host_script("cleaning", "delete_leftovers", variables),
                            .undo = ""});
   }
   return stage;
 }
 
-Stage report_stage(const Topology& topology, const Run& run) {
+Stage make_maintenance_metrics_stage(const Topology& topology, const DeploymentRun& run) {
   Stage stage{.name = "report"};
   if (!topology.exporters) return stage;
   const ShellVariables variables{{"exported", "/var/lib/prometheus/node-exporter"},
-                                 {"marker", run.kept() + "/reported"}};
+                                 {"marker", run.state_dir() + "/reported"}};
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepMaintenanceMetrics{},
-                           .check = host_script("cleaning", "check_reported", variables),
-                           .action = host_script("cleaning", "report_maintenance", variables),
+                           .check = make_host_script("cleaning", "check_reported", variables),
+                           .action = make_host_script("cleaning", "report_maintenance", variables),
                            .undo = ""});
   }
   return stage;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -16,43 +16,43 @@ using namespace std::chrono_literals;
 
 constexpr auto kVacuumTimeout = 2h;  // for the largest archives
 
-Step archive_step(const Database& database) {
+Step archive_maintenance_step(const DatabaseSpec& database) {
   const ShellVariables variables =
-      database_variables(database) + ShellVariables{{"name", database.database}, {"owner", database.username}};
+      database_shell_variables(database) + ShellVariables{{"name", database.database}, {"owner", database.username}};
   return {.host = database.primary,
           .name = errors::StepArchive{},
-          .check = host_script("maintenance_databases", "check_archive", variables),
-          .action = host_script("maintenance_databases", "maintain_archive", variables),
+          .check = make_host_script("maintenance_databases", "check_archive", variables),
+          .action = make_host_script("maintenance_databases", "maintain_archive", variables),
           .undo = "",
           .timeout = kVacuumTimeout};
 }
 
 }  // namespace
 
-Probe same_state(const Topology& topology) {
+Probe make_state_consistency_probe(const Topology& topology) {
   std::string servers;
   for (const std::string& host : topology.app.hosts)
     servers += (servers.empty() ? "" : ",") + node_url(topology, topology.host(host));
   return {.host = topology.app.hosts.front(),
           .name = errors::CheckSameState{},
           .script =
-              host_script("maintenance_databases", "compare_states",
-                          node_variables() + ShellVariables{{"servers", servers}, {"warns", fmt::to_string(kWarns)}})};
+              make_host_script("maintenance_databases", "compare_states",
+                          node_shell_variables() + ShellVariables{{"servers", servers}, {"warns", fmt::to_string(kExitWarning)}})};
 }
 
-Stage databases_stage(const Topology& topology, const Run& run) {
+Stage make_database_maintenance_stage(const Topology& topology, const DeploymentRun& run) {
   Stage stage{.name = "databases"};
-  const ShellVariables variables = node_variables() + ShellVariables{{"marker", run.kept() + "/kept-up"}};
-  for (const std::string& host : all_nodes(topology)) {
+  const ShellVariables variables = node_shell_variables() + ShellVariables{{"marker", run.state_dir() + "/kept-up"}};
+  for (const std::string& host : all_node_hosts(topology)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepNodeState{},
-                           .check = host_script("maintenance_databases", "check_node_state", variables),
-                           .action = host_script("maintenance_databases", "maintain_node_state", variables),
+                           .check = make_host_script("maintenance_databases", "check_node_state", variables),
+                           .action = make_host_script("maintenance_databases", "maintain_node_state", variables),
                            .undo = "",
                            .timeout = kVacuumTimeout});
   }
-  if (topology.database) stage.steps.push_back(archive_step(*topology.database));
+  if (topology.database) stage.steps.push_back(archive_maintenance_step(*topology.database));
   return stage;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -21,22 +21,22 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 
-std::vector<std::string> names_of(const Stages& stages) {
+std::vector<std::string> stage_names(const Stages& stages) {
   std::vector<std::string> names(stages.size());
   std::ranges::transform(stages, names.begin(), &Stage::name);
   return names;
 }
 
 TEST(Updates, UpdateReplicasBeforePrimariesAndWaitForEach) {
-  const Topology topology = whole_topology();
-  const Stages stages = updates_stages(topology, test_secrets(), {"db1", "db2", "app1", "app2", "lb1", "monitor1"});
-  EXPECT_THAT(names_of(stages),
+  const Topology topology = make_full_topology();
+  const Stages stages = make_rolling_update_stages(topology, make_test_secrets(), {"db1", "db2", "app1", "app2", "lb1", "monitor1"});
+  EXPECT_THAT(stage_names(stages),
               ElementsAre("updates of lb1", "after lb1", "updates of monitor1", "after monitor1", "updates of db2",
                           "after db2", "updates of nodes", "after the nodes", "updates of db1", "after db1"));
-  EXPECT_TRUE(stages[6].one_host_after_the_other);
-  EXPECT_THAT(stages[6].comes_last, HasSubstr("\nis_leader </dev/null\n"));
+  EXPECT_TRUE(stages[6].serial);
+  EXPECT_THAT(stages[6].run_last_if, HasSubstr("\nis_leader </dev/null\n"));
   EXPECT_TRUE(std::ranges::any_of(stages[5].steps, [](const Step& step) {
-    return in_english(step.name) == message_for(errors::CheckDatabaseReplication{});
+    return to_english(step.name) == english_message(errors::CheckDatabaseReplication{});
   }));
 }
 
@@ -47,9 +47,9 @@ TEST(Cleaning, KeepsTheFilesThatDestroyRestores) {
   ASSERT_TRUE(write_file(runs / "1/etc/haproxy/haproxy.cfg.written", ""));
   for (int run = 2; run <= 13; ++run)
     ASSERT_TRUE(make_directories(runs / std::to_string(run)));
-  const std::string check = cleaning_stage(whole_topology()).steps.front().check;
+  const std::string check = make_cleanup_stage(make_full_topology()).steps.front().check;
   const std::string found =
-      run_process({"bash", "-u"}, with_kept_folder(check, directory.path()), Deadline()).value().output;
+      run_process({"bash", "-u"}, replace_state_dir(check, directory.path()), Deadline()).value().stdout_text;
   EXPECT_THAT(found, HasSubstr((runs / "3\n").string()));
   EXPECT_THAT(found, Not(HasSubstr((runs / "1\n").string())));
   EXPECT_THAT(found, Not(HasSubstr((runs / "4\n").string())));
@@ -75,17 +75,17 @@ class HostUpdates : public testing::Test {
   }
 
   std::string due(const std::string& host = "lb1") {
-    const Topology topology = whole_topology();
-    Stage stage = updates_stage(topology, test_secrets());
+    const Topology topology = make_full_topology();
+    Stage stage = make_pending_updates_stage(topology, make_test_secrets());
     Step step = *std::ranges::find(stage.steps, host, &Step::host);
     step.check = "PATH=" + (directory.path() / "bin").string() + ":$PATH\n" + step.check;
     const auto planned =
-        plan({.topology = topology,
+        plan_stages({.topology = topology,
               .connect = [&](const Host&) { return std::make_unique<FakeHost>(directory.path(), true); },
               .clock = clock},
              {{.name = "updates", .steps = {step}}});
     EXPECT_TRUE(planned && planned->size() == 1);
-    return in_english(planned->front().message);
+    return to_english(planned->front().message);
   }
 
   TempDirectory directory;
@@ -116,4 +116,4 @@ TEST_F(HostUpdates, AreEmptyWithoutNewerPackages) {
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

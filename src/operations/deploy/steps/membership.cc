@@ -14,62 +14,62 @@ namespace cc::deploy {
 namespace {
 
 // A node that is already a member of the cluster.
-const std::string& contact_node(const NodeService& app) {
+const std::string& contact_node(const AppSpec& app) {
   for (const std::string& host : app.hosts)
-    if (!is_among(host, app.joined)) return host;
+    if (!is_host_listed(host, app.joined_hosts)) return host;
   return app.hosts.front();
 }
 
 ShellVariables member_variables(const Topology& topology, std::uint64_t node) {
-  const NodeService& app = topology.app;
-  return {{"binary", std::string(kBinary)},
+  const AppSpec& app = topology.app;
+  return {{"binary", std::string(kBinaryPath)},
           {"port", std::to_string(app.port)},
           {"node", std::to_string(node)},
-          {"added", fmt::format("{}/added/{}", kKept, node)},
-          {"members", std::to_string(all_nodes(topology).size())},
+          {"added", fmt::format("{}/added/{}", kDeployStateDir, node)},
+          {"members", std::to_string(all_node_hosts(topology).size())},
           {"metrics_port", std::to_string(app.metrics_port)},
           {"metrics_path", metrics_path(app)}};
 }
 
-Stage joining_stage_of(const Topology& topology, std::string name, const std::vector<std::string>& hosts) {
-  const NodeService& app = topology.app;
+Stage make_named_join_stage(const Topology& topology, std::string name, const std::vector<std::string>& hosts) {
+  const AppSpec& app = topology.app;
   Stage stage{.name = std::move(name)};
   for (const std::string& host : hosts) {
-    const std::uint64_t number = node_number(topology, host);
+    const std::uint64_t id = node_id(topology, host);
     const ShellVariables variables =
-        member_variables(topology, number) +
-        ShellVariables{{"raft_address", host_and_port(topology.host(host).address, app.raft_port)},
-                       {"observer", yes_or_no(!is_among(host, app.hosts))}};
+        member_variables(topology, id) +
+        ShellVariables{{"raft_address", format_host_and_port(topology.host(host).address, app.raft_port)},
+                       {"observer", to_yes_no(!is_host_listed(host, app.hosts))}};
     stage.steps.push_back({.host = contact_node(app),
-                           .name = errors::StepAddNode{.node = number, .host = host},
-                           .check = host_script("membership", "check_added", variables),
-                           .action = host_script("membership", "add_node", variables),
-                           .undo = host_script("membership", "remove_node_if_added", variables)});
+                           .name = errors::StepAddNode{.node = id, .host = host},
+                           .check = make_host_script("membership", "check_added", variables),
+                           .action = make_host_script("membership", "add_node", variables),
+                           .undo = make_host_script("membership", "remove_node_if_added", variables)});
   }
   return stage;
 }
 
 }  // namespace
 
-Stage joining_stage(const Topology& topology) {
-  return joining_stage_of(topology, "joining", topology.app.joined);
+Stage make_join_stage(const Topology& topology) {
+  return make_named_join_stage(topology, "joining", topology.app.joined_hosts);
 }
 
-Stage joining_stage(const Topology& topology, const Site& site) {
-  return joining_stage_of(topology, "joining of " + site.name, site.observers);
+Stage make_join_stage(const Topology& topology, const Site& site) {
+  return make_named_join_stage(topology, "joining of " + site.name, site.observers);
 }
 
-Stage leaving_stage(const Topology& topology) {
-  const NodeService& app = topology.app;
+Stage make_leave_stage(const Topology& topology) {
+  const AppSpec& app = topology.app;
   Stage stage{.name = "leaving"};
-  for (const auto& [host, number] : app.left) {
+  for (const auto& [host, id] : app.removed_nodes) {
     stage.steps.push_back({.host = contact_node(app),
-                           .name = errors::StepRemoveNode{.node = number, .host = host},
-                           .check = host_script("membership", "check_removed", member_variables(topology, number)),
-                           .action = host_script("membership", "remove_node", member_variables(topology, number)),
+                           .name = errors::StepRemoveNode{.node = id, .host = host},
+                           .check = make_host_script("membership", "check_removed", member_variables(topology, id)),
+                           .action = make_host_script("membership", "remove_node", member_variables(topology, id)),
                            .undo = ""});
   }
   return stage;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

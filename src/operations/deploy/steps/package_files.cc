@@ -14,15 +14,15 @@
 namespace cc::deploy {
 namespace {
 
-constexpr std::string_view kUploaded = "/var/tmp/config-center-packages.tar";
+constexpr std::string_view kPackagesUploadPath = "/var/tmp/config-center-packages.tar";
 
 // Identifies a set of packages by file names and sizes, since the names contain the versions.
-std::string fingerprint(const Path& folder) {
+std::string packages_fingerprint(const Path& directory) {
   std::vector<std::string> files;
   std::error_code error;
-  for (const auto& each : std::filesystem::recursive_directory_iterator(folder, error)) {
-    if (each.path().extension() == ".deb")
-      files.push_back(fmt::format("{} {}", each.path().lexically_relative(folder).string(), each.file_size(error)));
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(directory, error)) {
+    if (entry.path().extension() == ".deb")
+      files.push_back(fmt::format("{} {}", entry.path().lexically_relative(directory).string(), entry.file_size(error)));
   }
   std::ranges::sort(files);
   return sha256_hex(fmt::format("{}", fmt::join(files, "\n")));
@@ -30,22 +30,22 @@ std::string fingerprint(const Path& folder) {
 
 }  // namespace
 
-Step package_files_step(const Topology& topology, const Host& host) {
+Step make_local_repository_step(const Topology& topology, const Host& host) {
   const ShellVariables variables =
-      apt_variables(topology) + ShellVariables{{"folder", std::string(kPackagesFolder)},
-                                               {"fingerprint", fingerprint(topology.packages)},
-                                               {"uploaded", std::string(kUploaded)}};
+      apt_variables(topology) + ShellVariables{{"folder", std::string(kLocalRepositoryDir)},
+                                               {"fingerprint", packages_fingerprint(topology.packages_dir)},
+                                               {"uploaded", std::string(kPackagesUploadPath)}};
   return {.host = host.name,
           .name = errors::StepPackageFiles{},
-          .check = host_script("install", "check_package_files", variables),
-          .action = host_script("install", "install_package_files", variables),
+          .check = make_host_script("install", "check_package_files", variables),
+          .action = make_host_script("install", "install_package_files", variables),
           .undo = "",
-          .upload = Upload{.from = topology.packages, .to = std::string(kUploaded)},
+          .upload = Upload{.local_path = topology.packages_dir, .remote_path = std::string(kPackagesUploadPath)},
           .timeout = std::chrono::minutes(15)};
 }
 
 ShellVariables apt_variables(const Topology& topology) {
-  return {{"apt_sources", topology.packages.empty() ? "" : fmt::format("{}/sources.list", kPackagesFolder)}};
+  return {{"apt_sources", topology.packages_dir.empty() ? "" : fmt::format("{}/sources.list", kLocalRepositoryDir)}};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

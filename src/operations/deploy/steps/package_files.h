@@ -12,11 +12,11 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kPackagesFolder = "/var/lib/config-center-packages";  // on the hosts
+inline constexpr std::string_view kLocalRepositoryDir = "/var/lib/config-center-packages";  // on the hosts
 
-Step package_files_step(const Topology& topology, const Host& host);
+Step make_local_repository_step(const Topology& topology, const Host& host);
 
 // The variables that scripts/apt.sh needs. If the topology names package files, APT uses no other sources.
 ShellVariables apt_variables(const Topology& topology);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

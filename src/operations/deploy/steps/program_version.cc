@@ -17,71 +17,71 @@
 namespace cc::deploy {
 namespace {
 
-std::unexpected<Error> no_package(const Path& file, const ErrorValue& why) {
-  return fail(errors::NotOurPackage{.file = file.string(), .cause = why});
+std::unexpected<Error> invalid_package_error(const Path& file, const ErrorValue& reason) {
+  return fail(errors::NotOurPackage{.file = file.string(), .cause = reason});
 }
 
-struct Manifest {
+struct PackageManifest {
   std::string name, version, dependencies, architecture;
 };
 
-Result<std::string> field(const Path& package, const char* name, const Deadline& until) {
-  TRY(const ProcessResult finished, run_process({"dpkg-deb", "-f", package.string(), name}, "", until));
-  if (!finished.good()) return no_package(package, trim(finished.errors));
-  return std::string(trim(finished.output));
+Result<std::string> read_deb_field(const Path& package, const char* name, const Deadline& deadline) {
+  TRY(const ProcessResult result, run_process({"dpkg-deb", "-f", package.string(), name}, "", deadline));
+  if (!result.succeeded()) return invalid_package_error(package, trim(result.stderr_text));
+  return std::string(trim(result.stdout_text));
 }
 
-Result<Manifest> manifest_of_deb(const Path& package, const Deadline& until) {
-  Manifest manifest;
-  TRY(manifest.name, field(package, "Package", until));
-  TRY(manifest.version, field(package, "Version", until));
-  TRY(manifest.dependencies, field(package, "Depends", until));
-  TRY(manifest.architecture, field(package, "Architecture", until));
+Result<PackageManifest> read_deb_manifest(const Path& package, const Deadline& deadline) {
+  PackageManifest manifest;
+  TRY(manifest.name, read_deb_field(package, "Package", deadline));
+  TRY(manifest.version, read_deb_field(package, "Version", deadline));
+  TRY(manifest.dependencies, read_deb_field(package, "Depends", deadline));
+  TRY(manifest.architecture, read_deb_field(package, "Architecture", deadline));
   return manifest;
 }
 
-Result<Manifest> manifest_of_archive(const Path& package, const Deadline& until) {
-  TRY(const ProcessResult finished,
-      run_process({"tar", "-xzOf", package.string(), "--wildcards", "config-center-*/manifest.json"}, "", until));
-  if (!finished.good()) return no_package(package, trim(finished.errors));
+Result<PackageManifest> read_archive_manifest(const Path& package, const Deadline& deadline) {
+  TRY(const ProcessResult result,
+      run_process({"tar", "-xzOf", package.string(), "--wildcards", "config-center-*/manifest.json"}, "", deadline));
+  if (!result.succeeded()) return invalid_package_error(package, trim(result.stderr_text));
   boost::system::error_code error;
-  const boost::json::value all = boost::json::parse(finished.output, error);
-  Manifest manifest;
-  for (const auto& [key, into] :
+  const boost::json::value root = boost::json::parse(result.stdout_text, error);
+  PackageManifest manifest;
+  for (const auto& [key, out] :
        {std::pair("name", &manifest.name), std::pair("version", &manifest.version),
         std::pair("depends", &manifest.dependencies), std::pair("architecture", &manifest.architecture)}) {
-    const boost::json::value* value = error || !all.is_object() ? nullptr : all.get_object().if_contains(key);
-    if (value == nullptr || !value->is_string()) return no_package(package, errors::PackageManifestLacks{.key = key});
-    *into = value->get_string();
+    const boost::json::value* value = error || !root.is_object() ? nullptr : root.get_object().if_contains(key);
+    if (value == nullptr || !value->is_string()) return invalid_package_error(package, errors::PackageManifestLacks{.key = key});
+    *out = value->get_string();
   }
   return manifest;
 }
 
 }  // namespace
 
-std::string_view Release::form() const {
-  return package.string().ends_with(kForms[1]) ? kForms[1] : kForms[0];
+std::string_view ProgramRelease::package_suffix() const {
+  return package_path.string().ends_with(kPackageSuffixes[1]) ? kPackageSuffixes[1] : kPackageSuffixes[0];
 }
 
-std::string Release::folder() const {
-  return fmt::format("{}/releases/{}", kServiceFolder, name);
+std::string ProgramRelease::install_dir() const {
+  return fmt::format("{}/releases/{}", kInstallDir, name);
 }
 
-std::string Release::least_libc() const {
-  constexpr std::string_view kBefore = "libc6 (>= ";
-  const auto found = dependencies.find(kBefore);
+std::string ProgramRelease::min_libc_version() const {
+  constexpr std::string_view kPrefix = "libc6 (>= ";
+  const auto found = dependencies.find(kPrefix);
   if (found == std::string::npos) return "";
-  const auto begin = found + kBefore.size();
+  const auto begin = found + kPrefix.size();
   return dependencies.substr(begin, dependencies.find_first_not_of("0123456789.", begin) - begin);
 }
 
-Result<Release> read_release(const Path& package, const Deadline& until) {
+Result<ProgramRelease> inspect_package(const Path& package, const Deadline& deadline) {
   TRY(const std::string bytes, read_file(package));
-  Release release{.package = package};
-  TRY(const Manifest manifest,
-      release.form() == kForms[1] ? manifest_of_archive(package, until) : manifest_of_deb(package, until));
+  ProgramRelease release{.package_path = package};
+  TRY(const PackageManifest manifest,
+      release.package_suffix() == kPackageSuffixes[1] ? read_archive_manifest(package, deadline) : read_deb_manifest(package, deadline));
   if (manifest.name != "config-center")
-    return no_package(package, errors::PackageOfOtherProgram{.name = manifest.name});
+    return invalid_package_error(package, errors::PackageOfOtherProgram{.name = manifest.name});
   release.version = manifest.version;
   release.dependencies = manifest.dependencies;
   release.architecture = manifest.architecture;
@@ -89,28 +89,28 @@ Result<Release> read_release(const Path& package, const Deadline& until) {
   return release;
 }
 
-Release release_on_hosts(const std::string& name) {
+ProgramRelease installed_release(const std::string& name) {
   return {.name = name, .version = name.substr(0, name.rfind('-'))};
 }
 
-Stage release_stage(const Topology& topology, const Release& release) {
-  Stage stage{.name = "package", .is_local = true};
-  const std::string there = fmt::format("/var/tmp/config-center-{}{}", release.name, release.form());
+Stage make_release_install_stage(const Topology& topology, const ProgramRelease& release) {
+  Stage stage{.name = "package", .has_host_local_checks = true};
+  const std::string remote_path = fmt::format("/var/tmp/config-center-{}{}", release.name, release.package_suffix());
   const ShellVariables variables =
-      apt_variables(topology) + ShellVariables{{"service_folder", std::string(kServiceFolder)},
+      apt_variables(topology) + ShellVariables{{"service_folder", std::string(kInstallDir)},
                                                {"release", release.name},
-                                               {"current", std::string(kCurrentRelease)},
-                                               {"uploaded", there},
+                                               {"current", std::string(kCurrentReleaseLink)},
+                                               {"uploaded", remote_path},
                                                {"depends", release.dependencies}};
-  for (const std::string& host : all_nodes(topology)) {
+  for (const std::string& host : all_node_hosts(topology)) {
     Step step{.host = host,
               .name = errors::StepRelease{.release = release.name},
-              .check = host_script("release", "check_release", variables)};
-    if (release.package.empty()) {
-      step.action = host_script("release", "refuse_missing_release", variables);
+              .check = make_host_script("release", "check_release", variables)};
+    if (release.package_path.empty()) {
+      step.action = make_host_script("release", "refuse_missing_release", variables);
     } else {
-      step.upload = Upload{.from = release.package, .to = there};
-      step.action = host_script("release", "install_release", variables);
+      step.upload = Upload{.local_path = release.package_path, .remote_path = remote_path};
+      step.action = make_host_script("release", "install_release", variables);
       step.timeout = std::chrono::minutes(10);
     }
     stage.steps.push_back(std::move(step));
@@ -118,14 +118,14 @@ Stage release_stage(const Topology& topology, const Release& release) {
   return stage;
 }
 
-std::string choose_release(const Release& release, const Run& run) {
-  return host_script("release", "choose_release",
-                     {{"run", run.kept()}, {"current", std::string(kCurrentRelease)}, {"release", release.name}});
+std::string release_activation_script(const ProgramRelease& release, const DeploymentRun& run) {
+  return make_host_script("release", "choose_release",
+                     {{"run", run.state_dir()}, {"current", std::string(kCurrentReleaseLink)}, {"release", release.name}});
 }
 
-std::string choose_release_before(const Run& run) {
-  return host_script("release", "choose_release_before",
-                     {{"run", run.kept()}, {"current", std::string(kCurrentRelease)}});
+std::string release_rollback_script(const DeploymentRun& run) {
+  return make_host_script("release", "choose_release_before",
+                     {{"run", run.state_dir()}, {"current", std::string(kCurrentReleaseLink)}});
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

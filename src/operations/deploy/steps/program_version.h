@@ -13,28 +13,28 @@
 namespace cc::deploy {
 
 // The supported suffixes of package files.
-inline constexpr std::array<std::string_view, 2> kForms{".deb", ".tar.gz"};
+inline constexpr std::array<std::string_view, 2> kPackageSuffixes{".deb", ".tar.gz"};
 
-struct Release {
+struct ProgramRelease {
   std::string name;               // "0.1.0-3f2a91bc04de": the version, and what the package's bytes are
   std::string version;            // "0.1.0"
   std::string dependencies;       // the Depends field of the Debian package
   std::string architecture;       // "amd64"; empty if unknown
-  Path package;                   // a .deb or .tar.gz of script/package; empty: the release is already on the hosts
-  std::string_view form() const;  // the suffix of the package, one of kForms
-  std::string folder() const;
-  std::string least_libc() const;  // "2.36"; empty if unknown
+  Path package_path;                   // a .deb or .tar.gz of script/package; empty: the release is already on the hosts
+  std::string_view package_suffix() const;  // the suffix of the package, one of kPackageSuffixes
+  std::string install_dir() const;
+  std::string min_libc_version() const;  // "2.36"; empty if unknown
 };
 
 // Returns invalid_argument with advice if the file is not a package of config-center.
-Result<Release> read_release(const Path& package, const Deadline& until);
+Result<ProgramRelease> inspect_package(const Path& package, const Deadline& deadline);
 // A release that an earlier run has installed on the hosts.
-Release release_on_hosts(const std::string& name);
+ProgramRelease installed_release(const std::string& name);
 
-Stage release_stage(const Topology& topology, const Release& release);
+Stage make_release_install_stage(const Topology& topology, const ProgramRelease& release);
 
 // Scripts that select the release for the next start of a node, and that restore the previous one after a failure.
-std::string choose_release(const Release& release, const Run& run);
-std::string choose_release_before(const Run& run);
+std::string release_activation_script(const ProgramRelease& release, const DeploymentRun& run);
+std::string release_rollback_script(const DeploymentRun& run);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

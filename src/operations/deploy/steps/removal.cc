@@ -11,45 +11,45 @@
 namespace cc::deploy {
 namespace {
 
-std::string data_of(const Topology& topology, const Host& host) {
+std::string delete_data_script(const Topology& topology, const Host& host) {
   std::string script;
-  const auto empty = [&](const char* folder) {
-    script += host_script("removal", "empty_folder", {{"folder", folder}});
+  const auto clear_directory = [&](const char* directory) {
+    script += make_host_script("removal", "empty_folder", {{"folder", directory}});
   };
-  if (is_among(host.name, all_nodes(topology)))
-    script += host_script("removal", "remove_folder", {{"folder", topology.app.data_dir}});
-  if (topology.database && is_among(host.name, hosts_of(*topology.database)))
-    script += host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
-  if (topology.cache && is_among(host.name, hosts_of(*topology.cache))) empty("/var/lib/redis");
-  if (topology.prometheus && topology.prometheus->host == host.name) empty("/var/lib/prometheus/metrics2");
-  if (topology.alertmanager && topology.alertmanager->host == host.name) empty("/var/lib/prometheus/alertmanager");
+  if (is_host_listed(host.name, all_node_hosts(topology)))
+    script += make_host_script("removal", "remove_folder", {{"folder", topology.app.data_dir}});
+  if (topology.database && is_host_listed(host.name, server_hosts(*topology.database)))
+    script += make_host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
+  if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache))) clear_directory("/var/lib/redis");
+  if (topology.prometheus && topology.prometheus->host == host.name) clear_directory("/var/lib/prometheus/metrics2");
+  if (topology.alertmanager && topology.alertmanager->host == host.name) clear_directory("/var/lib/prometheus/alertmanager");
   return script;
 }
 
 }  // namespace
 
-Stage removal_stage(const Topology& topology, bool keep_data) {
+Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
   Stage stage{.name = "remove"};
-  const ShellVariables kept{{"kept", std::string(kKept)}};
+  const ShellVariables variables{{"kept", std::string(kDeployStateDir)}};
   for (const Host& host : topology.hosts) {
     std::string action;
-    if (is_among(host.name, all_nodes(topology)))
+    if (is_host_listed(host.name, all_node_hosts(topology)))
       action +=
-          host_script("removal", "remove_program",
-                      {{"node_unit", std::string(kServiceUnit)}, {"program_folder", std::string(kServiceFolder)}});
-    if (!topology.packages.empty())
-      action += host_script("removal", "remove_folder", {{"folder", std::string(kPackagesFolder)}});
-    action += host_script("removal", "restore_original_files", kept);
-    if (!keep_data) action += data_of(topology, host);
-    action += host_script("removal", "forget_deployments", kept);
+          make_host_script("removal", "remove_program",
+                      {{"node_unit", std::string(kServiceUnit)}, {"program_folder", std::string(kInstallDir)}});
+    if (!topology.packages_dir.empty())
+      action += make_host_script("removal", "remove_folder", {{"folder", std::string(kLocalRepositoryDir)}});
+    action += make_host_script("removal", "restore_original_files", variables);
+    if (!keep_data) action += delete_data_script(topology, host);
+    action += make_host_script("removal", "forget_deployments", variables);
     stage.steps.push_back(
         {.host = host.name,
-         .name = keep_data ? Phrase(errors::StepRemoveFiles{}) : Phrase(errors::StepRemoveFilesAndData{}),
-         .check = host_script("removal", "check_installation_removed", kept),
+         .name = keep_data ? LocalizedMessage(errors::StepRemoveFiles{}) : LocalizedMessage(errors::StepRemoveFilesAndData{}),
+         .check = make_host_script("removal", "check_installation_removed", variables),
          .action = std::move(action),
          .undo = ""});
   }
   return stage;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -8,6 +8,6 @@ namespace cc::deploy {
 
 // Requires stopped services. Restores files from before the first deployment and deletes the others. Also deletes the
 // data unless `keep_data`.
-Stage removal_stage(const Topology& topology, bool keep_data);
+Stage make_uninstall_stage(const Topology& topology, bool keep_data);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -12,57 +12,57 @@ namespace {
 class HostScript : public testing::Test {
  protected:
   ProcessResult run(const std::string& script) const {
-    return FakeHost(directory.path(), true).run(as_root(script), {}).value();
+    return FakeHost(directory.path(), true).run(wrap_as_root(script), {}).value();
   }
   TempDirectory directory;
 };
 
 TEST_F(HostScript, PassesAnyTextAsAValue) {
   const std::string text = "it's $(touch x) `touch x` \\ \"a\"\nend-of-text\n*";
-  const ProcessResult finished = run(host_script("common", "echo \"$text\"", {{"text", text}}));
-  EXPECT_EQ(finished.output, text + "\n");
+  const ProcessResult result = run(make_host_script("common", "echo \"$text\"", {{"text", text}}));
+  EXPECT_EQ(result.stdout_text, text + "\n");
   EXPECT_FALSE(read_file(directory.path() / "x"));
 }
 
 TEST_F(HostScript, SaysPhrasesBetweenTheOutputOfPrograms) {
-  const ErrorValue message = message_of_script(
-      run(host_script("common", "echo before; say file_validation_failed output=\"$text\"; echo after",
+  const ErrorValue message = parse_script_output(
+      run(make_host_script("common", "echo before; say file_validation_failed output=\"$text\"; echo after",
                       {{"text", "a=b\n%s"}}))
-          .output);
-  EXPECT_EQ(sentence_of(message, ErrorLanguage::english), "before\nvalidation failed: a=b\n%s\nafter");
-  EXPECT_EQ(sentence_of(message, ErrorLanguage::chinese), "before\n校验失败：a=b\n%s\nafter");
+          .stdout_text);
+  EXPECT_EQ(format_message(message, ErrorLanguage::english), "before\nvalidation failed: a=b\n%s\nafter");
+  EXPECT_EQ(format_message(message, ErrorLanguage::chinese), "before\n校验失败：a=b\n%s\nafter");
 }
 
 TEST_F(HostScript, KeepsOutputThatOnlyLooksLikeAPhrase) {
-  EXPECT_EQ(sentence_of(message_of_script(" a \x1e b\n"), ErrorLanguage::english), "a \x1e b");
+  EXPECT_EQ(format_message(parse_script_output(" a \x1e b\n"), ErrorLanguage::english), "a \x1e b");
 }
 
 TEST_F(HostScript, FailsWithoutItsFileItsFunctionOrAVariable) {
-  EXPECT_THAT(run(host_script("none", "true")).errors, testing::HasSubstr("there is no script none.sh"));
-  EXPECT_FALSE(run(host_script("common", "none")).good());
-  EXPECT_THAT(run(host_script("common", "set_marker")).errors, testing::HasSubstr("marker: parameter not set"));
+  EXPECT_THAT(run(make_host_script("none", "true")).stderr_text, testing::HasSubstr("there is no script none.sh"));
+  EXPECT_FALSE(run(make_host_script("common", "none")).succeeded());
+  EXPECT_THAT(run(make_host_script("common", "set_marker")).stderr_text, testing::HasSubstr("marker: parameter not set"));
 }
 
 TEST_F(HostScript, EndsAnActionAtTheFirstCommandThatFails) {
-  const ProcessResult finished =
-      run(host_script("steps", "run_action", {{"step_action", "echo a\nfalse\necho b"}, {"step_check", "true"}}));
-  EXPECT_FALSE(finished.good());
-  EXPECT_EQ(finished.output, "a\n");
+  const ProcessResult result =
+      run(make_host_script("steps", "run_action", {{"step_action", "echo a\nfalse\necho b"}, {"step_check", "true"}}));
+  EXPECT_FALSE(result.succeeded());
+  EXPECT_EQ(result.stdout_text, "a\n");
 }
 
 TEST_F(HostScript, OfMaintenanceOnlyWarnsIfThePasswordOfTheAdministratorIsRefused) {
   // The function replaces the command that reads the file with the password.
-  const ProcessResult finished =
-      run(host_script("maintenance_databases", ".() { CONFIG_CENTER_ADMIN_PASSWORD=any; }; compare_states",
+  const ProcessResult result =
+      run(make_host_script("maintenance_databases", ".() { CONFIG_CENTER_ADMIN_PASSWORD=any; }; compare_states",
                       {{"servers", "http://a"}, {"binary", "false"}, {"warns", "7"}}));
-  EXPECT_EQ(finished.status, 7);
-  EXPECT_THAT(sentence_of(message_of_script(finished.output), ErrorLanguage::english),
+  EXPECT_EQ(result.exit_code, 7);
+  EXPECT_THAT(format_message(parse_script_output(result.stdout_text), ErrorLanguage::english),
               testing::HasSubstr("security.local_passwords"));
 }
 
 TEST_F(HostScript, TakesANodeForRemovedOnlyIfTheMembersAreKnown) {
   const auto is_removed = [&](std::string login, std::string response) {
-    return run(host_script("membership",
+    return run(make_host_script("membership",
                            "log_in_as_administrator() { $login; }; http_get() { echo \"$response\"; };"
                            "ask_local_node() { http_get; false; }; check_removed",
                            {{"login", login},
@@ -71,7 +71,7 @@ TEST_F(HostScript, TakesANodeForRemovedOnlyIfTheMembersAreKnown) {
                             {"members", "3"},
                             {"metrics_port", "1"},
                             {"metrics_path", "/"}}))
-        .good();
+        .succeeded();
   };
   EXPECT_TRUE(is_removed("true", "\"members\": [{\n\"node\": 1,"));
   EXPECT_FALSE(is_removed("true", "\"members\": [{\n\"node\": 4,"));
@@ -84,20 +84,20 @@ TEST_F(HostScript, TakesANodeForRemovedOnlyIfTheMembersAreKnown) {
 TEST_F(HostScript, ReportsAnInstallationOnlyAfterADeploymentHasWrittenFiles) {
   const ShellVariables variables{{"kept", (directory.path() / "state").string()}, {"holder", "a test"}};
   const auto is_installed = [&] {
-    return run(host_script("facts", "set +e; sudo() { false; }; print_settings", variables))
-        .output.contains("installed=yes");
+    return run(make_host_script("facts", "set +e; sudo() { false; }; print_settings", variables))
+        .stdout_text.contains("installed=yes");
   };
-  ASSERT_TRUE(run(host_script("lock", "take_lock", variables)).good());
+  ASSERT_TRUE(run(make_host_script("lock", "take_lock", variables)).succeeded());
   EXPECT_FALSE(is_installed());
-  ASSERT_TRUE(run("touch state/written").good());
+  ASSERT_TRUE(run("touch state/written").succeeded());
   EXPECT_TRUE(is_installed());
-  ASSERT_TRUE(run(host_script("removal", "forget_deployments", variables)).good());
+  ASSERT_TRUE(run(make_host_script("removal", "forget_deployments", variables)).succeeded());
   EXPECT_FALSE(is_installed());
 }
 
 TEST_F(HostScript, IsNotConsumedByACommandThatReadsItsInput) {
-  EXPECT_EQ(run("cat\necho after\n").output, "after\n");
+  EXPECT_EQ(run("cat\necho after\n").stdout_text, "after\n");
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -15,66 +15,66 @@
 namespace cc::deploy {
 
 // Names and messages are phrases, which the command line prints in its language. JSON has them in English.
-inline std::string in_english(const ErrorValue& text) {
-  return sentence_of(text, ErrorLanguage::english);
+inline std::string to_english(const ErrorValue& text) {
+  return format_message(text, ErrorLanguage::english);
 }
 
 // A local file that the step needs on the host. A folder is uploaded as a .tar.
 struct Upload {
-  Path from;
-  std::string to;  // in a folder that all users may write to
+  Path local_path;
+  std::string remote_path;  // in a folder that all users may write to
 };
 
 // A file on the host that is needed locally.
 struct Download {
-  std::string from;
-  Path to;
+  std::string remote_path;
+  Path local_path;
 };
 
 struct Step {
   std::string host;  // name of the host
-  Phrase name;       // "file /etc/haproxy/haproxy.cfg"
-  // Status 0: nothing to do. kChangedByHand: the file was changed manually. Otherwise the step is pending, and the
+  LocalizedMessage name;       // "file /etc/haproxy/haproxy.cfg"
+  // Status 0: nothing to do. kExitManuallyModified: the file was changed manually. Otherwise the step is pending, and the
   // output shows the changes. It changes nothing, and also works on a new host.
   std::string check;
   std::string action;  // succeeds, after which the check returns 0; or prints the error
   // If a step of the same run fails, the undo scripts of all steps run in reverse order, and then all scripts of
-  // `again` in that order. Empty: the change is kept, because it is harmless (a package, a user).
+  // `after_undo` in that order. Empty: the change is kept, because it is harmless (a package, a user).
   std::string undo;
   // Runs after all undo scripts: restarts services with their restored files, and stops added nodes when they have left
   // the cluster.
-  std::string again = {};
+  std::string after_undo = {};
   std::optional<Upload> upload = {};      // before the action
   std::optional<Download> download = {};  // after the action
   std::chrono::seconds timeout{120};      // for the action
   bool needs_systemd = false;             // then a host without systemd is refused before any step runs
 };
 
-inline constexpr int kChangedByHand = 3;
+inline constexpr int kExitManuallyModified = 3;
 
 // The hosts run in parallel, and the steps of each host one after the other. The next stage begins when all are done.
 struct Stage {
   std::string name;
   std::vector<Step> steps;
-  bool one_host_after_the_other = false;
+  bool serial = false;
   // If the hosts run one after the other: the host where this script succeeds is the last. Empty: in the order of the
   // steps.
-  std::string comes_last = {};
+  std::string run_last_if = {};
   // Runs locally after all steps are done, or were done already.
-  std::function<Result<>()> afterwards = {};
+  std::function<Result<>()> on_complete = {};
   // Steps on other hosts cannot change the results of its checks. So they are not repeated after the plan, unless a
   // step has run on the same host.
-  bool is_local = false;
+  bool has_host_local_checks = false;
 };
 using Stages = std::vector<Stage>;
 
 // A folder on each host with checksums of written files and copies of replaced ones. Only for root.
-inline constexpr std::string_view kKept = "/var/lib/config-center-deployment";
+inline constexpr std::string_view kDeployStateDir = "/var/lib/config-center-deployment";
 
 // A run of a deployment. Replaced files are stored under its number.
-struct Run {
+struct DeploymentRun {
   std::uint64_t number = 1;
-  std::string kept() const { return std::string(kKept) + "/runs/" + std::to_string(number); }
+  std::string state_dir() const { return std::string(kDeployStateDir) + "/runs/" + std::to_string(number); }
 };
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -20,11 +20,11 @@
 namespace cc::deploy {
 namespace {
 
-constexpr std::string_view kUnits = "/etc/systemd/system/", kArguments = "/etc/default/";
-constexpr std::string_view kBalancerUnit = "haproxy.service", kAddressUnit = "keepalived.service";
+constexpr std::string_view kSystemdUnitDir = "/etc/systemd/system/", kDefaultsDir = "/etc/default/";
+constexpr std::string_view kBalancerUnit = "haproxy.service", kKeepalivedUnit = "keepalived.service";
 
 // The service that reads a file, by the beginning of the file's path; the longest first.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kReaders{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kUnitByPathPrefix{{
     {"/etc/default/prometheus-node-exporter", kNodeExporterUnit},
     {"/etc/default/prometheus-postgres-exporter", kPostgresExporterUnit},
     {"/etc/default/prometheus-redis-exporter", kRedisExporterUnit},
@@ -36,7 +36,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kReaders
     {"/etc/grafana/", kGrafanaUnit},
     {"/var/lib/grafana/", kGrafanaUnit},
     {"/etc/haproxy/", kBalancerUnit},
-    {"/etc/keepalived/", kAddressUnit},
+    {"/etc/keepalived/", kKeepalivedUnit},
     {"/etc/redis/redis.conf", kCacheUnit},
     {"/etc/redis/tls/redis", kCacheUnit},
     {"/etc/redis/tls/sentinel", kSentinelUnit},
@@ -45,159 +45,159 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kReaders
     {"/etc/config-center/", kServiceUnit},
 }};
 
-std::string answers_http(std::string_view address, Port port, std::string_view path) {
-  return host_script("readiness", "answers_http",
+std::string http_ready_script(std::string_view address, Port port, std::string_view path) {
+  return make_host_script("readiness", "answers_http",
                      {{"address", std::string(address)}, {"port", std::to_string(port)}, {"path", std::string(path)}});
 }
 
 // `login`: "USER:PASSWORD", only used with TLS.
-std::string answers(const Topology& topology, const Host& host, Port port, std::string_view path,
+std::string endpoint_ready_script(const Topology& topology, const Host& host, Port port, std::string_view path,
                     const std::string& login = "") {
-  if (!topology.security.tls.enabled) return answers_http(local_address(host), port, path);
-  return host_script(
+  if (!topology.security.tls.enabled) return http_ready_script(local_address(host), port, path);
+  return make_host_script(
       "readiness", "answers_https",
-      {{"endpoint", host_and_port(local_address(host), port)}, {"path", std::string(path)}, {"login", login}});
+      {{"endpoint", format_host_and_port(local_address(host), port)}, {"path", std::string(path)}, {"login", login}});
 }
 
-std::string pong(const Topology& topology, const Host& host, Port port, const Secrets& secrets) {
-  return host_script("readiness", "redis_is_ready",
-                     redis_variables(topology, secrets, port) + ShellVariables{{"address", local_address(host)}});
+std::string redis_ready_script(const Topology& topology, const Host& host, Port port, const Secrets& secrets) {
+  return make_host_script("readiness", "redis_is_ready",
+                     redis_shell_variables(topology, secrets, port) + ShellVariables{{"address", local_address(host)}});
 }
 
 // A hash of the configuration of a service. The part after '-' covers only what the service reads at start: its unit,
 // its arguments and the release.
-std::string fingerprint(const Service& service, const RenderedFiles& files, std::string_view release) {
-  std::string all(release), at_start(release);
+std::string service_fingerprint(const SystemdService& service, const RenderedFiles& files, std::string_view release) {
+  std::string all_inputs(release), startup_inputs(release);
   for (const RenderedFile& file : files) {
     // The program may have changed this file itself, so it is not part of the hash.
-    if (unit_of(file.path) != service.unit || file.once) continue;
-    const std::string one = file.path + sha256_hex(file.content);
-    all += one;
-    if (file.path.starts_with(kUnits) || file.path.starts_with(kArguments)) at_start += one;
+    if (owning_unit(file.path) != service.unit || file.create_only) continue;
+    const std::string entry = file.path + sha256_hex(file.content);
+    all_inputs += entry;
+    if (file.path.starts_with(kSystemdUnitDir) || file.path.starts_with(kDefaultsDir)) startup_inputs += entry;
   }
-  return sha256_hex(all) + "-" + sha256_hex(at_start);
+  return sha256_hex(all_inputs) + "-" + sha256_hex(startup_inputs);
 }
 
-ShellVariables service_variables(const Service& service) {
-  return {{"unit", service.unit}, {"ready", service.ready}, {"kept", std::string(kKept)}};
+ShellVariables service_variables(const SystemdService& service) {
+  return {{"unit", service.unit}, {"ready", service.readiness_script}, {"kept", std::string(kDeployStateDir)}};
 }
 
 }  // namespace
 
-std::string unit_of(std::string_view path) {
-  if (path.starts_with(kUnits)) {
-    const std::string_view name = path.substr(kUnits.size());
+std::string owning_unit(std::string_view path) {
+  if (path.starts_with(kSystemdUnitDir)) {
+    const std::string_view name = path.substr(kSystemdUnitDir.size());
     return std::string(name.substr(0, name.find(".service"))) + ".service";
   }
-  for (const auto& [prefix, unit] : kReaders) {
-    if (path.starts_with(prefix) && !path.starts_with(kTargetsFolder)) return std::string(unit);
+  for (const auto& [prefix, unit] : kUnitByPathPrefix) {
+    if (path.starts_with(prefix) && !path.starts_with(kPrometheusTargetsDir)) return std::string(unit);
   }
   return "";
 }
 
-std::vector<Service> services_of(const Topology& topology, const Secrets& secrets) {
-  using enum Service::Rereads;
-  std::vector<Service> services;
-  const auto add = [&](std::string_view component, const std::string& host, std::string_view unit, std::string ready,
-                       Service::Rereads rereads = Service::Rereads::nothing) {
-    const Site* site = site_of(topology, host);
+std::vector<SystemdService> list_services(const Topology& topology, const Secrets& secrets) {
+  using enum SystemdService::ReloadSupport;
+  std::vector<SystemdService> services;
+  const auto add = [&](std::string_view component, const std::string& host, std::string_view unit, std::string readiness_script,
+                       SystemdService::ReloadSupport reload_support = SystemdService::ReloadSupport::none) {
+    const Site* site = find_site(topology, host);
     services.push_back({.component = std::string(component),
                         .host = host,
                         .unit = std::string(unit),
-                        .ready = std::move(ready),
-                        .rereads = rereads,
+                        .readiness_script = std::move(readiness_script),
+                        .reload_support = reload_support,
                         .site = site != nullptr ? site->name : ""});
   };
   if (const auto& database = topology.database) {
-    for (const std::string& host : hosts_of(*database))
+    for (const std::string& host : server_hosts(*database))
       add("database", host, kDatabaseUnit,
-          host_script("readiness", "database_is_ready", {{"port", std::to_string(database->port)}}), some);
+          make_host_script("readiness", "database_is_ready", {{"port", std::to_string(database->port)}}), partial);
   }
   if (const auto& cache = topology.cache) {
-    for (const std::string& host : hosts_of(*cache))
-      add("cache", host, kCacheUnit, pong(topology, topology.host(host), cache->port, secrets));
+    for (const std::string& host : server_hosts(*cache))
+      add("cache", host, kCacheUnit, redis_ready_script(topology, topology.host(host), cache->port, secrets));
     for (const std::string& host : cache->sentinels)
-      add("sentinel", host, kSentinelUnit, pong(topology, topology.host(host), cache->sentinel_port, secrets));
+      add("sentinel", host, kSentinelUnit, redis_ready_script(topology, topology.host(host), cache->sentinel_port, secrets));
   }
   for (const Topology& site : topologies_by_site(topology)) {
     for (const std::string& host : site.app.hosts) {
       add("app", host, kServiceUnit,
-          host_script("readiness", "node_is_ready",
+          make_host_script("readiness", "node_is_ready",
                       {{"unit", std::string(kServiceUnit)},
-                       {"binary", std::string(kBinary)},
+                       {"binary", std::string(kBinaryPath)},
                        {"port", std::to_string(topology.app.port)}}),
-          some);
+          partial);
     }
     if (const auto& balancer = site.load_balancer) {
       for (const std::string& host : balancer->hosts) {
-        add("load_balancer", host, kBalancerUnit, answers_http("127.0.0.1", balancer->stats_port, "/alive"), all);
+        add("load_balancer", host, kBalancerUnit, http_ready_script("127.0.0.1", balancer->stats_port, "/alive"), full);
         if (!balancer->virtual_address.empty())
-          add("load_balancer", host, kAddressUnit,
-              host_script("readiness", "unit_is_active", {{"unit", std::string(kAddressUnit)}}), all);
+          add("load_balancer", host, kKeepalivedUnit,
+              make_host_script("readiness", "unit_is_active", {{"unit", std::string(kKeepalivedUnit)}}), full);
       }
     }
   }
   if (const auto& exporters = topology.exporters) {
     for (const Host& host : topology.hosts) {
-      add("exporters", host.name, kNodeExporterUnit, answers(topology, host, exporters->node_port, kUsualMetricsPath));
-      if (topology.database && is_among(host.name, hosts_of(*topology.database)))
+      add("exporters", host.name, kNodeExporterUnit, endpoint_ready_script(topology, host, exporters->node_port, kDefaultMetricsPath));
+      if (topology.database && is_host_listed(host.name, server_hosts(*topology.database)))
         add("exporters", host.name, kPostgresExporterUnit,
-            answers(topology, host, exporters->postgres_port, kUsualMetricsPath));
-      if (topology.cache && is_among(host.name, hosts_of(*topology.cache)))
+            endpoint_ready_script(topology, host, exporters->postgres_port, kDefaultMetricsPath));
+      if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache)))
         add("exporters", host.name, kRedisExporterUnit,
-            answers(topology, host, exporters->redis_port, kUsualMetricsPath));
+            endpoint_ready_script(topology, host, exporters->redis_port, kDefaultMetricsPath));
     }
   }
-  const std::string login = fmt::format("{}:{}", kMonitoringUser, secrets.monitoring);
+  const std::string login = fmt::format("{}:{}", kMonitoringUser, secrets.monitoring_password);
   if (const auto& alertmanager = topology.alertmanager)
     add("alertmanager", alertmanager->host, kAlertmanagerUnit,
-        answers(topology, topology.host(alertmanager->host), alertmanager->port, "/-/ready", login), some);
+        endpoint_ready_script(topology, topology.host(alertmanager->host), alertmanager->port, "/-/ready", login), partial);
   if (const auto& prometheus = topology.prometheus)
     add("prometheus", prometheus->host, kPrometheusUnit,
-        answers(topology, topology.host(prometheus->host), prometheus->port, "/-/ready", login), all);
+        endpoint_ready_script(topology, topology.host(prometheus->host), prometheus->port, "/-/ready", login), full);
   if (const auto& grafana = topology.grafana)
     add("grafana", grafana->host, kGrafanaUnit,
-        answers(topology, topology.host(grafana->host), grafana->port, "/api/health"));
+        endpoint_ready_script(topology, topology.host(grafana->host), grafana->port, "/api/health"));
   return services;
 }
 
-std::string wait_until_ready(const Service& service) {
-  return host_script("services", "wait_until_ready", service_variables(service));
+std::string readiness_wait_script(const SystemdService& service) {
+  return make_host_script("services", "wait_until_ready", service_variables(service));
 }
 
-Step running_step(const Service& service, const RenderedFiles& files, std::string_view release, const Run& run) {
+Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release, const DeploymentRun& run) {
   const ShellVariables variables =
-      service_variables(service) + ShellVariables{{"run", run.kept()},
-                                                  {"wanted", fingerprint(service, files, release)},
-                                                  {"rereads_all", yes_or_no(service.rereads == Service::Rereads::all)}};
+      service_variables(service) + ShellVariables{{"run", run.state_dir()},
+                                                  {"wanted", service_fingerprint(service, files, release)},
+                                                  {"rereads_all", to_yes_no(service.reload_support == SystemdService::ReloadSupport::full)}};
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
-          .check = host_script("services", "check_running", variables),
-          .action = host_script("services", "start_or_restart", variables),
-          .undo = host_script("services", "stop_if_it_was_inactive", variables),
-          .again = host_script("services", "restart_if_it_was_active", variables),
+          .check = make_host_script("services", "check_running", variables),
+          .action = make_host_script("services", "start_or_restart", variables),
+          .undo = make_host_script("services", "stop_if_it_was_inactive", variables),
+          .after_undo = make_host_script("services", "restart_if_it_was_active", variables),
           .needs_systemd = true};
 }
 
-std::optional<Step> reloaded_step(const Service& service, const Run& run) {
-  if (service.rereads == Service::Rereads::nothing) return std::nullopt;
-  const ShellVariables variables = service_variables(service) + ShellVariables{{"run", run.kept()}};
+std::optional<Step> make_reload_step(const SystemdService& service, const DeploymentRun& run) {
+  if (service.reload_support == SystemdService::ReloadSupport::none) return std::nullopt;
+  const ShellVariables variables = service_variables(service) + ShellVariables{{"run", run.state_dir()}};
   return Step{.host = service.host,
               .name = errors::StepService{.unit = service.unit},
-              .check = host_script("services", "check_reloaded", variables),
-              .action = host_script("services", "reload_service", variables),
+              .check = make_host_script("services", "check_reloaded", variables),
+              .action = make_host_script("services", "reload_service", variables),
               .undo = "",
               .needs_systemd = true};
 }
 
-Step stopped_step(const Service& service) {
+Step make_stop_step(const SystemdService& service) {
   const ShellVariables variables = service_variables(service);
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
-          .check = host_script("services", "check_stopped", variables),
-          .action = host_script("services", "stop_service", variables),
-          .undo = host_script("services", "start_as_before", variables),
+          .check = make_host_script("services", "check_stopped", variables),
+          .action = make_host_script("services", "stop_service", variables),
+          .undo = make_host_script("services", "start_as_before", variables),
           .needs_systemd = true};
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

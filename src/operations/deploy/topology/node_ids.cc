@@ -15,95 +15,95 @@ namespace json = boost::json;
 
 }  // namespace
 
-std::uint64_t node_number(const Topology& topology, const std::string& host) {
-  if (const auto given = topology.app.numbers.find(host); given != topology.app.numbers.end()) return given->second;
-  const std::vector<std::string> nodes = all_nodes(topology);
+std::uint64_t node_id(const Topology& topology, const std::string& host) {
+  if (const auto it = topology.app.node_ids.find(host); it != topology.app.node_ids.end()) return it->second;
+  const std::vector<std::string> nodes = all_node_hosts(topology);
   return static_cast<std::uint64_t>(std::ranges::find(nodes, host) - nodes.begin()) + 1;
 }
 
-Result<NodeIds> NodeIds::read(const Path& file) {
+Result<NodeIdRegistry> NodeIdRegistry::load(const Path& file) {
   auto text = read_file(file);
-  if (!text && text.error().code == Code::not_found) return NodeIds();
+  if (!text && text.error().code == Code::not_found) return NodeIdRegistry();
   if (!text) return fail(std::move(text).error());
-  const auto broken = [&] { return fail(errors::NodeNumbersDamaged{.file = file.string()}); };
+  const auto corrupt_error = [&] { return fail(errors::NodeNumbersDamaged{.file = file.string()}); };
   boost::system::error_code error;
   const json::value value = json::parse(*text, error);
-  if (error || !value.is_object()) return broken();
-  NodeIds numbers;
+  if (error || !value.is_object()) return corrupt_error();
+  NodeIdRegistry registry;
   for (const auto& member : value.get_object()) {
-    if (!member.value().is_object()) return broken();
-    const json::object& from = member.value().get_object();
-    const auto *number = from.if_contains("number"), *founder = from.if_contains("founder"),
-               *left = from.if_contains("left"), *address = from.if_contains("address");
+    if (!member.value().is_object()) return corrupt_error();
+    const json::object& fields = member.value().get_object();
+    const auto *number = fields.if_contains("number"), *founder = fields.if_contains("founder"),
+               *left = fields.if_contains("left"), *address = fields.if_contains("address");
     if (number == nullptr || !number->is_int64() || founder == nullptr || !founder->is_bool() || left == nullptr ||
         !left->is_bool() || address == nullptr || !address->is_string())
-      return broken();
-    const auto* observer = from.if_contains("observer");
-    numbers.nodes_[member.key()] = {.number = static_cast<std::uint64_t>(number->get_int64()),
-                                    .founder = founder->get_bool(),
+      return corrupt_error();
+    const auto* observer = fields.if_contains("observer");
+    registry.nodes_[member.key()] = {.id = static_cast<std::uint64_t>(number->get_int64()),
+                                    .is_initial_member = founder->get_bool(),
                                     .address = std::string(address->get_string()),
-                                    .left = left->get_bool(),
-                                    .observer = observer != nullptr && *observer == true};
+                                    .is_removed = left->get_bool(),
+                                    .is_observer = observer != nullptr && *observer == true};
   }
-  return numbers;
+  return registry;
 }
 
-Result<> NodeIds::keep(const Path& file) const {
-  json::object all;
+Result<> NodeIdRegistry::save(const Path& file) const {
+  json::object root;
   for (const auto& [host, node] : nodes_)
-    all[host] = {{"number", node.number},
-                 {"founder", node.founder},
+    root[host] = {{"number", node.id},
+                 {"founder", node.is_initial_member},
                  {"address", node.address},
-                 {"left", node.left},
-                 {"observer", node.observer}};
+                 {"left", node.is_removed},
+                 {"observer", node.is_observer}};
   TRYV(make_directories(file.parent_path(), 0700));
-  return write_file(file, json::serialize(all) + "\n", 0600);
+  return write_file(file, json::serialize(root) + "\n", 0600);
 }
 
-Result<> NodeIds::check_memberships(const Topology& topology) const {
-  for (const std::string& host : all_nodes(topology)) {
+Result<> NodeIdRegistry::check_roles_unchanged(const Topology& topology) const {
+  for (const std::string& host : all_node_hosts(topology)) {
     const auto known = nodes_.find(host);
-    if (known == nodes_.end() || known->second.left) continue;
-    const bool votes = is_among(host, topology.app.hosts);
-    if (known->second.observer && votes) return fail(errors::ObserverBecameVoter{.host = host});
-    if (!known->second.observer && !votes) return fail(errors::VoterBecameObserver{.host = host});
+    if (known == nodes_.end() || known->second.is_removed) continue;
+    const bool is_voter = is_host_listed(host, topology.app.hosts);
+    if (known->second.is_observer && is_voter) return fail(errors::ObserverBecameVoter{.host = host});
+    if (!known->second.is_observer && !is_voter) return fail(errors::VoterBecameObserver{.host = host});
   }
   return {};
 }
 
-void NodeIds::apply(NodeService& app, const Topology& topology) {
+void NodeIdRegistry::assign_ids(AppSpec& app, const Topology& topology) {
   std::vector<std::string> hosts = app.hosts;
   for (const Site& site : topology.sites)
     hosts.insert(hosts.end(), site.observers.begin(), site.observers.end());
   const bool first = nodes_.empty();
-  std::uint64_t max = 0;
+  std::uint64_t max_id = 0;
   for (const auto& [host, node] : nodes_)
-    max = std::max(max, node.number);
+    max_id = std::max(max_id, node.id);
   for (auto& [host, node] : nodes_) {
-    if (is_among(host, hosts)) continue;
-    node.left = true;
+    if (is_host_listed(host, hosts)) continue;
+    node.is_removed = true;
   }
   for (const std::string& host : hosts) {
     Node& node = nodes_[host];
-    const bool observer = !is_among(host, app.hosts);
+    const bool observer = !is_host_listed(host, app.hosts);
     // A removed node that is added again gets a new number, because its old data and votes are lost.
-    if (node.number == 0 || node.left)
-      node = {.number = ++max, .founder = first && !observer, .address = {}, .observer = observer};
-    node.address = host_and_port(topology.host(host).address, app.raft_port);
+    if (node.id == 0 || node.is_removed)
+      node = {.id = ++max_id, .is_initial_member = first && !observer, .address = {}, .is_observer = observer};
+    node.address = format_host_and_port(topology.host(host).address, app.raft_port);
   }
-  app.numbers.clear();
-  app.joined.clear();
-  app.founders.clear();
-  app.left.clear();
+  app.node_ids.clear();
+  app.joined_hosts.clear();
+  app.initial_members.clear();
+  app.removed_nodes.clear();
   for (const auto& [host, node] : nodes_) {
-    if (node.founder) app.founders[node.number] = node.address;
-    if (node.left) {
-      app.left[host] = node.number;
+    if (node.is_initial_member) app.initial_members[node.id] = node.address;
+    if (node.is_removed) {
+      app.removed_nodes[host] = node.id;
       continue;
     }
-    app.numbers[host] = node.number;
-    if (!node.founder && !node.observer) app.joined.push_back(host);
+    app.node_ids[host] = node.id;
+    if (!node.is_initial_member && !node.is_observer) app.joined_hosts.push_back(host);
   }
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

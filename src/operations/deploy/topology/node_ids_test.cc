@@ -17,36 +17,36 @@ class NodeIdsTest : public testing::Test {
  protected:
   void nodes_are(std::vector<std::string> hosts) {
     topology.app.hosts = std::move(hosts);
-    numbers.apply(topology.app, topology);
+    numbers.assign_ids(topology.app, topology);
   }
-  Topology topology = whole_topology();
-  NodeIds numbers;
+  Topology topology = make_full_topology();
+  NodeIdRegistry numbers;
 };
 
 TEST_F(NodeIdsTest, NumberInitialNodesInTheirOrder) {
   nodes_are({"app1", "app2", "app3"});
-  EXPECT_THAT(topology.app.numbers, ElementsAre(Pair("app1", 1), Pair("app2", 2), Pair("app3", 3)));
-  EXPECT_THAT(topology.app.joined, IsEmpty());
-  EXPECT_EQ(topology.app.founders.at(2), "10.0.0.22:7848");
+  EXPECT_THAT(topology.app.node_ids, ElementsAre(Pair("app1", 1), Pair("app2", 2), Pair("app3", 3)));
+  EXPECT_THAT(topology.app.joined_hosts, IsEmpty());
+  EXPECT_EQ(topology.app.initial_members.at(2), "10.0.0.22:7848");
 }
 
 TEST_F(NodeIdsTest, GiveLaterNodesANewNumberToJoinWith) {
   nodes_are({"app1", "app2", "app3"});
   nodes_are({"db1", "app1", "app2", "app3", "db2"});
-  EXPECT_EQ(topology.app.numbers.at("app1"), 1u);
-  EXPECT_EQ(topology.app.numbers.at("db1"), 4u);
-  EXPECT_THAT(topology.app.joined, ElementsAre("db1", "db2"));
-  EXPECT_EQ(topology.app.founders.size(), 3u);
+  EXPECT_EQ(topology.app.node_ids.at("app1"), 1u);
+  EXPECT_EQ(topology.app.node_ids.at("db1"), 4u);
+  EXPECT_THAT(topology.app.joined_hosts, ElementsAre("db1", "db2"));
+  EXPECT_EQ(topology.app.initial_members.size(), 3u);
 }
 
 TEST_F(NodeIdsTest, AreNeverReused) {
   nodes_are({"app1", "app2", "app3"});
   nodes_are({"app1"});
-  EXPECT_THAT(topology.app.left, ElementsAre(Pair("app2", 2), Pair("app3", 3)));
-  EXPECT_EQ(topology.app.founders.size(), 3u) << "the settings of who stays do not change";
+  EXPECT_THAT(topology.app.removed_nodes, ElementsAre(Pair("app2", 2), Pair("app3", 3)));
+  EXPECT_EQ(topology.app.initial_members.size(), 3u) << "the settings of who stays do not change";
   nodes_are({"app1", "app2", "db1"});
-  EXPECT_EQ(topology.app.numbers.at("app2"), 4u) << "what the old one had promised is forgotten";
-  EXPECT_EQ(topology.app.numbers.at("db1"), 5u);
+  EXPECT_EQ(topology.app.node_ids.at("app2"), 4u) << "what the old one had promised is forgotten";
+  EXPECT_EQ(topology.app.node_ids.at("db1"), 5u);
 }
 
 TEST_F(NodeIdsTest, AreKept) {
@@ -54,14 +54,14 @@ TEST_F(NodeIdsTest, AreKept) {
   const Path file = directory.path() / "deployments/x/nodes.json";
   nodes_are({"app1", "app2", "app3"});
   nodes_are({"app1", "app3", "db1"});
-  ASSERT_TRUE(numbers.keep(file));
-  numbers = NodeIds::read(file).value();
+  ASSERT_TRUE(numbers.save(file));
+  numbers = NodeIdRegistry::load(file).value();
   nodes_are({"app1", "app3", "db1"});
-  EXPECT_EQ(topology.app.numbers.at("db1"), 4u);
-  EXPECT_THAT(topology.app.joined, ElementsAre("db1"));
+  EXPECT_EQ(topology.app.node_ids.at("db1"), 4u);
+  EXPECT_THAT(topology.app.joined_hosts, ElementsAre("db1"));
   ASSERT_TRUE(write_file(file, "[]"));
-  EXPECT_THAT(NodeIds::read(file).error().message, HasSubstr("nodes.json"));
+  EXPECT_THAT(NodeIdRegistry::load(file).error().message, HasSubstr("nodes.json"));
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -22,27 +22,27 @@ struct ProtocolPort {
   bool is_grpc = false;
   Port port = 0;
 };
-std::vector<ProtocolPort> protocol_ports(const NodeService& app);
+std::vector<ProtocolPort> protocol_ports(const AppSpec& app);
 
-bool serves_nacos(const NodeService& app);
+bool serves_nacos(const AppSpec& app);
 // The gRPC port that clients of Nacos compute from the HTTP port; 0 if there is no such port.
-Port nacos_port_for(Port http_port);
+Port nacos_grpc_port(Port http_port);
 
 // A port of the load balancers on hosts that leads to a ProtocolPort.
-struct BalancedPort {
-  ProtocolPort to;
+struct FrontendPort {
+  ProtocolPort backend;
   Port port = 0;
   bool tls = false;
-  std::string place;  // what decides the port: "load_balancer.tls_port"
+  std::string yaml_path;  // what decides the port: "load_balancer.tls_port"
 };
-std::vector<BalancedPort> balanced_ports(const Topology& topology);
+std::vector<FrontendPort> frontend_ports(const Topology& topology);
 
-struct TakenPort {
+struct PortAssignment {
   Port port = 0;
-  ErrorValue owner;   // "the node's Raft"
-  std::string place;  // in the topology: "components.app.raft_port"
-  bool for_clients = false;
+  ErrorValue service;   // "the node's Raft"
+  std::string yaml_path;  // in the topology: "components.app.raft_port"
+  bool is_client_facing = false;
 };
-std::vector<TakenPort> ports_of(const Topology& topology, std::string_view host);
+std::vector<PortAssignment> host_ports(const Topology& topology, std::string_view host);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -27,26 +27,26 @@ class Sites : public testing::Test {
  protected:
   // The example, with one piece of its text replaced.
   static Result<Topology> example(std::string_view from = "", std::string_view to = "") {
-    std::string text(topology_template("sites").value());
-    return read_topology(text.replace(text.find(from), from.size(), to), "sites.yaml");
+    std::string text(get_topology_template("sites").value());
+    return parse_topology(text.replace(text.find(from), from.size(), to), "sites.yaml");
   }
   static std::string problem(std::string_view from, std::string_view to) {
     const auto read = example(from, to);
     return read ? "" : read.error().message;
   }
 
-  std::string text_of(std::string_view host, std::string_view path) const {
-    return file_at(files_of(topology, secrets, topology.host(host)), path).content;
+  std::string file_content(std::string_view host, std::string_view path) const {
+    return get_file(render_host_files(topology, secrets, topology.host(host)), path).content;
   }
   Stages stages(std::uint64_t last_restore = 0) const {
-    return without_left_out_sites(topology, stages_of({.topology = topology,
+    return filter_skipped_sites(topology, make_deployment_stages({.topology = topology,
                                                        .secrets = secrets,
-                                                       .release = release_on_hosts("1.0.0-1"),
+                                                       .release = installed_release("1.0.0-1"),
                                                        .run = {},
-                                                       .backup = true,
-                                                       .last_restore = last_restore}));
+                                                       .take_backup = true,
+                                                       .last_restore_run = last_restore}));
   }
-  static std::vector<std::string> names_of(const Stages& all) {
+  static std::vector<std::string> stage_names(const Stages& all) {
     std::vector<std::string> names;
     for (const Stage& stage : all)
       if (!stage.steps.empty()) names.push_back(stage.name);
@@ -54,7 +54,7 @@ class Sites : public testing::Test {
   }
 
   Topology topology = example().value();
-  Secrets secrets = test_secrets();
+  Secrets secrets = make_test_secrets();
 };
 
 TEST_F(Sites, AreValidatedLikeComponents) {
@@ -75,59 +75,59 @@ TEST_F(Sites, AreValidatedLikeComponents) {
 }
 
 TEST_F(Sites, GetNothingThatLogsUsersIn) {
-  secrets.jwt_also = "previousSecretOfTokens";
+  secrets.secondary_jwt_secret = "previousSecretOfTokens";
   topology.app.settings["sso.client_secret"] = "secretAtTheProvider";
   topology.app.settings["ldap.bind_password"] = "secretAtTheProviderOfLdap";
-  for (const auto& file : files_of(topology, secrets, topology.host("sg1"))) {
-    for (const std::string& secret : {secrets.jwt, secrets.jwt_also, std::string("secretAtTheProvider")})
+  for (const auto& file : render_host_files(topology, secrets, topology.host("sg1"))) {
+    for (const std::string& secret : {secrets.jwt_secret, secrets.secondary_jwt_secret, std::string("secretAtTheProvider")})
       EXPECT_FALSE(file.content.contains(secret)) << file.path;
   }
 }
 
 TEST_F(Sites, GetTheirEnvironmentsFromTheVotersAndNoEncryptionKey) {
-  EXPECT_THAT(text_of("app1", "/etc/config-center/config.yaml"),
+  EXPECT_THAT(file_content("app1", "/etc/config-center/config.yaml"),
               HasSubstr(R"(observer_environments: "4=prod; 5=prod")"));
   topology.app.settings["security.previous_encryption_key"] = "previousKeyOfTheVoters";
-  for (const auto& file : files_of(topology, secrets, topology.host("sg1")))
-    EXPECT_FALSE(file.content.contains(secrets.encryption) || file.content.contains("previousKeyOfTheVoters"))
+  for (const auto& file : render_host_files(topology, secrets, topology.host("sg1")))
+    EXPECT_FALSE(file.content.contains(secrets.encryption_key) || file.content.contains("previousKeyOfTheVoters"))
         << file.path;
 }
 
 TEST_F(Sites, HaveTheirGoldenFiles) {
   topology.app.settings["protocols.apollo_port"] = "8080";
-  expect_golden("sites/config.yaml", text_of("sg1", "/etc/config-center/config.yaml"));
-  expect_golden("sites/haproxy.cfg", text_of("sg1", "/etc/haproxy/haproxy.cfg"));
-  expect_golden("sites/config-center.json", text_of("monitor1", "/etc/prometheus/targets/config-center.json"));
-  expect_golden("sites/haproxy.json", text_of("monitor1", "/etc/prometheus/targets/haproxy.json"));
-  EXPECT_THAT(text_of("lb1", "/etc/haproxy/haproxy.cfg"), Not(HasSubstr("sg1")));
+  expect_golden("sites/config.yaml", file_content("sg1", "/etc/config-center/config.yaml"));
+  expect_golden("sites/haproxy.cfg", file_content("sg1", "/etc/haproxy/haproxy.cfg"));
+  expect_golden("sites/config-center.json", file_content("monitor1", "/etc/prometheus/targets/config-center.json"));
+  expect_golden("sites/haproxy.json", file_content("monitor1", "/etc/prometheus/targets/haproxy.json"));
+  EXPECT_THAT(file_content("lb1", "/etc/haproxy/haproxy.cfg"), Not(HasSubstr("sg1")));
 }
 
 TEST_F(Sites, GetNoSecretsOrAccessThatOnlyALeaderNeeds) {
-  topology.database = Database{.primary = "monitor1"};
-  topology.cache = Cache{.primary = "monitor1"};
+  topology.database = DatabaseSpec{.primary = "monitor1"};
+  topology.cache = CacheSpec{.primary = "monitor1"};
   topology.app.settings = {{"backup.storage.credentials", "keyOfTheBucket"}, {"notifications.mail.password", "ofMail"}};
   topology.security.tls.certificate_file = "main.pem";
-  secrets.certificates.clients["main.pem"] = {.certificate = "(main)\n", .key = "keyOfTheMainSite"};
+  secrets.certificates.user_provided["main.pem"] = {.certificate = "(main)\n", .key = "keyOfTheMainSite"};
   const auto all_text = [&](std::string_view host) {
     std::string text;
-    for (const RenderedFile& file : files_of(topology, secrets, topology.host(host)))
+    for (const RenderedFile& file : render_host_files(topology, secrets, topology.host(host)))
       text += file.content;
     return text;
   };
-  for (const std::string& secret : {secrets.database, secrets.cache, secrets.admin, std::string("keyOfTheBucket"),
+  for (const std::string& secret : {secrets.database_password, secrets.cache_password, secrets.admin_password, std::string("keyOfTheBucket"),
                                     std::string("ofMail"), std::string("keyOfTheMainSite")}) {
     EXPECT_THAT(all_text("app1") + all_text("lb1"), HasSubstr(secret));
     EXPECT_THAT(all_text("sg1"), Not(HasSubstr(secret)));
   }
-  EXPECT_THAT(text_of("monitor1", "/etc/postgresql/VERSION/main/pg_hba.conf"), Not(HasSubstr("sg1")));
+  EXPECT_THAT(file_content("monitor1", "/etc/postgresql/VERSION/main/pg_hba.conf"), Not(HasSubstr("sg1")));
 }
 
 TEST_F(Sites, NeedOnlyRaftAndScrapesThroughTheFirewall) {
-  topology.database = Database{.primary = "monitor1"};
-  topology.cache = Cache{.primary = "monitor1"};
+  topology.database = DatabaseSpec{.primary = "monitor1"};
+  topology.cache = CacheSpec{.primary = "monitor1"};
   std::size_t between_nodes = 0;
   for (const RequiredConnection& way : required_connections(topology)) {
-    if (site_of(topology, way.from) == site_of(topology, way.to) || way.from == "monitor1") continue;
+    if (find_site(topology, way.from) == find_site(topology, way.to) || way.from == "monitor1") continue;
     EXPECT_EQ(way.port, topology.app.raft_port) << way.from << " to " << way.to;
     ++between_nodes;
   }
@@ -135,63 +135,63 @@ TEST_F(Sites, NeedOnlyRaftAndScrapesThroughTheFirewall) {
 }
 
 TEST_F(Sites, HaveCertificatesThatNameOnlyTheirNodeAndTheirSite) {
-  const TempDirectory folder = TempDirectory::make().value();
+  const TempDirectory directory = TempDirectory::create().value();
   topology.security.tls.names = {"config.example.org"};
-  const Certificates all = keep_certificates(folder.path(), topology, {}, SystemClock().wall()).value();
-  EXPECT_THAT(read_certificate(all.raft.at("app2").certificate)->names, ElementsAre("2"));
-  EXPECT_THAT(read_certificate(all.raft.at("sg1").certificate)->names, ElementsAre("4"));
-  EXPECT_FALSE(is_signed_by(all.hosts.at("sg1"), all.raft_authority));
-  const std::vector<std::string> names = read_certificate(all.hosts.at("sg1").certificate)->names;
+  const Certificates all = ensure_certificates(directory.path(), topology, {}, SystemClock().wall_time()).value();
+  EXPECT_THAT(parse_certificate(all.raft_nodes.at("app2").certificate)->alt_names, ElementsAre("2"));
+  EXPECT_THAT(parse_certificate(all.raft_nodes.at("sg1").certificate)->alt_names, ElementsAre("4"));
+  EXPECT_FALSE(is_signed_by(all.hosts.at("sg1"), all.raft_ca_certificate));
+  const std::vector<std::string> names = parse_certificate(all.hosts.at("sg1").certificate)->alt_names;
   EXPECT_THAT(names, testing::IsSupersetOf({"config.sg.example.org", "10.1.0.10"}));
   EXPECT_THAT(names, Not(Contains("config.example.org")));
 }
 
 TEST_F(Sites, HaveObserversThatNeitherFoundTheClusterNorBecomeVoters) {
-  NodeIds ids;
-  ids.apply(topology.app, topology);
-  EXPECT_EQ(topology.app.founders.size(), 3u);
-  const TempDirectory folder = TempDirectory::make().value();
-  ASSERT_TRUE(ids.keep(folder.path() / "nodes.json"));
-  ids = NodeIds::read(folder.path() / "nodes.json").value();
-  EXPECT_TRUE(ids.check_memberships(topology));
+  NodeIdRegistry ids;
+  ids.assign_ids(topology.app, topology);
+  EXPECT_EQ(topology.app.initial_members.size(), 3u);
+  const TempDirectory directory = TempDirectory::create().value();
+  ASSERT_TRUE(ids.save(directory.path() / "nodes.json"));
+  ids = NodeIdRegistry::load(directory.path() / "nodes.json").value();
+  EXPECT_TRUE(ids.check_roles_unchanged(topology));
 
   std::swap(topology.app.hosts.back(), topology.sites.front().observers.back());
-  EXPECT_THAT(ids.check_memberships(topology).error(), HasReason("observer_became_voter", {{"host", "sg2"}}));
+  EXPECT_THAT(ids.check_roles_unchanged(topology).error(), HasReason("observer_became_voter", {{"host", "sg2"}}));
 }
 
 TEST_F(Sites, AreDeployedAfterTheVotersOneObserverAfterTheOther) {
   const Stages all = stages();
-  EXPECT_THAT(names_of(all),
+  EXPECT_THAT(stage_names(all),
               ElementsAre("backup", "install", "package", "configure", "downgrade", "no longer", "app",
                           "app, one after the other", "load_balancer", "joining of singapore", "app of singapore",
                           "app of singapore, one after the other", "load_balancer of singapore", "exporters",
                           "alertmanager", "prometheus", "nodes no longer"));
   EXPECT_EQ(all.front().steps.size(), 3u) << "only the voters make backups";
-  EXPECT_TRUE(std::ranges::find(all, "app of singapore, one after the other", &Stage::name)->one_host_after_the_other);
+  EXPECT_TRUE(std::ranges::find(all, "app of singapore, one after the other", &Stage::name)->serial);
 }
 
 TEST_F(Sites, ThatAreLeftOutHaveNoStepsAndNotTheLock) {
   std::ranges::reverse(topology.hosts);
-  topology.sites.front().left_out = true;
+  topology.sites.front().skipped = true;
   for (const Stage& stage : stages(7)) {
     for (const Step& step : stage.steps)
-      EXPECT_FALSE(step.host.starts_with("sg") || in_english(step.name).contains("sg1")) << in_english(step.name);
+      EXPECT_FALSE(step.host.starts_with("sg") || to_english(step.name).contains("sg1")) << to_english(step.name);
   }
-  EXPECT_EQ(host_of_lock(topology).name, "monitor1");
+  EXPECT_EQ(select_lock_host(topology).name, "monitor1");
 }
 
 TEST_F(Sites, FollowARestoreThatWasNotUndone) {
-  const auto restore = [](std::uint64_t number, std::initializer_list<Outcome::State> states) {
-    Record record{.number = number};
-    for (const Outcome::State state : states)
-      record.outcomes.push_back({.stage = std::string(kRestoreStage), .state = state});
+  const auto restore = [](std::uint64_t number, std::initializer_list<StepResult::State> states) {
+    DeploymentRecord record{.number = number};
+    for (const StepResult::State state : states)
+      record.step_results.push_back({.stage = std::string(kRestoreStage), .state = state});
     return record;
   };
-  using enum Outcome::State;
-  EXPECT_EQ(last_restore({restore(1, {})}), 0u);
-  EXPECT_EQ(last_restore({restore(2, {done}), restore(3, {done, undone}), restore(4, {})}), 2u);
-  EXPECT_THAT(names_of(stages(2)), Contains("data of singapore"));
+  using enum StepResult::State;
+  EXPECT_EQ(last_restore_run({restore(1, {})}), 0u);
+  EXPECT_EQ(last_restore_run({restore(2, {done}), restore(3, {done, undone}), restore(4, {})}), 2u);
+  EXPECT_THAT(stage_names(stages(2)), Contains("data of singapore"));
 }
 
 }  // namespace
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -19,11 +19,11 @@ namespace cc::deploy {
 using Port = std::uint16_t;
 
 // SSH settings for a host. Empty values come from the operator's own ssh configuration.
-struct Ssh {
+struct SshOptions {
   std::string user;
   Port port = 0;
-  std::string key;   // name of a file
-  std::string jump;  // user@host:port, or the name of a host of the topology
+  std::string key_file;   // name of a file
+  std::string jump_host;  // user@host:port, or the name of a host of the topology
 };
 
 struct Host {
@@ -31,13 +31,13 @@ struct Host {
   std::string address;  // at which other hosts reach it
   bool local = false;   // this machine, used without SSH
   bool sudo = true;     // use sudo for commands that need root; false: the SSH user is root
-  Ssh ssh;
+  SshOptions ssh;
 };
 
 // --- components ---
 
 // HAProxy on each host. keepalived moves the virtual address between them.
-struct LoadBalancer {
+struct LoadBalancerSpec {
   std::vector<std::string> hosts;                     // the first one gets the virtual address initially
   Port tls_port = 443, port = 80, stats_port = 8404;  // port: for plain HTTP, see Tls
   std::string virtual_address;                        // "10.0.0.10/24"; empty: none
@@ -53,7 +53,7 @@ struct LoadBalancer {
 inline constexpr std::string_view kSystemCaFile = "/etc/ssl/certs/ca-certificates.crt";
 
 // The nodes of config-center that vote.
-struct NodeService {
+struct AppSpec {
   std::vector<std::string> hosts;
   Port port = 8848, raft_port = 7848, metrics_port = 8849;
   std::string data_dir = "/var/lib/config-center";
@@ -62,16 +62,16 @@ struct NodeService {
   std::map<std::string, std::map<std::string, std::string>> host_settings;
 
   // Not of topology.yaml: node_ids.h fills them. Without, the nodes are numbered in the order of the hosts.
-  std::map<std::string, std::uint64_t> numbers;   // raft.node_id, by host
-  std::vector<std::string> joined;                // hosts that joined an existing cluster
-  std::map<std::uint64_t, std::string> founders;  // host:port of the initial members, including removed ones
-  std::map<std::string, std::uint64_t> left;      // numbers of removed nodes, by host
+  std::map<std::string, std::uint64_t> node_ids;   // raft.node_id, by host
+  std::vector<std::string> joined_hosts;                // hosts that joined an existing cluster
+  std::map<std::uint64_t, std::string> initial_members;  // host:port of the initial members, including removed ones
+  std::map<std::string, std::uint64_t> removed_nodes;      // numbers of removed nodes, by host
 
   std::string site;  // only in a site_topology(), whose nodes are observers
 };
 
 // PostgreSQL, which stores the archive.
-struct Database {
+struct DatabaseSpec {
   std::string primary;
   std::vector<std::string> replicas;
   Port port = 5432;
@@ -80,7 +80,7 @@ struct Database {
 };
 
 // Redis, which stores the edge copy.
-struct Cache {
+struct CacheSpec {
   std::string primary;
   std::vector<std::string> replicas;
   std::vector<std::string> sentinels;  // hosts: none, or an odd number of at least 3
@@ -90,18 +90,18 @@ struct Cache {
   bool tls = true;  // false: plain TCP, for clients of the edge copy without TLS
 };
 
-struct Prometheus {
+struct PrometheusSpec {
   std::string host;
   Port port = 9090;
 };
 
-struct Alertmanager {
+struct AlertmanagerSpec {
   std::string host;
   Port port = 9093;
 };
 
 // Not part of Debian: installed from a package file or a package repository.
-struct Grafana {
+struct GrafanaSpec {
   std::string host;
   Port port = 3000;
   std::string package;  // a local .deb file; empty: the repository is used
@@ -111,7 +111,7 @@ struct Grafana {
 };
 
 // Exporters: each one runs on every host with the component that it monitors.
-struct Exporters {
+struct ExportersSpec {
   Port node_port = 9100, postgres_port = 9187, redis_port = 9121;
 };
 
@@ -120,13 +120,13 @@ struct Site {
   std::string name;
   std::vector<std::string> observers;     // hosts; ports and data_dir are those of the voters
   std::vector<std::string> environments;  // whose secrets they can decrypt; "*" stands for all
-  std::optional<LoadBalancer> load_balancer;
+  std::optional<LoadBalancerSpec> load_balancer;
   std::map<std::string, std::string> settings;  // of the observers, with priority over those for all nodes
   // In place of those in Tls.
   std::vector<std::string> tls_names;
   std::string certificate_file, key_file;
 
-  bool left_out = false;  // not of topology.yaml: the current operation does not touch the site
+  bool skipped = false;  // not of topology.yaml: the current operation does not touch the site
 };
 
 // --- sections ---
@@ -136,19 +136,19 @@ struct Requirements {
   struct {
     struct {
       std::uint64_t cores = 0, threads = 0;
-      double frequency = 0;  // GHz
+      double frequency_ghz = 0;  // GHz
     } cpu;
     struct {
-      double total = 0, swap = 0;  // GB
+      double total_gb = 0, swap_gb = 0;  // GB
     } memory;
     struct {
-      double total = 0;  // GB
+      double total_gb = 0;  // GB
       std::uint64_t iops = 0;
-      double bandwidth = 0;  // MB/s
+      double mb_per_second = 0;  // MB/s
     } disk;
     struct {
-      double bandwidth = 0;  // Mbps
-      double latency = 0;    // ms, maximum
+      double bandwidth_mbps = 0;  // Mbps
+      double latency_ms = 0;    // ms, maximum
     } network;
   } hardware;
 
@@ -171,7 +171,7 @@ struct Requirements {
 };
 
 // Settings of Prometheus, and additional targets, rules, receivers and dashboards.
-struct Monitoring {
+struct MonitoringSpec {
   std::string scrape_interval = "15s", retention = "15d";  // Prometheus's settings of these names
   // An additional target for Prometheus.
   struct Target {
@@ -201,7 +201,7 @@ struct Monitoring {
     std::string receiver;
     std::vector<std::string> group_by, matchers;  // matchers as Alertmanager has them: severity="critical"
     std::string group_wait, group_interval, repeat_interval;
-    bool continues = false;  // after a match, the following routes are also tried
+    bool continue_matching = false;  // after a match, the following routes are also tried
     std::vector<Route> routes;
   };
   std::vector<Route> routes;
@@ -210,12 +210,12 @@ struct Monitoring {
 };
 
 // TLS for all connections, with certificates of an authority that is created for the installation (certificates.h).
-struct Tls {
+struct TlsSpec {
   bool enabled = true;
   // How the load balancers' `port` (without load balancers: the nodes) answers plain HTTP. refuse: with an error or a
   // redirect that names https. serve: normally, because TLS ends at a proxy before, or until all clients use https.
-  // not_said: like refuse, but an installation that used plain HTTP before must set it explicitly.
-  enum class PlainHttp { not_said, refuse, serve } plain_http = PlainHttp::not_said;
+  // unspecified: like refuse, but an installation that used plain HTTP before must set it explicitly.
+  enum class PlainHttp { unspecified, refuse, serve } plain_http = PlainHttp::unspecified;
   std::vector<std::string> names;  // additional host names of the installation for clients
   // Local PEM files: the certificate for clients that request one of its names, instead of the generated one.
   std::string certificate_file, key_file;
@@ -223,17 +223,17 @@ struct Tls {
   bool serves_plain_http() const { return !enabled || plain_http == PlainHttp::serve; }
 };
 
-struct Security {
+struct SecuritySpec {
   // A local folder with mode 0700 for generated secrets (passwords, the secrets of the nodes). Relative to the
   // topology's folder.
   std::string secrets_dir = "secrets";
-  Tls tls;
+  TlsSpec tls;
   // Whether each node proves its name to the others with a certificate, so that an observer cannot act as a voter.
   bool node_certificates = false;
 };
 
 // Settings for the Dockerfile and the compose file.
-struct Container {
+struct ContainerSpec {
   struct PublishedPort {
     Port container_port = 0, host_port = 0;
     std::string protocol = "tcp";
@@ -261,33 +261,33 @@ struct Topology {
   std::string name;  // name of the installation
   std::vector<Host> hosts;
 
-  std::optional<LoadBalancer> load_balancer;
-  NodeService app;
+  std::optional<LoadBalancerSpec> load_balancer;
+  AppSpec app;
   // Only servers that we deploy. The operator's own servers (section `external`) are settings in `app`.
-  std::optional<Database> database;
-  std::optional<Cache> cache;
-  std::optional<Prometheus> prometheus;
-  std::optional<Alertmanager> alertmanager;
-  std::optional<Grafana> grafana;
-  std::optional<Exporters> exporters;
+  std::optional<DatabaseSpec> database;
+  std::optional<CacheSpec> cache;
+  std::optional<PrometheusSpec> prometheus;
+  std::optional<AlertmanagerSpec> alertmanager;
+  std::optional<GrafanaSpec> grafana;
+  std::optional<ExportersSpec> exporters;
   std::vector<Site> sites;
 
   // A local folder with .deb files, from which all packages are installed. Empty: the hosts use their own APT sources.
-  std::string packages;
+  std::string packages_dir;
 
   Requirements requirements;
-  Monitoring monitoring;
-  Security security;
-  Container container;
+  MonitoringSpec monitoring;
+  SecuritySpec security;
+  ContainerSpec container;
 
   const Host* find_host(std::string_view host_name) const;
   const Host& host(std::string_view host_name) const;  // the host must exist, as check() ensures
 };
 
-bool is_among(std::string_view host, const std::vector<std::string>& hosts);
+bool is_host_listed(std::string_view host, const std::vector<std::string>& hosts);
 
 // The settings that the topology gives to the node on a host: those for all nodes, overridden by those for the host.
-std::map<std::string, std::string> given_settings(const NodeService& app, std::string_view host);
+std::map<std::string, std::string> configured_node_settings(const AppSpec& app, std::string_view host);
 
 // Whether the nodes use a PostgreSQL or Redis that the operator runs. We never change, restart or monitor it.
 bool has_external_database(const Topology& topology);
@@ -296,6 +296,6 @@ bool has_external_cache(const Topology& topology);
 // Parses topology.yaml. invalid_argument with all errors, one on each line with its line number: invalid YAML, unknown
 // keys (with a suggestion), invalid values, unknown hosts, ports or folders that are used twice, invalid numbers of
 // hosts. `file`: its name for the messages.
-Result<Topology> read_topology(std::string_view text, std::string_view file);
+Result<Topology> parse_topology(std::string_view text, std::string_view file);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

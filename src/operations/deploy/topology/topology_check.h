@@ -8,6 +8,6 @@ namespace cc::deploy {
 
 // Adds errors to those from reading the file: unknown hosts, invalid names, invalid numbers of hosts, and ports that
 // two components of a host would use.
-void check(const Topology& topology, YamlErrors& errors);
+void validate_topology(const Topology& topology, YamlErrors& errors);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -13,22 +13,22 @@
 namespace cc::deploy {
 namespace {
 
-using Type = Monitoring::Receiver::Type;
+using ReceiverType = MonitoringSpec::Receiver::Type;
 
-constexpr std::array<std::pair<std::string_view, Type>, 4> kTypes{
-    {{"email", Type::email}, {"slack", Type::slack}, {"webhook", Type::webhook}, {"pagerduty", Type::pagerduty}}};
+constexpr std::array<std::pair<std::string_view, ReceiverType>, 4> kReceiverTypes{
+    {{"email", ReceiverType::email}, {"slack", ReceiverType::slack}, {"webhook", ReceiverType::webhook}, {"pagerduty", ReceiverType::pagerduty}}};
 // Settings of receivers that must not be in a topology, because topologies are shared and stored in Git.
-constexpr std::array<std::string_view, 5> kSecrets{"auth_password", "auth_secret", "api_url", "routing_key",
+constexpr std::array<std::string_view, 5> kReceiverSecretKeys{"auth_password", "auth_secret", "api_url", "routing_key",
                                                    "service_key"};
 
-Result<Type> type_of(std::string_view text) {
-  const auto found = std::ranges::find(kTypes, text, &std::pair<std::string_view, Type>::first);
-  if (found != kTypes.end()) return found->second;
+Result<ReceiverType> parse_receiver_type(std::string_view text) {
+  const auto found = std::ranges::find(kReceiverTypes, text, &std::pair<std::string_view, ReceiverType>::first);
+  if (found != kReceiverTypes.end()) return found->second;
   return fail(errors::UnknownReceiverType{.type = text});
 }
 
 // A duration as Prometheus and Alertmanager read it: whole numbers with units, from the largest, such as "1h30m".
-std::optional<std::chrono::milliseconds> prometheus_duration(std::string_view text) {
+std::optional<std::chrono::milliseconds> parse_prometheus_duration(std::string_view text) {
   using namespace std::chrono_literals;
   constexpr std::array<std::pair<std::string_view, std::chrono::milliseconds>, 7> kTimeUnits{
       {{"y", 365 * 24h}, {"w", 7 * 24h}, {"d", 24h}, {"h", 1h}, {"m", 1min}, {"s", 1s}, {"ms", 1ms}}};
@@ -53,110 +53,110 @@ std::optional<std::chrono::milliseconds> prometheus_duration(std::string_view te
 
 // Returns the duration if the key is given and valid.
 std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFields& fields, std::string_view name,
-                                                                  std::string& into) {
+                                                                  std::string& out) {
   if (!fields.has(name)) return {};
-  fields.read(name, into);
-  const auto duration = prometheus_duration(into);
-  if (!duration) fields.wrong(name, errors::TopologyNotDuration{});
+  fields.read(name, out);
+  const auto duration = parse_prometheus_duration(out);
+  if (!duration) fields.add_error(name, errors::TopologyNotDuration{});
   return duration;
 }
 
-// rate() and increase() need two samples in their range. With fewer, an alert never fires and a panel is empty.
-void check_ranges(YamlFields& fields, std::string_view name, std::string_view query, const Monitoring& monitoring) {
-  const auto interval = prometheus_duration(monitoring.scrape_interval);
-  for (std::size_t at = query.find('['); interval && at != std::string_view::npos; at = query.find('[', at + 1)) {
-    const std::string_view text = trim(query.substr(at + 1, query.find(']', at) - at - 1));
-    if (const auto range = prometheus_duration(text); range && range->count() > 0 && *range < 2 * *interval) {
-      return fields.wrong(
+// rate() and increment() need two samples in their range. With fewer, an alert never fires and a panel is empty.
+void check_ranges(YamlFields& fields, std::string_view name, std::string_view query, const MonitoringSpec& monitoring) {
+  const auto interval = parse_prometheus_duration(monitoring.scrape_interval);
+  for (std::size_t pos = query.find('['); interval && pos != std::string_view::npos; pos = query.find('[', pos + 1)) {
+    const std::string_view text = trim(query.substr(pos + 1, query.find(']', pos) - pos - 1));
+    if (const auto range = parse_prometheus_duration(text); range && range->count() > 0 && *range < 2 * *interval) {
+      return fields.add_error(
           name, errors::TopologyRangeTooShort{
                     .range = text, .interval = monitoring.scrape_interval, .least = format_duration(2 * *interval)});
     }
   }
 }
 
-void read_metrics(YamlFields& fields, Monitoring& monitoring) {
+void read_metrics(YamlFields& fields, MonitoringSpec& monitoring) {
   // The product's rules have ranges from 5 minutes, which need four samples to survive a failed scrape.
   if (const auto interval = read_prometheus_duration(fields, "scrape_interval", monitoring.scrape_interval);
       interval && (*interval < std::chrono::seconds(1) || *interval > std::chrono::minutes(1))) {
-    fields.wrong("scrape_interval", errors::TopologyScrapeInterval{});
+    fields.add_error("scrape_interval", errors::TopologyScrapeInterval{});
   }
   read_prometheus_duration(fields, "retention_period", monitoring.retention);
-  fields.list("targets", [&](YamlFields& at) {
+  fields.read_list("targets", [&](YamlFields& item) {
     auto& target = monitoring.targets.emplace_back();
-    at.require("job", "shop");
-    at.require("targets", "[\"10.0.0.71:9000\"]");
-    at.read("job", target.job);
-    at.read("path", target.path);
-    at.read("targets", target.targets);
-    at.read("labels", target.labels);
+    item.require("job", "shop");
+    item.require("targets", "[\"10.0.0.71:9000\"]");
+    item.read("job", target.job);
+    item.read("path", target.path);
+    item.read("targets", target.targets);
+    item.read("labels", target.labels);
   });
 }
 
-void read_receiver(YamlFields& at, Monitoring& monitoring) {
+void read_receiver(YamlFields& item, MonitoringSpec& monitoring) {
   auto& receiver = monitoring.receivers.emplace_back();
-  at.require("name", "operators");
-  at.require("type", "email");
-  at.read("name", receiver.name);
-  at.parse<Type>("type", receiver.type, type_of);
-  at.read("config", receiver.config);
-  for (const std::string_view secret : kSecrets) {
+  item.require("name", "operators");
+  item.require("type", "email");
+  item.read("name", receiver.name);
+  item.parse<ReceiverType>("type", receiver.type, parse_receiver_type);
+  item.read("config", receiver.config);
+  for (const std::string_view secret : kReceiverSecretKeys) {
     if (receiver.config.contains(std::string(secret)))
-      at.wrong("config", errors::TopologyReceiverSecret{.key = secret});
+      item.add_error("config", errors::TopologyReceiverSecret{.key = secret});
   }
-  const bool unique = std::ranges::count(monitoring.receivers, receiver.name, &Monitoring::Receiver::name) == 1;
-  if (!unique) at.wrong("name", errors::TopologyReceiverTwice{.name = receiver.name});
+  const bool unique = std::ranges::count(monitoring.receivers, receiver.name, &MonitoringSpec::Receiver::name) == 1;
+  if (!unique) item.add_error("name", errors::TopologyReceiverTwice{.name = receiver.name});
 }
 
-void read_route(YamlFields& at, const Monitoring& monitoring, Monitoring::Route& route) {
-  at.require("receiver", "operators");
-  at.read("receiver", route.receiver);
-  if (std::ranges::find(monitoring.receivers, route.receiver, &Monitoring::Receiver::name) ==
+void read_route(YamlFields& item, const MonitoringSpec& monitoring, MonitoringSpec::Route& route) {
+  item.require("receiver", "operators");
+  item.read("receiver", route.receiver);
+  if (std::ranges::find(monitoring.receivers, route.receiver, &MonitoringSpec::Receiver::name) ==
       monitoring.receivers.end()) {
-    at.wrong("receiver", errors::TopologyNoReceiver{.name = route.receiver});
+    item.add_error("receiver", errors::TopologyNoReceiver{.name = route.receiver});
   }
-  at.read("group_by", route.group_by);
-  at.read("matchers", route.matchers);
-  read_prometheus_duration(at, "group_wait", route.group_wait);
-  read_prometheus_duration(at, "group_interval", route.group_interval);
-  read_prometheus_duration(at, "repeat_interval", route.repeat_interval);
-  at.read("continue", route.continues);
-  at.list("routes", [&](YamlFields& child) { read_route(child, monitoring, route.routes.emplace_back()); });
+  item.read("group_by", route.group_by);
+  item.read("matchers", route.matchers);
+  read_prometheus_duration(item, "group_wait", route.group_wait);
+  read_prometheus_duration(item, "group_interval", route.group_interval);
+  read_prometheus_duration(item, "repeat_interval", route.repeat_interval);
+  item.read("continue", route.continue_matching);
+  item.read_list("routes", [&](YamlFields& child) { read_route(child, monitoring, route.routes.emplace_back()); });
 }
 
-void read_alerts(YamlFields& fields, Monitoring& monitoring) {
-  fields.list("rules", [&](YamlFields& at) {
+void read_alerts(YamlFields& fields, MonitoringSpec& monitoring) {
+  fields.read_list("rules", [&](YamlFields& item) {
     auto& rule = monitoring.rules.emplace_back();
-    at.require("name", "ShopSlow");
-    at.require("expr", "up == 0");
-    at.read("name", rule.name);
-    at.read("expr", rule.expr);
-    check_ranges(at, "expr", rule.expr, monitoring);
-    read_prometheus_duration(at, "duration", rule.duration);
-    at.read("labels", rule.labels);
-    at.read("annotations", rule.annotations);
+    item.require("name", "ShopSlow");
+    item.require("expr", "up == 0");
+    item.read("name", rule.name);
+    item.read("expr", rule.expr);
+    check_ranges(item, "expr", rule.expr, monitoring);
+    read_prometheus_duration(item, "duration", rule.duration);
+    item.read("labels", rule.labels);
+    item.read("annotations", rule.annotations);
   });
-  fields.list("receivers", [&](YamlFields& at) { read_receiver(at, monitoring); });
-  fields.list("routes", [&](YamlFields& at) { read_route(at, monitoring, monitoring.routes.emplace_back()); });
+  fields.read_list("receivers", [&](YamlFields& item) { read_receiver(item, monitoring); });
+  fields.read_list("routes", [&](YamlFields& item) { read_route(item, monitoring, monitoring.routes.emplace_back()); });
 }
 
-void read_dashboards(YamlFields& fields, Monitoring& monitoring) {
+void read_dashboards(YamlFields& fields, MonitoringSpec& monitoring) {
   monitor::Dashboard defaults;
-  fields.parse<std::chrono::milliseconds>("refresh_interval", defaults.refresh, monitor::parse_refresh);
-  fields.list("templates", [&](YamlFields& at) {
+  fields.parse<std::chrono::milliseconds>("refresh_interval", defaults.refresh_interval, monitor::parse_refresh_interval);
+  fields.read_list("templates", [&](YamlFields& item) {
     monitor::Dashboard& dashboard = monitoring.dashboards.emplace_back(defaults);
-    monitor::read_dashboard(at, dashboard);
+    monitor::read_dashboard(item, dashboard);
     for (const monitor::Panel& panel : dashboard.panels)
       for (const monitor::Query& query : panel.queries)
-        check_ranges(at, "panels", query.text, monitoring);
+        check_ranges(item, "panels", query.text, monitoring);
   });
 }
 
 }  // namespace
 
-void read_monitoring(YamlFields& fields, Monitoring& monitoring) {
-  fields.section("metrics", [&](YamlFields& at) { read_metrics(at, monitoring); });
-  fields.section("alerts", [&](YamlFields& at) { read_alerts(at, monitoring); });
-  fields.section("dashboards", [&](YamlFields& at) { read_dashboards(at, monitoring); });
+void read_monitoring_section(YamlFields& fields, MonitoringSpec& monitoring) {
+  fields.read_section("metrics", [&](YamlFields& item) { read_metrics(item, monitoring); });
+  fields.read_section("alerts", [&](YamlFields& item) { read_alerts(item, monitoring); });
+  fields.read_section("dashboards", [&](YamlFields& item) { read_dashboards(item, monitoring); });
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -6,6 +6,6 @@
 
 namespace cc::deploy {
 
-void read_monitoring(YamlFields& fields, Monitoring& monitoring);
+void read_monitoring_section(YamlFields& fields, MonitoringSpec& monitoring);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -11,40 +11,40 @@
 namespace cc::deploy {
 namespace {
 
-using GivenSettings = std::map<std::string, std::string>;
+using SettingsMap = std::map<std::string, std::string>;
 
-constexpr std::string_view kCredentials = "backup.storage.credentials";
+constexpr std::string_view kBackupCredentialsSetting = "backup.storage.credentials";
 
 // The nodes read a mapping of credentials as a JSON object.
-void join_credentials(GivenSettings& settings) {
-  const std::string prefix = fmt::format("{}.", kCredentials);
+void join_credentials(SettingsMap& settings) {
+  const std::string prefix = fmt::format("{}.", kBackupCredentialsSetting);
   boost::json::object members;
   for (const auto& [name, value] : settings)
     if (name.starts_with(prefix)) members[name.substr(prefix.size())] = value;
   if (members.empty()) return;
-  std::erase_if(settings, [&](const auto& each) { return each.first.starts_with(prefix); });
-  settings[std::string(kCredentials)] = boost::json::serialize(members);
+  std::erase_if(settings, [&](const auto& entry) { return entry.first.starts_with(prefix); });
+  settings[std::string(kBackupCredentialsSetting)] = boost::json::serialize(members);
 }
 
 // Reads the keys as the settings SECTION.KEY.
 void read_as_settings(YamlFields& fields, std::string_view section, std::initializer_list<std::string_view> keys,
-                      GivenSettings& into) {
+                      SettingsMap& out) {
   for (const std::string_view key : keys) {
     const std::string name = fmt::format("{}.{}", section, key);
-    GivenSettings found;
+    SettingsMap found;
     fields.read_settings(key, name, found);
     join_credentials(found);
-    for (const auto& each : found) {
-      if (each.first != name) {
-        fields.wrong(key, errors::FieldNotSingle{});
+    for (const auto& entry : found) {
+      if (entry.first != name) {
+        fields.add_error(key, errors::FieldNotSingle{});
         break;
       }
-      if (!into.insert(each).second) fields.wrong(key, errors::TopologySettingTwice{});
+      if (!out.insert(entry).second) fields.add_error(key, errors::TopologySettingTwice{});
     }
   }
 }
 
-void read_external_database(YamlFields& fields, GivenSettings& settings) {
+void read_external_database(YamlFields& fields, SettingsMap& settings) {
   fields.require("host", "postgres.example.org");
   fields.require("database", "config_center");
   fields.require("username", "config_center");
@@ -54,7 +54,7 @@ void read_external_database(YamlFields& fields, GivenSettings& settings) {
   if (mode.starts_with("verify-")) settings.try_emplace("database.root_certificate", kSystemCaFile);
 }
 
-void read_external_cache(YamlFields& fields, GivenSettings& settings) {
+void read_external_cache(YamlFields& fields, SettingsMap& settings) {
   if (fields.has("sentinels")) {
     fields.require("sentinel_primary", "mymaster");
   } else {
@@ -64,29 +64,29 @@ void read_external_cache(YamlFields& fields, GivenSettings& settings) {
                    {"host", "port", "username", "password_file", "key_prefix", "sentinels", "sentinel_primary",
                     "sentinel_password_file"},
                    settings);
-  if (fields.has("host") && fields.has("sentinels")) fields.wrong("host", errors::TopologyHostWithSentinels{});
-  fields.section("tls", [&](YamlFields& at) {
-    read_as_settings(at, "cache.tls", {"enabled", "ca_file", "certificate_file", "key_file"}, settings);
+  if (fields.has("host") && fields.has("sentinels")) fields.add_error("host", errors::TopologyHostWithSentinels{});
+  fields.read_section("tls", [&](YamlFields& nested) {
+    read_as_settings(nested, "cache.tls", {"enabled", "ca_file", "certificate_file", "key_file"}, settings);
   });
   settings.try_emplace("cache.tls.enabled", "true");
 }
 
 }  // namespace
 
-void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& into) {
-  fields.read_settings(name, "", into);
-  if (into.erase("") > 0) fields.wrong(name, errors::FieldNotMapping{});
-  join_credentials(into);
+void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& out) {
+  fields.read_settings(name, "", out);
+  if (out.erase("") > 0) fields.add_error(name, errors::FieldNotMapping{});
+  join_credentials(out);
 }
 
-void read_backup(YamlFields& fields, NodeService& app) {
+void read_backup_section(YamlFields& fields, AppSpec& app) {
   read_as_settings(fields, "backup", {"archive", "priority"}, app.settings);
   const auto archive = app.settings.find("backup.archive");
   if (archive != app.settings.end() && archive->second != "referenced" && archive->second != "included")
-    fields.wrong("archive", errors::TopologyNotArchiveMode{});
+    fields.add_error("archive", errors::TopologyNotArchiveMode{});
   const auto read_section = [&](std::string_view section, std::initializer_list<std::string_view> keys) {
-    fields.section(
-        section, [&](YamlFields& at) { read_as_settings(at, fmt::format("backup.{}", section), keys, app.settings); });
+    fields.read_section(
+        section, [&](YamlFields& nested) { read_as_settings(nested, fmt::format("backup.{}", section), keys, app.settings); });
   };
   read_section("schedule", {"cron", "enabled"});
   read_section("retention", {"max_backups", "max_age"});
@@ -95,12 +95,12 @@ void read_backup(YamlFields& fields, NodeService& app) {
                            "ca_file", "timeout"});
 }
 
-void read_external(YamlFields& fields, Topology& topology) {
-  GivenSettings& settings = topology.app.settings;
-  if (fields.section("database", [&](YamlFields& at) { read_external_database(at, settings); }) && topology.database)
-    fields.wrong("database", errors::TopologyTwoDatabases{});
-  if (fields.section("cache", [&](YamlFields& at) { read_external_cache(at, settings); }) && topology.cache)
-    fields.wrong("cache", errors::TopologyTwoCaches{});
+void read_external_section(YamlFields& fields, Topology& topology) {
+  SettingsMap& settings = topology.app.settings;
+  if (fields.read_section("database", [&](YamlFields& nested) { read_external_database(nested, settings); }) && topology.database)
+    fields.add_error("database", errors::TopologyTwoDatabases{});
+  if (fields.read_section("cache", [&](YamlFields& nested) { read_external_cache(nested, settings); }) && topology.cache)
+    fields.add_error("cache", errors::TopologyTwoCaches{});
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -11,10 +11,10 @@
 namespace cc::deploy {
 
 // Reads a mapping of any settings of nodes.
-void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& into);
+void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& out);
 
 // These add to app.settings, so the section `components` must be read first.
-void read_backup(YamlFields& fields, NodeService& app);
-void read_external(YamlFields& fields, Topology& topology);
+void read_backup_section(YamlFields& fields, AppSpec& app);
+void read_external_section(YamlFields& fields, Topology& topology);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

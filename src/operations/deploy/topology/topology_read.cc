@@ -13,27 +13,27 @@
 namespace cc::deploy {
 namespace {
 
-void read_ssh(YamlFields& fields, Ssh& ssh) {
+void read_ssh(YamlFields& fields, SshOptions& ssh) {
   fields.read("user", ssh.user);
   fields.read("port", ssh.port);
-  fields.read("key", ssh.key);
-  fields.read("jump", ssh.jump);
+  fields.read("key", ssh.key_file);
+  fields.read("jump", ssh.jump_host);
 }
 
 void read_hosts(YamlFields& root, Topology& topology) {
-  Ssh common;
+  SshOptions common;
   bool sudo = true;
-  root.section("ssh", [&](YamlFields& fields) {
+  root.read_section("ssh", [&](YamlFields& fields) {
     read_ssh(fields, common);
     fields.read("sudo", sudo);
   });
   root.require("hosts", "hosts: {app1: {address: 10.0.0.21}}");
-  root.each("hosts", [&](const std::string& name, YamlFields& fields) {
+  root.read_map("hosts", [&](const std::string& name, YamlFields& fields) {
     Host host{.name = name, .address = {}, .sudo = sudo, .ssh = common};
     fields.read("address", host.address);
     fields.read("local", host.local);
     fields.read("sudo", host.sudo);
-    fields.section("ssh", [&](YamlFields& ssh) { read_ssh(ssh, host.ssh); });
+    fields.read_section("ssh", [&](YamlFields& ssh) { read_ssh(ssh, host.ssh); });
     if (host.local && host.address.empty()) host.address = "127.0.0.1";
     topology.hosts.push_back(std::move(host));
   });
@@ -41,12 +41,12 @@ void read_hosts(YamlFields& root, Topology& topology) {
 
 // A component that is present in the file gets its defaults.
 template <class Component>
-void read_component(YamlFields& components, std::string_view name, std::optional<Component>& into,
-                    const std::function<void(YamlFields&, Component&)>& read_it) {
-  components.section(name, [&](YamlFields& fields) { read_it(fields, into.emplace()); });
+void read_component(YamlFields& components, std::string_view name, std::optional<Component>& out,
+                    const std::function<void(YamlFields&, Component&)>& read_fields) {
+  components.read_section(name, [&](YamlFields& fields) { read_fields(fields, out.emplace()); });
 }
 
-void read_load_balancer(YamlFields& fields, LoadBalancer& balancer) {
+void read_load_balancer(YamlFields& fields, LoadBalancerSpec& balancer) {
   fields.require("hosts", "[lb1, lb2]");
   fields.read("hosts", balancer.hosts);
   fields.read("tls_port", balancer.tls_port);
@@ -59,7 +59,7 @@ void read_load_balancer(YamlFields& fields, LoadBalancer& balancer) {
   fields.read("router_id", balancer.router_id);
 }
 
-void read_app(YamlFields& fields, NodeService& app) {
+void read_app(YamlFields& fields, AppSpec& app) {
   fields.require("hosts", "[app1, app2, app3]");
   fields.read("hosts", app.hosts);
   fields.read("port", app.port);
@@ -67,7 +67,7 @@ void read_app(YamlFields& fields, NodeService& app) {
   fields.read("metrics_port", app.metrics_port);
   fields.read("data_dir", app.data_dir);
   read_node_settings(fields, "settings", app.settings);
-  fields.section("host_settings", [&](YamlFields& by_host) {
+  fields.read_section("host_settings", [&](YamlFields& by_host) {
     for (const std::string& host : app.hosts) {
       std::map<std::string, std::string> settings;
       read_node_settings(by_host, host, settings);
@@ -76,7 +76,7 @@ void read_app(YamlFields& fields, NodeService& app) {
   });
 }
 
-void read_database(YamlFields& fields, Database& database) {
+void read_database(YamlFields& fields, DatabaseSpec& database) {
   fields.require("primary", "db1");
   fields.read("primary", database.primary);
   fields.read("replicas", database.replicas);
@@ -86,7 +86,7 @@ void read_database(YamlFields& fields, Database& database) {
   fields.read("settings", database.settings);
 }
 
-void read_cache(YamlFields& fields, Cache& cache) {
+void read_cache(YamlFields& fields, CacheSpec& cache) {
   fields.require("primary", "cache1");
   fields.read("primary", cache.primary);
   fields.read("replicas", cache.replicas);
@@ -99,24 +99,24 @@ void read_cache(YamlFields& fields, Cache& cache) {
 }
 
 void read_components(YamlFields& components, Topology& topology) {
-  read_component<LoadBalancer>(components, "load_balancer", topology.load_balancer, read_load_balancer);
+  read_component<LoadBalancerSpec>(components, "load_balancer", topology.load_balancer, read_load_balancer);
   components.require("app", "app: {hosts: [app1]}");
-  components.section("app", [&](YamlFields& fields) { read_app(fields, topology.app); });
-  read_component<Database>(components, "database", topology.database, read_database);
-  read_component<Cache>(components, "cache", topology.cache, read_cache);
-  read_component<Prometheus>(components, "prometheus", topology.prometheus,
-                             [](YamlFields& fields, Prometheus& prometheus) {
+  components.read_section("app", [&](YamlFields& fields) { read_app(fields, topology.app); });
+  read_component<DatabaseSpec>(components, "database", topology.database, read_database);
+  read_component<CacheSpec>(components, "cache", topology.cache, read_cache);
+  read_component<PrometheusSpec>(components, "prometheus", topology.prometheus,
+                             [](YamlFields& fields, PrometheusSpec& prometheus) {
                                fields.require("host", "monitor1");
                                fields.read("host", prometheus.host);
                                fields.read("port", prometheus.port);
                              });
-  read_component<Alertmanager>(components, "alertmanager", topology.alertmanager,
-                               [](YamlFields& fields, Alertmanager& alertmanager) {
+  read_component<AlertmanagerSpec>(components, "alertmanager", topology.alertmanager,
+                               [](YamlFields& fields, AlertmanagerSpec& alertmanager) {
                                  fields.require("host", "monitor1");
                                  fields.read("host", alertmanager.host);
                                  fields.read("port", alertmanager.port);
                                });
-  read_component<Grafana>(components, "grafana", topology.grafana, [](YamlFields& fields, Grafana& grafana) {
+  read_component<GrafanaSpec>(components, "grafana", topology.grafana, [](YamlFields& fields, GrafanaSpec& grafana) {
     fields.require("host", "monitor1");
     fields.read("host", grafana.host);
     fields.read("port", grafana.port);
@@ -124,14 +124,14 @@ void read_components(YamlFields& components, Topology& topology) {
     fields.read("repository", grafana.repository);
     fields.read("key_fingerprint", grafana.key_fingerprint);
   });
-  read_component<Exporters>(components, "exporters", topology.exporters, [](YamlFields& fields, Exporters& exporters) {
+  read_component<ExportersSpec>(components, "exporters", topology.exporters, [](YamlFields& fields, ExportersSpec& exporters) {
     fields.read("node_port", exporters.node_port);
     fields.read("postgres_port", exporters.postgres_port);
     fields.read("redis_port", exporters.redis_port);
   });
 }
 
-Result<Requirements::Dependency::Type> parse_type(std::string_view text) {
+Result<Requirements::Dependency::Type> parse_dependency_type(std::string_view text) {
   using DependencyType = Requirements::Dependency::Type;
   if (text == "database") return DependencyType::database;
   if (text == "cache") return DependencyType::cache;
@@ -141,88 +141,88 @@ Result<Requirements::Dependency::Type> parse_type(std::string_view text) {
 }
 
 void read_requirements(YamlFields& fields, Requirements& requirements) {
-  fields.section("hardware", [&](YamlFields& hardware) {
+  fields.read_section("hardware", [&](YamlFields& hardware) {
     auto& [cpu, memory, disk, network] = requirements.hardware;
-    hardware.section("cpu", [&](YamlFields& at) {
-      at.read("cores", cpu.cores);
-      at.read("threads", cpu.threads);
-      at.read("frequency", cpu.frequency);
+    hardware.read_section("cpu", [&](YamlFields& nested) {
+      nested.read("cores", cpu.cores);
+      nested.read("threads", cpu.threads);
+      nested.read("frequency", cpu.frequency_ghz);
     });
-    hardware.section("memory", [&](YamlFields& at) {
-      at.read("total", memory.total);
-      at.read("swap", memory.swap);
+    hardware.read_section("memory", [&](YamlFields& nested) {
+      nested.read("total", memory.total_gb);
+      nested.read("swap", memory.swap_gb);
     });
-    hardware.section("disk", [&](YamlFields& at) {
-      at.read("total", disk.total);
-      at.read("iops", disk.iops);
-      at.read("bandwidth", disk.bandwidth);
+    hardware.read_section("disk", [&](YamlFields& nested) {
+      nested.read("total", disk.total_gb);
+      nested.read("iops", disk.iops);
+      nested.read("bandwidth", disk.mb_per_second);
     });
-    hardware.section("network", [&](YamlFields& at) {
-      at.read("bandwidth", network.bandwidth);
-      at.read("latency", network.latency);
+    hardware.read_section("network", [&](YamlFields& nested) {
+      nested.read("bandwidth", network.bandwidth_mbps);
+      nested.read("latency", network.latency_ms);
     });
   });
-  fields.section("software", [&](YamlFields& software) {
+  fields.read_section("software", [&](YamlFields& software) {
     auto& [os, runtime, dependencies] = requirements.software;
-    software.section("os", [&](YamlFields& at) {
-      at.read("name", os.name);
-      at.read("architecture", os.architecture);
-      at.parse<VersionRange>("version", os.version, VersionRange::parse);
+    software.read_section("os", [&](YamlFields& nested) {
+      nested.read("name", os.name);
+      nested.read("architecture", os.architecture);
+      nested.parse<VersionRange>("version", os.version, VersionRange::parse);
     });
-    software.section("runtime", [&](YamlFields& at) {
-      at.parse<VersionRange>("libc", runtime.libc, VersionRange::parse);
-      at.parse<VersionRange>("libstdc++", runtime.libstdcxx, VersionRange::parse);
-      at.parse<VersionRange>("kernel", runtime.kernel, VersionRange::parse);
+    software.read_section("runtime", [&](YamlFields& nested) {
+      nested.parse<VersionRange>("libc", runtime.libc, VersionRange::parse);
+      nested.parse<VersionRange>("libstdc++", runtime.libstdcxx, VersionRange::parse);
+      nested.parse<VersionRange>("kernel", runtime.kernel, VersionRange::parse);
     });
-    software.list("dependencies", [&](YamlFields& at) {
+    software.read_list("dependencies", [&](YamlFields& nested) {
       Requirements::Dependency dependency;
-      at.require("name", "postgresql");
-      at.read("name", dependency.name);
-      at.parse<VersionRange>("version", dependency.version, VersionRange::parse);
-      at.parse<Requirements::Dependency::Type>("type", dependency.type, parse_type);
+      nested.require("name", "postgresql");
+      nested.read("name", dependency.name);
+      nested.parse<VersionRange>("version", dependency.version, VersionRange::parse);
+      nested.parse<Requirements::Dependency::Type>("type", dependency.type, parse_dependency_type);
       dependencies.push_back(std::move(dependency));
     });
   });
 }
 
-void read_container(YamlFields& fields, Container& container) {
+void read_container(YamlFields& fields, ContainerSpec& container) {
   fields.read("base_image", container.base_image);
   if (fields.has("ports")) container.ports.clear();
-  fields.list("ports", [&](YamlFields& at) {
+  fields.read_list("ports", [&](YamlFields& nested) {
     auto& port = container.ports.emplace_back();
-    at.require("container_port", "8848");
-    at.read("container_port", port.container_port);
+    nested.require("container_port", "8848");
+    nested.read("container_port", port.container_port);
     port.host_port = port.container_port;
-    at.read("host_port", port.host_port);
-    at.read("protocol", port.protocol);
-    if (port.protocol != "tcp" && port.protocol != "udp") at.wrong("protocol", errors::TopologyNotProtocol{});
+    nested.read("host_port", port.host_port);
+    nested.read("protocol", port.protocol);
+    if (port.protocol != "tcp" && port.protocol != "udp") nested.add_error("protocol", errors::TopologyNotProtocol{});
   });
-  fields.list("volumes", [&](YamlFields& at) {
+  fields.read_list("volumes", [&](YamlFields& nested) {
     auto& volume = container.volumes.emplace_back();
-    at.require("host_path", "./data");
-    at.require("container_path", "/data");
-    at.read("host_path", volume.host_path);
-    at.read("container_path", volume.container_path);
-    at.read("read_only", volume.read_only);
+    nested.require("host_path", "./data");
+    nested.require("container_path", "/data");
+    nested.read("host_path", volume.host_path);
+    nested.read("container_path", volume.container_path);
+    nested.read("read_only", volume.read_only);
   });
   fields.read("environment", container.environment);
-  fields.section("health_check", [&](YamlFields& at) {
+  fields.read_section("health_check", [&](YamlFields& nested) {
     std::vector<std::string>& command = container.health_check.command;
-    at.read("command", command);
+    nested.read("command", command);
     // A list can also be written as in a compose file.
     if (!command.empty() && (command[0] == "CMD" || (command[0] == "CMD-SHELL" && command.size() <= 2)))
       command.erase(command.begin());
     if (command.empty() || trim(command[0]).empty() || command[0].contains('\n'))
-      at.wrong("command", errors::TopologyNotCommand{});
-    at.read("interval", container.health_check.interval);
-    at.read("timeout", container.health_check.timeout);
-    at.read("retries", container.health_check.retries);
+      nested.add_error("command", errors::TopologyNotCommand{});
+    nested.read("interval", container.health_check.interval);
+    nested.read("timeout", container.health_check.timeout);
+    nested.read("retries", container.health_check.retries);
   });
 }
 
-Result<Tls::PlainHttp> parse_plain_http(std::string_view text) {
-  if (text == "refuse") return Tls::PlainHttp::refuse;
-  if (text == "serve") return Tls::PlainHttp::serve;
+Result<TlsSpec::PlainHttp> parse_plain_http(std::string_view text) {
+  if (text == "refuse") return TlsSpec::PlainHttp::refuse;
+  if (text == "serve") return TlsSpec::PlainHttp::serve;
   return fail(errors::UnknownPlainHttpMode{});
 }
 
@@ -232,52 +232,52 @@ void read_tls_identity(YamlFields& fields, std::vector<std::string>& names, std:
   fields.read("certificate_file", certificate_file);
   fields.read("key_file", key_file);
   if (certificate_file.empty() != key_file.empty())
-    fields.wrong("certificate_file", errors::TopologyCertificateWithoutKey{});
+    fields.add_error("certificate_file", errors::TopologyCertificateWithoutKey{});
 }
 
 void read_site(YamlFields& fields, Site& site) {
   fields.require("observers", "[far1, far2]");
   fields.read("observers", site.observers);
   fields.read("environments", site.environments);
-  read_component<LoadBalancer>(fields, "load_balancer", site.load_balancer, read_load_balancer);
+  read_component<LoadBalancerSpec>(fields, "load_balancer", site.load_balancer, read_load_balancer);
   read_node_settings(fields, "settings", site.settings);
-  fields.section("tls",
-                 [&](YamlFields& at) { read_tls_identity(at, site.tls_names, site.certificate_file, site.key_file); });
+  fields.read_section("tls",
+                 [&](YamlFields& nested) { read_tls_identity(nested, site.tls_names, site.certificate_file, site.key_file); });
 }
 
-void read_security(YamlFields& fields, Security& security) {
+void read_security(YamlFields& fields, SecuritySpec& security) {
   fields.read("secrets_dir", security.secrets_dir);
   fields.read("node_certificates", security.node_certificates);
-  fields.section("tls", [&](YamlFields& at) {
-    at.read("enabled", security.tls.enabled);
-    at.parse<Tls::PlainHttp>("plain_http", security.tls.plain_http, parse_plain_http);
-    read_tls_identity(at, security.tls.names, security.tls.certificate_file, security.tls.key_file);
+  fields.read_section("tls", [&](YamlFields& nested) {
+    nested.read("enabled", security.tls.enabled);
+    nested.parse<TlsSpec::PlainHttp>("plain_http", security.tls.plain_http, parse_plain_http);
+    read_tls_identity(nested, security.tls.names, security.tls.certificate_file, security.tls.key_file);
   });
 }
 
-void read_all(YamlFields& root, Topology& topology) {
+void read_all_sections(YamlFields& root, Topology& topology) {
   root.require("name", "name: shop");
   root.read("name", topology.name);
   read_hosts(root, topology);
   root.require("components", "components: {app: {hosts: [app1]}}");
-  root.section("components", [&](YamlFields& components) { read_components(components, topology); });
-  root.each("sites", [&](const std::string& name, YamlFields& fields) {
+  root.read_section("components", [&](YamlFields& components) { read_components(components, topology); });
+  root.read_map("sites", [&](const std::string& name, YamlFields& fields) {
     read_site(fields, topology.sites.emplace_back(Site{.name = name}));
   });
-  root.section("external", [&](YamlFields& fields) { read_external(fields, topology); });
-  root.read("packages", topology.packages);
-  root.section("requirements", [&](YamlFields& fields) { read_requirements(fields, topology.requirements); });
-  root.section("monitoring", [&](YamlFields& fields) { read_monitoring(fields, topology.monitoring); });
+  root.read_section("external", [&](YamlFields& fields) { read_external_section(fields, topology); });
+  root.read("packages", topology.packages_dir);
+  root.read_section("requirements", [&](YamlFields& fields) { read_requirements(fields, topology.requirements); });
+  root.read_section("monitoring", [&](YamlFields& fields) { read_monitoring_section(fields, topology.monitoring); });
   topology.security.node_certificates = !topology.sites.empty();
-  root.section("security", [&](YamlFields& fields) { read_security(fields, topology.security); });
-  root.section("backup", [&](YamlFields& fields) { read_backup(fields, topology.app); });
-  root.section("container", [&](YamlFields& fields) { read_container(fields, topology.container); });
+  root.read_section("security", [&](YamlFields& fields) { read_security(fields, topology.security); });
+  root.read_section("backup", [&](YamlFields& fields) { read_backup_section(fields, topology.app); });
+  root.read_section("container", [&](YamlFields& fields) { read_container(fields, topology.container); });
 }
 
 // Whether any node has a value for the setting.
-bool is_given(const NodeService& app, const std::string& setting) {
+bool is_configured(const AppSpec& app, const std::string& setting) {
   return std::ranges::any_of(app.hosts,
-                             [&](const std::string& host) { return !given_settings(app, host)[setting].empty(); });
+                             [&](const std::string& host) { return !configured_node_settings(app, host)[setting].empty(); });
 }
 
 }  // namespace
@@ -293,35 +293,35 @@ const Host& Topology::host(std::string_view host_name) const {
   return *find_host(host_name);
 }
 
-bool is_among(std::string_view host, const std::vector<std::string>& hosts) {
+bool is_host_listed(std::string_view host, const std::vector<std::string>& hosts) {
   return std::ranges::find(hosts, host) != hosts.end();
 }
 
-std::map<std::string, std::string> given_settings(const NodeService& app, std::string_view host) {
+std::map<std::string, std::string> configured_node_settings(const AppSpec& app, std::string_view host) {
   std::map<std::string, std::string> settings = app.settings;
-  const auto own = app.host_settings.find(std::string(host));
-  if (own == app.host_settings.end()) return settings;
-  for (const auto& [name, value] : own->second)
+  const auto overrides = app.host_settings.find(std::string(host));
+  if (overrides == app.host_settings.end()) return settings;
+  for (const auto& [name, value] : overrides->second)
     override_setting(settings, name, value);
   return settings;
 }
 
 bool has_external_database(const Topology& topology) {
-  return !topology.database && is_given(topology.app, "database.host");
+  return !topology.database && is_configured(topology.app, "database.host");
 }
 
 bool has_external_cache(const Topology& topology) {
-  return !topology.cache && (is_given(topology.app, "cache.host") || is_given(topology.app, "cache.sentinels"));
+  return !topology.cache && (is_configured(topology.app, "cache.host") || is_configured(topology.app, "cache.sentinels"));
 }
 
-Result<Topology> read_topology(std::string_view text, std::string_view file) {
+Result<Topology> parse_topology(std::string_view text, std::string_view file) {
   Topology topology;
-  YamlErrors found(file);
-  TRYV(YamlFields::read_file(text, found, {.expected = errors::TopologyWithoutSections{}},
-                             [&](YamlFields& root) { read_all(root, topology); }));
-  check(topology, found);
-  TRYV(found.verdict());
+  YamlErrors yaml_errors(file);
+  TRYV(YamlFields::read_document(text, yaml_errors, {.type_error = errors::TopologyWithoutSections{}},
+                             [&](YamlFields& root) { read_all_sections(root, topology); }));
+  validate_topology(topology, yaml_errors);
+  TRYV(yaml_errors.to_result());
   return topology;
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -9,7 +9,7 @@ std::span<const std::pair<std::string_view, std::string_view>> topology_template
   return embedded::topologies;
 }
 
-Result<std::string_view> topology_template(std::string_view name) {
+Result<std::string_view> get_topology_template(std::string_view name) {
   std::vector<std::string_view> names;
   for (const auto& [file, text] : embedded::topologies) {
     const std::string_view known = file.substr(0, file.find('.'));
@@ -19,4 +19,4 @@ Result<std::string_view> topology_template(std::string_view name) {
   return fail(errors::TopologyTemplateNotFound{.name = name, .names = names});
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -13,6 +13,6 @@ namespace cc::deploy {
 // The names and texts of the files: {"full.yaml", text}, …
 std::span<const std::pair<std::string_view, std::string_view>> topology_templates();
 // The example "single", "three", "full" or "sites"; not_found with all names for others.
-Result<std::string_view> topology_template(std::string_view name);
+Result<std::string_view> get_topology_template(std::string_view name);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

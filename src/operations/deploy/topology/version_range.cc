@@ -14,7 +14,7 @@
 namespace cc::deploy {
 namespace {
 
-std::vector<unsigned long> numbers_of(std::string_view version) {
+std::vector<unsigned long> parse_version_parts(std::string_view version) {
   if (const auto colon = version.find(':'); colon != std::string_view::npos) version.remove_prefix(colon + 1);
   std::vector<unsigned long> numbers;
   while (!version.empty()) {
@@ -35,7 +35,7 @@ bool is_version(std::string_view text) {
 }
 
 // Shortens a version to the number of parts that the condition has.
-std::vector<unsigned long> cut(std::vector<unsigned long> version, std::size_t size) {
+std::vector<unsigned long> resize_version(std::vector<unsigned long> version, std::size_t size) {
   version.resize(size);  // "15" is 15.0
   return version;
 }
@@ -44,8 +44,8 @@ std::vector<unsigned long> cut(std::vector<unsigned long> version, std::size_t s
 
 Result<VersionRange> VersionRange::parse(std::string_view text) {
   // Longer operators first.
-  static constexpr std::array<std::pair<std::string_view, Relation>, 5> kRelations{{{"<=", Relation::limit},
-                                                                                    {">=", Relation::at_least},
+  static constexpr std::array<std::pair<std::string_view, Relation>, 5> kRelations{{{"<=", Relation::less_equal},
+                                                                                    {">=", Relation::greater_equal},
                                                                                     {"<", Relation::less},
                                                                                     {">", Relation::greater},
                                                                                     {"=", Relation::equal}}};
@@ -53,58 +53,58 @@ Result<VersionRange> VersionRange::parse(std::string_view text) {
   range.text_ = std::string(trim(text));
   for (std::string_view condition : split(range.text_, ' ')) {
     if (condition.empty()) continue;
-    const std::string_view whole = condition;
+    const std::string_view original = condition;
     Relation relation = Relation::equal;
-    for (const auto& [sign, meaning] : kRelations) {
-      if (!condition.starts_with(sign)) continue;
+    for (const auto& [symbol, meaning] : kRelations) {
+      if (!condition.starts_with(symbol)) continue;
       relation = meaning;
-      condition.remove_prefix(sign.size());
+      condition.remove_prefix(symbol.size());
       break;
     }
-    if (!is_version(condition) || numbers_of(condition).empty()) {
-      return fail(errors::InvalidVersionCondition{.text = whole});
+    if (!is_version(condition) || parse_version_parts(condition).empty()) {
+      return fail(errors::InvalidVersionCondition{.text = original});
     }
-    range.conditions_.push_back({.relation = relation, .version = numbers_of(condition)});
+    range.conditions_.push_back({.relation = relation, .version = parse_version_parts(condition)});
   }
   return range;
 }
 
 bool VersionRange::contains(std::string_view version) const {
-  const auto numbers = numbers_of(version);
+  const auto numbers = parse_version_parts(version);
   return std::ranges::all_of(conditions_, [&](const Condition& condition) {
     // Only the parts of the condition are compared: 15.4 is at most 15, and not less than 15.
-    const auto order = cut(numbers, condition.version.size()) <=> condition.version;
+    const auto order = resize_version(numbers, condition.version.size()) <=> condition.version;
     switch (condition.relation) {
       case Relation::equal:
         return order == 0;
       case Relation::less:
         return order < 0;
-      case Relation::limit:
+      case Relation::less_equal:
         return order <= 0;
       case Relation::greater:
         return order > 0;
-      case Relation::at_least:
+      case Relation::greater_equal:
         return order >= 0;
     }
     std::unreachable();
   });
 }
 
-bool VersionRange::allows_one_of(std::string_view series) const {
+bool VersionRange::overlaps_series(std::string_view series) const {
   // If one is allowed, then also the first of the series, or one at a bound.
-  const auto prefix = numbers_of(series);
+  const auto prefix = parse_version_parts(series);
   return contains(series) || std::ranges::any_of(conditions_, [&](const Condition& condition) {
            auto next = condition.version;
            ++next.back();
            const auto is_allowed = [&](const auto& version) {
-             return cut(version, prefix.size()) == prefix && contains(fmt::format("{}", fmt::join(version, ".")));
+             return resize_version(version, prefix.size()) == prefix && contains(fmt::format("{}", fmt::join(version, ".")));
            };
            return is_allowed(condition.version) || is_allowed(next);
          });
 }
 
 unsigned long major_version(std::string_view version) {
-  return cut(numbers_of(version), 1).front();
+  return resize_version(parse_version_parts(version), 1).front();
 }
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

@@ -20,12 +20,12 @@ class VersionRange {
   // epoch ("7:"), and everything from the first character that is neither digit nor dot.
   bool contains(std::string_view version) const;
   // Whether it contains a version that begins with these numbers: ">=15.4" allows "15".
-  bool allows_one_of(std::string_view series) const;
-  bool any() const { return conditions_.empty(); }
+  bool overlaps_series(std::string_view series) const;
+  bool is_unconstrained() const { return conditions_.empty(); }
   const std::string& to_string() const { return text_; }
 
  private:
-  enum class Relation { equal, less, limit, greater, at_least };
+  enum class Relation { equal, less, less_equal, greater, greater_equal };
   struct Condition {
     Relation relation;
     std::vector<unsigned long> version;
@@ -37,4 +37,4 @@ class VersionRange {
 // The first number of the version of a package: 7 of "5:7.0.15-1". 0 if it has none.
 unsigned long major_version(std::string_view version);
 
-}  // namespace cc::deploy
+}  // namespace cc::run_deploy_apply

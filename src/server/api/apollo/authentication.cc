@@ -20,145 +20,145 @@
 namespace cc::api::apollo {
 namespace {
 
-constexpr std::string_view kBearer = "Bearer ", kSigned = "Apollo ";
-constexpr std::size_t kKeysTriedAtOnce = 8;  // each takes about 10 µs
+constexpr std::string_view kBearer = "Bearer ", kSignatureScheme = "Apollo ";
+constexpr std::size_t kMaxInlineKeyAttempts = 8;  // each takes about 10 µs
 
-std::unexpected<Error> refuse_signature(service::Context& context, const http::Request& request,
+std::unexpected<Error> reject_signature(service::ServiceContext& services, const http::Request& request,
                                         std::string_view environment) {
   // As it was sent, in the path of a read or the query of a poll. Its spelling here would show that it exists.
   const std::string app_id =
-      request.route.contains("{app}") ? request.captures.at(1) : request.query("appId").value_or("");
-  auto refused =
+      request.route.contains("{app}") ? request.path_params.at(1) : request.query("appId").value_or("");
+  auto rejection =
       fail(Code::unauthenticated, fmt::format("The signature is missing or wrong. Set an access key of {} in {} as "
                                               "apollo.access-key.secret, and compare the clocks",
                                               app_id, environment));
-  record_refusal(context, request, refused.error());
-  return refused;
+  audit_auth_failure(services, request, rejection.error());
+  return rejection;
 }
 
-struct PossibleSigners {
-  std::vector<const AccessKey*> keys;  // of Context::directory, the most likely first
-  bool is_open = false;                // without a signer, the client is anonymous
+struct SignerCandidates {
+  std::vector<const AccessKey*> keys;  // of ServiceContext::directory, the most likely first
+  bool allows_anonymous = false;                // without a signer, the client is anonymous
 };
 
-PossibleSigners possible_signers(const service::Context& context, const http::Request& request,
-                                 std::string_view environment, std::string_view application, Wall now) {
-  auto keys = context.directory->valid_keys(environment, application, now);
+SignerCandidates find_signer_candidates(const service::ServiceContext& services, const http::Request& request,
+                                 std::string_view environment, std::string_view application, Timestamp now) {
+  auto keys = services.user_directory->find_signing_keys(environment, application, now);
   // Only keys that name the application demand a signature: one for the whole environment must not lock out all
   // anonymous clients. If a login is required anyway, the refusal must not tell whether the application has keys.
-  const std::string_view read =
-      equal_ignoring_case(application, kNoApplication) ? context.directory->policy().shared_application : application;
-  const bool is_open =
-      context.directory->is_open(environment, read) || (keys.empty() && context.directory->policy().anonymous_may_read);
-  if (!request.header("Authorization").starts_with(kSigned)) return {.keys = {}, .is_open = is_open};
-  std::ranges::copy(context.directory->valid_keys(environment, "", now), std::back_inserter(keys));
-  if (keys.size() > kKeysTriedAtOnce) {
+  const std::string_view effective_application =
+      equals_ignore_case(application, kNoAppIdPlaceholder) ? services.user_directory->policy().shared_application : application;
+  const bool allows_anonymous =
+      services.user_directory->allows_anonymous_read(environment, effective_application) || (keys.empty() && services.user_directory->policy().allow_anonymous_read);
+  if (!request.header("Authorization").starts_with(kSignatureScheme)) return {.keys = {}, .allows_anonymous = allows_anonymous};
+  std::ranges::copy(services.user_directory->find_signing_keys(environment, "", now), std::back_inserter(keys));
+  if (keys.size() > kMaxInlineKeyAttempts) {
     std::ranges::stable_partition(keys, [](const AccessKey* key) { return !key->delegated; });
     std::ranges::stable_partition(
-        keys, [&](const AccessKey* key) { return context.sessions.has_signed(*key, request.remote_address); });
+        keys, [&](const AccessKey* key) { return services.sessions.has_signed_session(*key, request.remote_address); });
   }
-  return {.keys = std::move(keys), .is_open = is_open};
+  return {.keys = std::move(keys), .allows_anonymous = allows_anonymous};
 }
 
-const AccessKey* find_signer(const http::Request& request, std::span<const AccessKey* const> keys, Wall now) {
+const AccessKey* find_signer(const http::Request& request, std::span<const AccessKey* const> keys, Timestamp now) {
   if (keys.empty()) return nullptr;
   const std::string_view authorization = request.header("Authorization");
-  const auto targets = signed_targets(request, request.route.starts_with("/apollo/{") ? 2 : 0);
-  return identity::find_signer({.timestamp = request.header("Timestamp"),
+  const auto targets = candidate_signed_targets(request, request.route.starts_with("/apollo/{") ? 2 : 0);
+  return identity::find_signing_key({.timestamp = request.header("Timestamp"),
                                 .signature = authorization.substr(authorization.rfind(':') + 1),
                                 .targets = targets},
                                keys, now);
 }
 
-Result<service::SessionPtr> session_of_signer(service::Context& context, const http::Request& request,
-                                              const AccessKey* signer, bool is_open, std::string_view environment,
-                                              Wall now) {
+Result<service::SessionPtr> open_signer_session(service::ServiceContext& services, const http::Request& request,
+                                              const AccessKey* signer, bool allows_anonymous, std::string_view environment,
+                                              Timestamp now) {
   Result<service::SessionPtr> session;
   if (signer != nullptr) {
-    session = context.sessions.open(context.directory, *signer, request.remote_address, now);
-  } else if (is_open) {
-    TRY(session, open_session(context, request, {}, now));
+    session = services.sessions.open(services.user_directory, *signer, request.remote_address, now);
+  } else if (allows_anonymous) {
+    TRY(session, open_session(services, request, {}, now));
   }
   if (!session || !*session) {
-    TRYV(context.sessions.admit_unauthenticated(request.remote_address, context.clock.now()));
-    return refuse_signature(context, request, environment);
+    TRYV(services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now()));
+    return reject_signature(services, request, environment);
   }
-  TRYV((*session)->admit(context.clock));
+  TRYV((*session)->check_rate_limit(services.clock));
   return session;
 }
 
 // By the parameters ip and label; without them as for other protocols.
-InstanceIdentity instance_of_client(const http::Request& request, const identity::Caller& caller,
+InstanceIdentity identify_apollo_instance(const http::Request& request, const identity::Caller& caller,
                                     std::string_view application) {
   const bool has_parameters = request.target.contains("ip=") || request.target.contains("label=");
   const std::string ip = has_parameters ? request.query("ip").value_or("") : "";
   const std::string label = has_parameters ? request.query("label").value_or("") : "";
-  InstanceIdentity who =
-      identify(request.header("X-Config-Instance"), label.empty() ? request.header("X-Config-Labels") : label,
+  InstanceIdentity instance =
+      make_instance_identity(request.header("X-Config-Instance"), label.empty() ? request.header("X-Config-Labels") : label,
                parse_ip(ip) ? ip : request.remote_address);
-  who.application.clear();  // a long poll has no labels, and must get the same gray releases
-  service::set_application(who, caller, application);
-  return who;
+  instance.application.clear();  // a long poll has no labels, and must get the same gray releases
+  service::assign_application(instance, caller, application);
+  return instance;
 }
 
 }  // namespace
 
-std::optional<Result<service::SessionPtr>> session_of_client(service::Context& context, const http::Request& request,
+std::optional<Result<service::SessionPtr>> try_authenticate_fast(service::ServiceContext& services, const http::Request& request,
                                                              std::string_view environment,
                                                              std::string_view application) {
   const std::string_view authorization = request.header("Authorization");
   if (authorization.starts_with(kBearer)) {
-    TRY(service::Call call, call_of(context, request, authorization));
-    return Result<service::SessionPtr>(std::move(call.session));
+    TRY(service::RequestContext ctx, authenticate(services, request, authorization));
+    return Result<service::SessionPtr>(std::move(ctx.session));
   }
-  const Wall now = context.clock.wall();
-  const PossibleSigners possible = possible_signers(context, request, environment, application, now);
-  const auto likely = std::span(possible.keys).first(std::min(possible.keys.size(), kKeysTriedAtOnce));
+  const Timestamp now = services.clock.wall_time();
+  const SignerCandidates candidates = find_signer_candidates(services, request, environment, application, now);
+  const auto likely = std::span(candidates.keys).first(std::min(candidates.keys.size(), kMaxInlineKeyAttempts));
   const AccessKey* const signer = find_signer(request, likely, now);
-  if (signer == nullptr && likely.size() < possible.keys.size()) return std::nullopt;
-  return session_of_signer(context, request, signer, possible.is_open, environment, now);
+  if (signer == nullptr && likely.size() < candidates.keys.size()) return std::nullopt;
+  return open_signer_session(services, request, signer, candidates.allows_anonymous, environment, now);
 }
 
-Task<Result<service::SessionPtr>> search_session_of_client(service::Context& context, const http::Request& request,
+Task<Result<service::SessionPtr>> authenticate_with_all_keys(service::ServiceContext& services, const http::Request& request,
                                                            std::string environment, std::string application) {
-  const Wall now = context.clock.wall();
-  const identity::UserDirectoryPtr directory = context.directory;  // owns the keys
-  const PossibleSigners possible = possible_signers(context, request, environment, application, now);
-  const service::Call stranger = call_without_caller(context, request);
+  const Timestamp now = services.clock.wall_time();
+  const identity::UserDirectoryPtr directory = services.user_directory;  // owns the keys
+  const SignerCandidates candidates = find_signer_candidates(services, request, environment, application, now);
+  const service::RequestContext ctx = make_unauthenticated_context(services, request);
   const AccessKey* signer = nullptr;
-  CO_TRYV(co_await service::run_on_worker(context, stranger, service::Work::read,
-                                          [&](const Deadline&) { signer = find_signer(request, possible.keys, now); }));
-  co_return session_of_signer(context, request, signer, possible.is_open, environment, context.clock.wall());
+  CO_TRYV(co_await service::run_worker_job(services, ctx, service::WorkKind::read,
+                                          [&](const Deadline&) { signer = find_signer(request, candidates.keys, now); }));
+  co_return open_signer_session(services, request, signer, candidates.allows_anonymous, environment, services.clock.wall_time());
 }
 
-Result<service::Call> call_of_client(service::Context& context, const http::Request& request,
+Result<service::RequestContext> authorize_client(service::ServiceContext& services, const http::Request& request,
                                      service::SessionPtr session, std::string_view environment,
                                      std::string_view application) {
-  service::Call call = call_without_caller(context, request);
-  TRY(call.caller, session->caller(context.directory, context.clock.wall()));
-  call.session = std::move(session);
-  if (equal_ignoring_case(application, kNoApplication)) application = context.directory->policy().shared_application;
-  call.instance = instance_of_client(request, *call.caller, application);
-  TRYV(check_name(environment, "environment", context.limits.name));
-  TRYV(check_name(application, "application", context.limits.name));
-  if (call.caller->may(Permission::read, environment, application)) return call;
-  TRYV(service::authorize(context, call, Permission::read, AuditAction::config_read,
+  service::RequestContext ctx = make_unauthenticated_context(services, request);
+  TRY(ctx.caller, session->caller(services.user_directory, services.clock.wall_time()));
+  ctx.session = std::move(session);
+  if (equals_ignore_case(application, kNoAppIdPlaceholder)) application = services.user_directory->policy().shared_application;
+  ctx.instance = identify_apollo_instance(request, *ctx.caller, application);
+  TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
+  TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  if (ctx.caller->has_permission(Permission::read, environment, application)) return ctx;
+  TRYV(service::authorize(services, ctx, Permission::read, AuditAction::config_read,
                           fmt::format("{}/{}", environment, application), environment, application));
-  return call;
+  return ctx;
 }
 
-InstanceIdentity instance_that_waits(const http::Request& request, InstanceIdentity who) {
+InstanceIdentity make_polling_instance(const http::Request& request, InstanceIdentity instance) {
   if (request.query("ip").value_or("").empty()) {
-    who.sees = InstanceIdentity::Sees::any;
-  } else if (who.labels.empty()) {
-    who.sees = InstanceIdentity::Sees::unlabelled;
+    instance.visibility = InstanceIdentity::GrayVisibility::any;
+  } else if (instance.labels.empty()) {
+    instance.visibility = InstanceIdentity::GrayVisibility::unlabelled;
   }
-  return who;
+  return instance;
 }
 
-bool reads_shared(const service::Context& context, const identity::Caller& caller, std::string_view environment) {
-  const std::string& shared = context.directory->policy().shared_application;
-  return !shared.empty() && caller.may(Permission::read, environment, shared);
+bool can_read_shared_application(const service::ServiceContext& services, const identity::Caller& caller, std::string_view environment) {
+  const std::string& shared = services.user_directory->policy().shared_application;
+  return !shared.empty() && caller.has_permission(Permission::read, environment, shared);
 }
 
 }  // namespace cc::api::apollo

@@ -12,21 +12,21 @@
 
 namespace cc::api::apollo {
 
-// Like release_key_of(), but any node can find the contents by it: "r127-v3-5d41402abc4b2a76" for each release. The
+// Like make_release_key(), but any node can find the contents by it: "r127-v3-5d41402abc4b2a76" for each release. The
 // client cannot check the result of changes, so the last part identifies the content, also after a restore. With
-// secrets it is release_key_of(). `given`: the releases in the form that the caller gets.
-std::string incremental_release_key(const Found& given);
+// secrets it is make_release_key(). `served`: the releases in the form that the caller gets.
+std::string make_incremental_release_key(const NamespaceReleases& served);
 
 struct IncrementalRequest {
   identity::Owner owner;  // of the request
-  const InstanceIdentity& who;
+  const InstanceIdentity& instance;
   std::string_view release_key;  // of the client
-  std::string_view members;      // those that the response has in any case, as JSON: "appId":"shop",…
+  std::string_view common_json_members;      // those that the response has in any case, as JSON: "appId":"shop",…
 };
 
-// The body with the changes that lead to `given`. Nothing if the base is unknown or they do not pay: then send all
-// keys. requires: the caller may read `given`, and the namespace has keys, not a text.
-Task<std::optional<SharedBody>> incremental_body(service::Context& context, const Found& given,
+// The body with the changes that lead to `served`. Nothing if the base is unknown or they do not pay: then send all
+// keys. requires: the caller may read `served`, and the namespace has keys, not a text.
+Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services, const NamespaceReleases& served,
                                                  const IncrementalRequest& request);
 
 }  // namespace cc::api::apollo

@@ -5,8 +5,8 @@
 
 namespace cc::api::apollo {
 
-// A service::SelectClientSources. requires: the caller may read the application
-Task<Result<service::ClientSources>> select_namespace_sources(service::Context& context, const service::Call& call,
-                                                              const contract::KeyToExplain& wanted);
+// A service::ClientSourceSelector. requires: the caller may read the application
+Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                              const contract::ExplainKeyRequest& request);
 
 }  // namespace cc::api::apollo

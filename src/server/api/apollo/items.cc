@@ -25,10 +25,10 @@ std::map<std::string, std::string> items_by_key(FlatKeys items) {
   return by_key;
 }
 
-Result<std::string> edited_text(const NamespaceContent& content, const ItemChange& change, bool exists) {
+Result<std::string> edit_text(const NamespaceContent& content, const ItemChange& change, bool exists) {
   const std::string text = content.text.value_or("");
   if (change.kind == ItemChange::Kind::remove) {
-    const CopiedKey removed{.document = 0, .key = change.key, .from = std::nullopt};
+    const KeyCopy removed{.target_document = 0, .target_key = change.key, .source_key = std::nullopt};
     return copy_keys(content.format, text, text, {&removed, 1});
   }
   // Unlike set_value(), it also replaces a key that has several lines.
@@ -38,54 +38,54 @@ Result<std::string> edited_text(const NamespaceContent& content, const ItemChang
 
 }  // namespace
 
-Error no_item(std::string_view key) {
+Error item_not_found_error(std::string_view key) {
   return {Code::not_found, fmt::format("there is no item {} in this namespace", quote(key))};
 }
 
 const FlatKey* find_item(const FlatKeys& items, std::string_view key) {
-  auto at = std::ranges::find(items, key, &FlatKey::key);
-  if (at == items.end())
-    at = std::ranges::find_if(items, [&](const FlatKey& item) { return equal_ignoring_case(item.key, key); });
-  return at == items.end() ? nullptr : &*at;
+  auto it = std::ranges::find(items, key, &FlatKey::key);
+  if (it == items.end())
+    it = std::ranges::find_if(items, [&](const FlatKey& item) { return equals_ignore_case(item.key, key); });
+  return it == items.end() ? nullptr : &*it;
 }
 
-Result<FlatKeys> items_of(const NamespaceContent& content) {
+Result<FlatKeys> extract_items(const NamespaceContent& content) {
   if (!content.text) return FlatKeys{};
   if (content.is_text) return FlatKeys{{.key = std::string(kTextItem), .value = *content.text}};
   if (auto valid = check_format(content.format, *content.text); !valid)
     return fail(std::move(valid).error().with_context("the draft is not valid; correct or discard it"));
   TRY(const FlatDocuments documents, flatten(content.format, *content.text));
   FlatKeys items;
-  merge(items, documents, service::kNoProfile);
+  merge_keys(items, documents, service::kDefaultProfiles);
   return items;
 }
 
-Result<std::string> change_item(const NamespaceContent& content, ItemChange change) {
+Result<std::string> apply_item_change(const NamespaceContent& content, ItemChange change) {
   using enum ItemChange::Kind;
   if (content.is_text && (change.key != kTextItem || change.kind == remove)) {
     return fail(Code::invalid_argument,
                 "this namespace is one text: set its item \"content\", or delete it with config-center delete");
   }
-  TRY(FlatKeys items, items_of(content));
+  TRY(FlatKeys items, extract_items(content));
   if (const FlatKey* const item = find_item(items, change.key)) change.key = item->key;
-  auto wanted = items_by_key(std::move(items));
-  const bool exists = wanted.contains(change.key);
+  auto expected = items_by_key(std::move(items));
+  const bool exists = expected.contains(change.key);
   if (exists && change.kind == create) {
     return fail(Code::invalid_argument,
                 fmt::format("the item {} exists already: update it with PUT", quote(change.key)));
   }
-  if (!exists && (change.kind == update || change.kind == remove)) return fail(no_item(change.key));
+  if (!exists && (change.kind == update || change.kind == remove)) return fail(item_not_found_error(change.key));
   if (content.is_text) return change.value;
 
   if (change.kind == remove) {
-    wanted.erase(change.key);
+    expected.erase(change.key);
   } else {
-    wanted[change.key] = change.value;
+    expected[change.key] = change.value;
   }
-  auto text = edited_text(content, change, exists);
+  auto text = edit_text(content, change, exists);
   if (text) {
-    auto edited = items_of({.is_text = false, .format = content.format, .text = *text});
-    if (edited && items_by_key(*std::move(edited)) == wanted) return text;
+    auto edited = extract_items({.is_text = false, .format = content.format, .text = *text});
+    if (edited && items_by_key(*std::move(edited)) == expected) return text;
   }
   return fail(Code::invalid_argument,
               fmt::format("the item {} cannot be changed alone in this {} config: send the whole text, with "

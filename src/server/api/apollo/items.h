@@ -18,7 +18,7 @@ struct NamespaceContent {
 };
 
 // The items, as a client of Apollo gets them. invalid_argument if the text is not valid in its format.
-Result<FlatKeys> items_of(const NamespaceContent& content);
+Result<FlatKeys> extract_items(const NamespaceContent& content);
 
 struct ItemChange {
   enum class Kind { create, update, create_or_update, remove } kind = Kind::create;
@@ -26,10 +26,10 @@ struct ItemChange {
 };
 // The text after the change. not_found if the item to update or remove is missing. invalid_argument if the item to
 // create exists, or if the text cannot be changed so that only this item differs.
-Result<std::string> change_item(const NamespaceContent& content, ItemChange change);
+Result<std::string> apply_item_change(const NamespaceContent& content, ItemChange change);
 
 // The error for a missing item.
-Error no_item(std::string_view key);
+Error item_not_found_error(std::string_view key);
 // The item with this key, or else the first whose key differs only in upper and lower case; or null.
 const FlatKey* find_item(const FlatKeys& items, std::string_view key);
 

@@ -8,7 +8,7 @@ namespace {
 using ItemKind = ItemChange::Kind;
 
 Result<std::string> with_item(Format format, std::string text, const ItemChange& change) {
-  return change_item({.is_text = false, .format = format, .text = std::move(text)}, change);
+  return apply_item_change({.is_text = false, .format = format, .text = std::move(text)}, change);
 }
 
 TEST(ApolloItems, ChangeOneLineOfProperties) {
@@ -36,10 +36,10 @@ TEST(ApolloItems, RefuseAChangeAfterWhichClientsWouldGetSomethingElse) {
 
 TEST(ApolloItems, OfATextAreOnlyItsContent) {
   const NamespaceContent text{.is_text = true, .format = Format::yaml, .text = "a: 1\n"};
-  EXPECT_EQ(items_of(text), (FlatKeys{{"content", "a: 1\n"}}));
-  EXPECT_EQ(change_item(text, {ItemKind::update, "content", "b: 2\n"}), "b: 2\n");
-  EXPECT_FALSE(change_item(text, {ItemKind::create_or_update, "a", "2"}));
-  EXPECT_FALSE(change_item(text, {ItemKind::remove, "content", ""}));
+  EXPECT_EQ(extract_items(text), (FlatKeys{{"content", "a: 1\n"}}));
+  EXPECT_EQ(apply_item_change(text, {ItemKind::update, "content", "b: 2\n"}), "b: 2\n");
+  EXPECT_FALSE(apply_item_change(text, {ItemKind::create_or_update, "a", "2"}));
+  EXPECT_FALSE(apply_item_change(text, {ItemKind::remove, "content", ""}));
 }
 
 }  // namespace

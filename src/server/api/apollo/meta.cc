@@ -12,8 +12,8 @@ namespace cc::api::apollo {
 namespace {
 
 // The Java client sends all further requests to this address, and runs with its defaults if nothing answers there.
-http::Response config_services(const http::Request& request) {
-  const http::OuterUrl url = http::outer_url(request);
+http::Response config_services_response(const http::Request& request) {
+  const http::ExternalUrl url = http::resolve_external_url(request);
   boost::json::array services;
   if (!url.origin.empty()) {
     std::string_view base = request.path();
@@ -21,35 +21,35 @@ http::Response config_services(const http::Request& request) {
     if (base.ends_with("//")) base.remove_suffix(1);
     services.emplace_back(boost::json::object{{"appName", "apollo-configservice"},
                                               {"instanceId", url.origin.substr(url.origin.find("//") + 2)},
-                                              {"homepageUrl", url.text().append(base)}});
+                                              {"homepageUrl", url.to_string().append(base)}});
   }
   return http::Response::json(200, boost::json::serialize(services)).header("Cache-Control", "no-store");
 }
 
 }  // namespace
 
-void add_meta_routes(http::Router& router, const RoutePrefix& at) {
+void add_meta_routes(http::Router& router, const RoutePrefix& prefix) {
   for (const char* path : {"/services/config", "/services/config/", "/incremental/services/config"})
-    at.add(router, path, [](http::Request& request) { return ready(config_services(request)); });
+    prefix.add_route(router, path, [](http::Request& request) { return make_ready_response(config_services_response(request)); });
   for (const char* other : {"/services/admin", "/services/meta"})
-    at.add(router, other, [](http::Request&) { return ready(http::Response::json(200, "[]")); });
+    prefix.add_route(router, other, [](http::Request&) { return make_ready_response(http::Response::json(200, "[]")); });
 }
 
-void add_routes(http::Router& router, service::Context& context, const RoutePrefix& at) {
-  add_meta_routes(router, at);
-  add_config_routes(router, context, at);
-  add_notification_routes(router, context, at);
+void add_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix) {
+  add_meta_routes(router, prefix);
+  add_config_routes(router, services, prefix);
+  add_notification_routes(router, services, prefix);
 }
 
 constexpr Protocol kProtocol{
     .name = "apollo",
     .add_routes =
-        [](http::Router& router, service::Context& context, const ProtocolOptions&) {
-          add_routes(router, context);
-          add_open_api_routes(router, context);
+        [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
+          add_routes(router, services);
+          add_open_api_routes(router, services);
         },
-    .has_own_credential = is_open_api_path,
-    .credential = [](service::Context&,
-                     const http::Request& request) { return std::optional(open_api_authorization(request)); }};
+    .uses_custom_auth = is_open_api_path,
+    .extract_credential = [](service::ServiceContext&,
+                     const http::Request& request) { return std::optional(extract_open_api_authorization(request)); }};
 
 }  // namespace cc::api::apollo

@@ -16,33 +16,33 @@
 namespace cc::api::apollo {
 namespace {
 
-Location location_at(const view::View& view, std::string_view folder, std::string_view spelled, const Namespace& name) {
-  Location location;
-  std::string& key = location.stem;
-  key.reserve(folder.size() + name.configs.front().size());
-  const std::size_t size = key.append(folder).append(spelled).size();
-  for (std::size_t i = 0; i < name.configs.size(); ++i) {
-    location.configs[i] = view.look_up(key.append(name.configs[i], name.name.size()));
+NamespaceLocation make_location(const view::View& view, std::string_view prefix, std::string_view spelling, const Namespace& name) {
+  NamespaceLocation location;
+  std::string& address = location.address_stem;
+  address.reserve(prefix.size() + name.config_names.front().size());
+  const std::size_t size = address.append(prefix).append(spelling).size();
+  for (std::size_t i = 0; i < name.config_names.size(); ++i) {
+    location.configs[i] = view.find_packed(address.append(name.config_names[i], name.name.size()));
     if (location.configs[i] != nullptr && location.configs[i]->is_from_apollo()) location.is_from_apollo = true;
-    key.resize(size);
+    address.resize(size);
   }
   return location;
 }
 
-// `folder`: of one cluster. Returns whether the namespace is published in the client's spelling.
-bool add_locations(const view::View& view, std::string_view folder, const Namespace& name, std::vector<Location>& all) {
-  if (all.emplace_back(location_at(view, folder, name.name, name)).published() != nullptr) return true;
-  for (std::string& spelled : spellings_in(view, folder, name.is_text ? name.name : name.name + '.')) {
-    spelled.resize(name.name.size());
-    if (spelled != name.name) all.push_back(location_at(view, folder, spelled, name));
+// `prefix`: of one cluster. Returns whether the namespace is published in the client's spelling.
+bool add_locations(const view::View& view, std::string_view prefix, const Namespace& name, std::vector<NamespaceLocation>& locations) {
+  if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_published() != nullptr) return true;
+  for (std::string& spelling : find_case_variants(view, prefix, name.is_text ? name.name : name.name + '.')) {
+    spelling.resize(name.name.size());
+    if (spelling != name.name) locations.push_back(make_location(view, prefix, spelling, name));
   }
   return false;
 }
 
 // In Apollo, `application` and `application.yml` are two namespaces.
-void separate_imported(std::vector<Location>& all) {
-  if (std::ranges::none_of(all, &Location::is_from_apollo)) return;
-  for (Location& location : all) {
+void separate_imported(std::vector<NamespaceLocation>& locations) {
+  if (std::ranges::none_of(locations, &NamespaceLocation::is_from_apollo)) return;
+  for (NamespaceLocation& location : locations) {
     location.configs = {location.configs.front()};
     location.is_from_apollo = true;
   }
@@ -50,125 +50,125 @@ void separate_imported(std::vector<Location>& all) {
 
 }  // namespace
 
-Place place_of(std::string_view environment, std::string_view application, std::string_view cluster,
+SearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
                std::string_view data_center) {
   const std::array<std::string_view, 2> named{cluster == service::kDefaultCluster ? std::string_view() : cluster,
                                               data_center};
   return {.environment = std::string(environment),
           .application = std::string(application),
-          .clusters = service::clusters_to_search(named)};
+          .clusters = service::cluster_search_order(named)};
 }
 
-std::vector<std::string> applications_of(const service::Context& context, const Place& place, const Namespace& name,
-                                         bool with_shared) {
+std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope, const Namespace& name,
+                                         bool include_shared) {
   std::vector<std::string> applications;
-  if (!equal_ignoring_case(place.application, kNoApplication)) applications.push_back(place.application);
-  const std::string& shared = context.directory->policy().shared_application;
-  if (with_shared && shared != place.application && !equal_ignoring_case(name.name, "application"))
+  if (!equals_ignore_case(scope.application, kNoAppIdPlaceholder)) applications.push_back(scope.application);
+  const std::string& shared = services.user_directory->policy().shared_application;
+  if (include_shared && shared != scope.application && !equals_ignore_case(name.name, "application"))
     applications.push_back(shared);
   return applications;
 }
 
-std::string respelled_application(const service::Context& context, std::string_view environment,
+std::string find_application_ignoring_case(const service::ServiceContext& services, std::string_view environment,
                                   std::string_view app_id) {
-  const std::string_view known = context.directory->application_named(app_id);
-  if (known == app_id || app_id.size() > context.limits.name || app_id.contains('/')) return {};
+  const std::string_view known = services.user_directory->canonical_application_name(app_id);
+  if (known == app_id || app_id.size() > services.limits.max_name_bytes || app_id.contains('/')) return {};
   const std::string prefix = fmt::format(FMT_COMPILE("{}/{}/"), environment, app_id);
-  if (context.view.first_key_from(prefix).starts_with(prefix)) return {};
+  if (services.view.lower_bound_address(prefix).starts_with(prefix)) return {};
   const std::size_t begin = environment.size() + 1;
-  const auto others = spellings_in(context.view, prefix.substr(0, begin), prefix.substr(begin));
+  const auto others = find_case_variants(services.view, prefix.substr(0, begin), prefix.substr(begin));
   return others.empty() ? std::string(known) : others.front().substr(0, app_id.size());
 }
 
-bool reads_application(const service::Context& context, const service::SessionPtr& session,
+bool can_read_application(const service::ServiceContext& services, const service::SessionPtr& session,
                        std::string_view environment, std::string_view application) {
-  const auto& caller = session->caller(context.directory, context.clock.wall());
-  return caller && (*caller)->may(Permission::read, environment, application);
+  const auto& caller = session->caller(services.user_directory, services.clock.wall_time());
+  return caller && (*caller)->has_permission(Permission::read, environment, application);
 }
 
-const view::PackedRelease* Location::published() const {
-  for (const view::PackedRelease* const one : configs) {
-    if (one != nullptr && !one->deleted()) return one;
+const view::PackedRelease* NamespaceLocation::first_published() const {
+  for (const view::PackedRelease* const release : configs) {
+    if (release != nullptr && !release->deleted()) return release;
   }
   return nullptr;
 }
 
-std::vector<Location> locations_of(const view::View& view, const Place& place, std::string_view application,
+std::vector<NamespaceLocation> find_locations(const view::View& view, const SearchScope& scope, std::string_view application,
                                    const Namespace& name) {
-  std::vector<Location> all;
-  all.reserve(place.clusters.size());
-  for (const std::string& cluster : place.clusters) {
-    const std::string folder = fmt::format(FMT_COMPILE("{}/{}/{}/"), place.environment, application, cluster);
-    if (add_locations(view, folder, name, all) || cluster == service::kDefaultCluster) continue;
-    const std::string_view above = std::string_view(folder).substr(0, folder.size() - cluster.size() - 1);
-    const std::string_view sent = std::string_view(folder).substr(above.size());
-    for (const std::string& spelled : spellings_in(view, above, sent)) {
-      if (spelled != sent) add_locations(view, std::string(above) + spelled, name, all);
+  std::vector<NamespaceLocation> locations;
+  locations.reserve(scope.clusters.size());
+  for (const std::string& cluster : scope.clusters) {
+    const std::string prefix = fmt::format(FMT_COMPILE("{}/{}/{}/"), scope.environment, application, cluster);
+    if (add_locations(view, prefix, name, locations) || cluster == service::kDefaultCluster) continue;
+    const std::string_view parent_prefix = std::string_view(prefix).substr(0, prefix.size() - cluster.size() - 1);
+    const std::string_view sent = std::string_view(prefix).substr(parent_prefix.size());
+    for (const std::string& spelling : find_case_variants(view, parent_prefix, sent)) {
+      if (spelling != sent) add_locations(view, std::string(parent_prefix) + spelling, name, locations);
     }
   }
-  separate_imported(all);
-  return all;
+  separate_imported(locations);
+  return locations;
 }
 
-std::vector<Location> all_locations_of(const service::Context& context, const Place& place, const Namespace& name,
-                                       bool with_shared) {
-  std::vector<Location> all;
-  for (const std::string& application : applications_of(context, place, name, with_shared)) {
-    std::vector<Location> more = locations_of(context.view, place, application, name);
-    if (all.empty()) {
-      all = std::move(more);
+std::vector<NamespaceLocation> find_all_locations(const service::ServiceContext& services, const SearchScope& scope, const Namespace& name,
+                                       bool include_shared) {
+  std::vector<NamespaceLocation> locations;
+  for (const std::string& application : source_applications(services, scope, name, include_shared)) {
+    std::vector<NamespaceLocation> more = find_locations(services.view, scope, application, name);
+    if (locations.empty()) {
+      locations = std::move(more);
     } else {
-      std::ranges::move(more, std::back_inserter(all));
+      std::ranges::move(more, std::back_inserter(locations));
     }
   }
-  return all;
+  return locations;
 }
 
-std::vector<const view::PackedRelease*> served_from(const std::vector<Location>& all, const Namespace& name) {
+std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations, const Namespace& name) {
   std::vector<const view::PackedRelease*> served;
-  for (const Location& location : all) {
-    const view::PackedRelease* const release = location.published();
+  for (const NamespaceLocation& location : locations) {
+    const view::PackedRelease* const release = location.first_published();
     if (release == nullptr) continue;
-    if (served.empty() || parts_of(served.back()->key()).application != parts_of(release->key()).application)
+    if (served.empty() || split_address(served.back()->address()).application != split_address(release->address()).application)
       served.push_back(release);
     if (name.is_text) break;  // text is replaced by the application's own; keys are merged
   }
   return served;
 }
 
-Found find_namespace(const service::Context& context, const Place& place, const Namespace& name, bool with_shared) {
-  Found found;
+NamespaceReleases find_namespace(const service::ServiceContext& services, const SearchScope& scope, const Namespace& name, bool include_shared) {
+  NamespaceReleases found;
   // A name with '/' must not lead to another application.
-  if (place.environment.contains('/') || place.application.contains('/')) return found;
+  if (scope.environment.contains('/') || scope.application.contains('/')) return found;
   for (const view::PackedRelease* const release :
-       served_from(all_locations_of(context, place, name, with_shared), name)) {
-    const bool is_own = parts_of(release->key()).application == place.application;
-    (is_own ? found.own : found.shared) = context.view.find(release->key());
+       select_served_releases(find_all_locations(services, scope, name, include_shared), name)) {
+    const bool is_own = split_address(release->address()).application == scope.application;
+    (is_own ? found.application_release : found.shared_release) = services.view.find(release->address());
   }
   return found;
 }
 
-bool has_gray_releases(const Found& published) {
-  return (published.own && published.own->gray) || (published.shared && published.shared->gray);
+bool has_gray_releases(const NamespaceReleases& published) {
+  return (published.application_release && published.application_release->gray_releases) || (published.shared_release && published.shared_release->gray_releases);
 }
 
-Found given_of(const Found& published, const InstanceIdentity& who) {
-  const auto given = [&](const ReleasePtr& release) {
-    return release && release->gray ? release->gray->release_for(release, who) : release;
+NamespaceReleases resolve_gray_releases(const NamespaceReleases& published, const InstanceIdentity& instance) {
+  const auto resolve = [&](const ReleasePtr& release) {
+    return release && release->gray_releases ? release->gray_releases->select_release(release, instance) : release;
   };
-  return {.own = given(published.own), .shared = given(published.shared)};
+  return {.application_release = resolve(published.application_release), .shared_release = resolve(published.shared_release)};
 }
 
-std::vector<ReleasePtr> in_merge_order(const Found& found) {
-  std::vector<ReleasePtr> releases{found.shared, found.own};
+std::vector<ReleasePtr> to_merge_order(const NamespaceReleases& source) {
+  std::vector<ReleasePtr> releases{source.shared_release, source.application_release};
   std::erase(releases, nullptr);
   return releases;
 }
 
-FlatKeys merged_items(std::span<const service::FlatConfigPtr> configs) {
+FlatKeys merge_items(std::span<const service::FlatConfigPtr> configs) {
   FlatKeys keys;
   for (const service::FlatConfigPtr& config : configs)
-    merge(keys, config->documents, service::kNoProfile);
+    merge_keys(keys, config->documents, service::kDefaultProfiles);
   return keys;
 }
 

@@ -15,11 +15,11 @@
 
 namespace cc::api::apollo {
 
-// `context` must outlive the router; both belong to one I/O thread.
-void add_open_api_routes(http::Router& router, service::Context& context);
+// `services` must outlive the router; both belong to one I/O thread.
+void add_open_api_routes(http::Router& router, service::ServiceContext& services);
 
 bool is_open_api_path(std::string_view path);
 // The credential as for api::call_of(). Clients send it without the word Bearer.
-std::string open_api_authorization(const http::Request& request);
+std::string extract_open_api_authorization(const http::Request& request);
 
 }  // namespace cc::api::apollo

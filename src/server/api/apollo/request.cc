@@ -19,21 +19,21 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view kProperties = ".properties";
-constexpr std::array<std::string_view, Namespace::kMaxConfigs> kFlat{".properties", ".yaml", ".yml", ".json", ".toml"};
-constexpr std::array<std::string_view, 5> kTexts{".yaml", ".yml", ".json", ".xml", ".txt"};
-constexpr JsonLimits kQueryLimits{.bytes = 256u << 10, .values = 4000};
+constexpr std::array<std::string_view, Namespace::kMaxConfigs> kKeyedExtensions{".properties", ".yaml", ".yml", ".json", ".toml"};
+constexpr std::array<std::string_view, 5> kTextExtensions{".yaml", ".yml", ".json", ".xml", ".txt"};
+constexpr JsonLimits kQueryLimits{.max_bytes = 256u << 10, .max_values = 4000};
 
 bool ends_with_ignoring_case(std::string_view text, std::string_view end) {
-  return text.size() > end.size() && equal_ignoring_case(text.substr(text.size() - end.size()), end);
+  return text.size() > end.size() && equals_ignore_case(text.substr(text.size() - end.size()), end);
 }
 
 // 0 for -1 and for any other value that is not a revision.
-Revision id_in(const json::value* id) {
+Revision parse_notification_id(const json::value* id) {
   if (id != nullptr && id->is_string()) return parse_uint(id->get_string(), "notificationId").value_or(0);
   if (id == nullptr || !id->is_number()) return 0;
-  boost::system::error_code none;
-  const auto number = id->to_number<std::int64_t>(none);
-  return none || number < 0 ? 0 : static_cast<Revision>(number);
+  boost::system::error_code error;
+  const auto number = id->to_number<std::int64_t>(error);
+  return error || number < 0 ? 0 : static_cast<Revision>(number);
 }
 
 }  // namespace
@@ -42,54 +42,54 @@ Namespace Namespace::parse(std::string_view name) {
   Namespace out;
   if (ends_with_ignoring_case(name, kProperties)) name.remove_suffix(kProperties.size());
   out.name = name;
-  out.is_text = std::ranges::any_of(kTexts, [&](std::string_view end) { return ends_with_ignoring_case(name, end); });
+  out.is_text = std::ranges::any_of(kTextExtensions, [&](std::string_view end) { return ends_with_ignoring_case(name, end); });
   if (out.is_text) {
-    out.configs.push_back(out.name);
+    out.config_names.push_back(out.name);
   } else {
-    for (const std::string_view end : kFlat)
-      out.configs.push_back(out.name + std::string(end));
+    for (const std::string_view end : kKeyedExtensions)
+      out.config_names.push_back(out.name + std::string(end));
   }
   return out;
 }
 
-void Namespace::respell(std::string_view spelled) {
-  name = spelled;
-  for (std::string& config : configs)
+void Namespace::set_spelling(std::string_view spelling) {
+  name = spelling;
+  for (std::string& config : config_names)
     config.replace(0, name.size(), name);
 }
 
-Result<std::vector<WatchedNamespace>> watched_namespaces(const http::Request& request) {
-  std::vector<WatchedNamespace> followed;
-  const std::string one = request.query("namespace").value_or("");
-  if (!one.empty() || (request.path().ends_with("/notifications") && !request.query("notifications"))) {
+Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Request& request) {
+  std::vector<WatchedNamespace> watched;
+  const std::string single_name = request.query("namespace").value_or("");
+  if (!single_name.empty() || (request.path().ends_with("/notifications") && !request.query("notifications"))) {
     const auto id = parse_uint(request.query("notificationId").value_or(""), "notificationId");
-    followed.push_back({.name = Namespace::parse(one.empty() ? "application" : one), .after = id.value_or(0)});
-    return followed;
+    watched.push_back({.name = Namespace::parse(single_name.empty() ? "application" : single_name), .notification_id = id.value_or(0)});
+    return watched;
   }
-  const auto refused = [] {
+  const auto invalid_error = [] {
     return fail(Code::invalid_argument,
                 "notifications must be a JSON list such as [{\"namespaceName\":\"application\","
                 "\"notificationId\":-1}]");
   };
   const auto list = parse_json(request.query("notifications").value_or(""), kQueryLimits);
-  if (!list || !list->is_array()) return refused();
+  if (!list || !list->is_array()) return invalid_error();
   for (const json::value& item : list->get_array()) {
     const json::value* name = item.is_object() ? item.get_object().if_contains("namespaceName") : nullptr;
     if (name == nullptr || !name->is_string() || name->get_string().empty()) continue;
     const json::value* id = item.get_object().if_contains("notificationId");
-    followed.push_back({.name = Namespace::parse(name->get_string()),
-                        .after = id_in(id),
-                        .ignores_answer = id != nullptr && *id == json::value(0)});
+    watched.push_back({.name = Namespace::parse(name->get_string()),
+                        .notification_id = parse_notification_id(id),
+                        .ignores_first_response = id != nullptr && *id == json::value(0)});
   }
-  if (followed.empty()) return refused();
-  return followed;
+  if (watched.empty()) return invalid_error();
+  return watched;
 }
 
-std::string release_key_of(const ReleasePtr& own, const ReleasePtr& shared) {
+std::string make_release_key(const ReleasePtr& application_release, const ReleasePtr& shared_release) {
   std::string key;
-  for (const ReleasePtr* const release : {&own, &shared}) {
+  for (const ReleasePtr* const release : {&application_release, &shared_release}) {
     if (!*release) continue;
-    const std::uint64_t hash = hash64((*release)->key_text + (*release)->etag);
+    const std::uint64_t hash = hash64((*release)->address_text + (*release)->etag);
     key += fmt::format("{}r{}-{:08x}", key.empty() ? "" : "+", (*release)->revision, hash >> 32);
   }
   return key;
@@ -99,7 +99,7 @@ bool is_java_client(const http::Request& request) {
   return request.header("User-Agent").starts_with("Java");
 }
 
-Revision known_revision(const http::Request& request) {
+Revision client_known_revision(const http::Request& request) {
   Revision known = 0;
   if (!request.target.contains('?')) return known;
   const std::string release_key = request.query("releaseKey").value_or("");
@@ -113,21 +113,21 @@ Revision known_revision(const http::Request& request) {
   const auto parsed = parse_json(messages, kQueryLimits);
   const json::value* details = parsed && parsed->is_object() ? parsed->get_object().if_contains("details") : nullptr;
   if (details == nullptr || !details->is_object()) return known;
-  for (const auto& one : details->get_object())
-    known = std::max(known, id_in(&one.value()));
+  for (const auto& detail : details->get_object())
+    known = std::max(known, parse_notification_id(&detail.value()));
   return known;
 }
 
-std::vector<std::string> signed_targets(const http::Request& request, int base) {
+std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segments) {
   std::vector<std::string> targets{request.target};
   std::size_t start = 0;  // after the path of the meta server
-  for (int segment = 0; segment < base; ++segment)
+  for (int segment = 0; segment < base_segments; ++segment)
     start = std::min(request.target.find('/', start + 1), request.target.size());
   if (std::string_view(request.target).substr(start).starts_with("//")) ++start;
   if (start != 0) targets.push_back(request.target.substr(start));
   if (request.configured_url != nullptr || request.from_trusted_proxy) {
-    const std::string outer_path = http::outer_url(request).path;
-    if (!outer_path.empty()) targets.push_back(outer_path + request.target);
+    const std::string external_path = http::resolve_external_url(request).path;
+    if (!external_path.empty()) targets.push_back(external_path + request.target);
   }
   const std::string_view path = request.path();
   if (path.contains('%') && start <= path.size()) {

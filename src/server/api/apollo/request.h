@@ -18,36 +18,36 @@ struct Namespace {
 
   std::string name;                  // as sent by the client, without .properties
   bool is_text = false;              // rules.yaml, x.json …: a single text. Otherwise keys
-  std::vector<std::string> configs;  // possible names of the config, in order of preference
+  std::vector<std::string> config_names;  // possible names of the config, in order of preference
 
   static Namespace parse(std::string_view name);
-  void respell(std::string_view spelled);  // requires: it differs from `name` only in upper and lower case
+  void set_spelling(std::string_view spelling);  // requires: it differs from `name` only in upper and lower case
 };
 
 // One namespace of a long poll.
 struct WatchedNamespace {
   Namespace name;
-  Revision after = 0;  // the client's notification ID; 0: none
+  Revision notification_id = 0;  // the client's notification ID; 0: none
   // ctrip-apollo starts with the ID 0 instead of -1. It does not read the namespace again after the first answer.
-  bool ignores_answer = false;
+  bool ignores_first_response = false;
 };
 // ?notifications=[{"namespaceName":"application","notificationId":-1}], or ?namespace=&notificationId= from old
 // clients.
-Result<std::vector<WatchedNamespace>> watched_namespaces(const http::Request& request);
+Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Request& request);
 
 // "r127-5d41402a", or two such parts joined by '+' when the application's own and a shared config are merged. Either
 // release may be null. Clients keep their content while the key is the same. The revision is not enough: after a
 // deletion, another config with the same revision can take effect.
-std::string release_key_of(const ReleasePtr& own, const ReleasePtr& shared);
+std::string make_release_key(const ReleasePtr& application_release, const ReleasePtr& shared_release);
 
 bool is_java_client(const http::Request& request);  // by its User-Agent
 
 // The newest revision that a client who reads is known to have, or to have been told of.
-Revision known_revision(const http::Request& request);
+Revision client_known_revision(const http::Request& request);
 
 // The request targets that the client may have signed: the target as sent; without the path of the meta server; with
-// the path of a proxy; with the escapes of the path decoded. `base`: the number of path segments that belong to the
+// the path of a proxy; with the escapes of the path decoded. `base_segments`: the number of path segments that belong to the
 // meta server's address.
-std::vector<std::string> signed_targets(const http::Request& request, int base);
+std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segments);
 
 }  // namespace cc::api::apollo

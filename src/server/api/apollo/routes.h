@@ -19,13 +19,13 @@
 
 namespace cc::api::apollo {
 
-void add_meta_routes(http::Router& router, const RoutePrefix& at);
-void add_config_routes(http::Router& router, service::Context& context, const RoutePrefix& at);
-void add_notification_routes(http::Router& router, service::Context& context, const RoutePrefix& at);
+void add_meta_routes(http::Router& router, const RoutePrefix& prefix);
+void add_config_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix);
+void add_notification_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix);
 
-// `context` must outlive the router; both belong to one I/O thread.
-void add_routes(http::Router& router, service::Context& context,
-                const RoutePrefix& at = RoutePrefix::path("/apollo/{env}"));
+// `services` must outlive the router; both belong to one I/O thread.
+void add_routes(http::Router& router, service::ServiceContext& services,
+                const RoutePrefix& prefix = RoutePrefix::from_pattern("/apollo/{env}"));
 
 extern const Protocol kProtocol;
 

@@ -9,8 +9,8 @@
 
 namespace cc::api::apollo {
 
-// The spellings of `text` that follow `folder` in the key of a config or tombstone; at most 8, in order of key. Only
+// The spellings of `text` that follow `prefix` in the key of a config or tombstone; at most 8, in order of key. Only
 // ASCII letters have two cases. It usually takes one to three searches, however many configs the folder has.
-std::vector<std::string> spellings_in(const view::View& view, std::string_view folder, std::string_view text);
+std::vector<std::string> find_case_variants(const view::View& view, std::string_view prefix, std::string_view text);
 
 }  // namespace cc::api::apollo

@@ -25,15 +25,15 @@ namespace cc::api::apollo {
 namespace {
 
 // In order of preference.
-std::vector<std::string> environments_meant_by(const std::string& name) {
-  std::string small = name;
-  std::ranges::transform(small, small.begin(), lower);
-  std::vector<std::string> names{name, small};
-  if (small == "pro") names.emplace_back("prod");
+std::vector<std::string> environment_candidates(const std::string& name) {
+  std::string lowercase = name;
+  std::ranges::transform(lowercase, lowercase.begin(), to_ascii_lower);
+  std::vector<std::string> names{name, lowercase};
+  if (lowercase == "pro") names.emplace_back("prod");
   return names;
 }
 
-ConfigKey key_in_cluster(const NamespaceAddress& address, std::string name) {
+ConfigAddress make_config_address(const NamespaceAddress& address, std::string name) {
   return {.environment = address.environment,
           .application = address.application,
           .cluster = address.cluster,
@@ -41,10 +41,10 @@ ConfigKey key_in_cluster(const NamespaceAddress& address, std::string name) {
 }
 
 // Absent for a config that clients of Apollo cannot name.
-std::optional<Namespace> namespace_of_config(std::string_view config) {
+std::optional<Namespace> config_to_namespace(std::string_view config) {
   for (const std::string_view name : {config, config.substr(0, config.rfind('.'))}) {
-    Namespace one = Namespace::parse(name);
-    if (std::ranges::find(one.configs, config) != one.configs.end()) return one;
+    Namespace candidate = Namespace::parse(name);
+    if (std::ranges::find(candidate.config_names, config) != candidate.config_names.end()) return candidate;
   }
   return std::nullopt;
 }
@@ -53,267 +53,267 @@ std::optional<Namespace> namespace_of_config(std::string_view config) {
 std::vector<std::string> clusters_with_configs(const view::View& view, const NamespaceAddress& address) {
   const std::string prefix = fmt::format("{}/{}/", address.environment, address.application);
   std::vector<std::string> clusters{std::string(service::kDefaultCluster)};
-  for (std::string_view key = view.first_key_from(prefix); key.starts_with(prefix);) {
-    const std::string_view cluster = parts_of(key).cluster;
+  for (std::string_view config_address = view.lower_bound_address(prefix); config_address.starts_with(prefix);) {
+    const std::string_view cluster = split_address(config_address).cluster;
     if (cluster != service::kDefaultCluster) clusters.emplace_back(cluster);
-    key = view.first_key_from(fmt::format("{}{}0", prefix, cluster));  // '0' follows '/'
+    config_address = view.lower_bound_address(fmt::format("{}{}0", prefix, cluster));  // '0' follows '/'
   }
   return clusters;
 }
 
-bool is_public_namespace(const service::Context& context, const service::Call& call, const NamespaceAddress& address) {
-  if (address.application == context.directory->policy().shared_application) return true;
-  const Place place = place_of(address.environment, kNoApplication, address.cluster, {});
-  const bool with_shared = reads_shared(context, *call.caller, address.environment);
-  return std::ranges::any_of(all_locations_of(context, place, address.name, with_shared), &Location::published);
+bool is_public_namespace(const service::ServiceContext& services, const service::RequestContext& ctx, const NamespaceAddress& address) {
+  if (address.application == services.user_directory->policy().shared_application) return true;
+  const SearchScope scope = make_search_scope(address.environment, kNoAppIdPlaceholder, address.cluster, {});
+  const bool include_shared = can_read_shared_application(services, *ctx.caller, address.environment);
+  return std::ranges::any_of(find_all_locations(services, scope, address.name, include_shared), &NamespaceLocation::first_published);
 }
 
 // The pipeline of its owner would otherwise make an override, and reach no other application.
-Result<> check_is_linked(const service::Context& context, const NamespaceAddress& address) {
-  const std::string& shared = context.directory->policy().shared_application;
-  if (!address.is_public || address.is_in_application || address.application == shared) return {};
+Result<> check_is_linked(const service::ServiceContext& services, const NamespaceAddress& address) {
+  const std::string& shared = services.user_directory->policy().shared_application;
+  if (!address.is_public || address.exists_in_application || address.application == shared) return {};
   return fail(Code::invalid_argument,
               fmt::format("{0} is a public namespace, and {1} does not override it. To change it for all applications, "
                           "use the appId {2}; to begin an override, publish {3} with config-center publish",
                           address.name.name, address.application, shared,
-                          key_in_cluster(address, address.name.configs.front()).to_string()));
+                          make_config_address(address, address.name.config_names.front()).to_string()));
 }
 
-bool is_about_changed_draft(const Error& error) {
+bool is_draft_conflict(const Error& error) {
   return error.is<errors::DraftChanged>() || error.is<errors::ExpectedDraftMissing>();
 }
 
-Task<Result<>> try_to_save_item(service::Context& context, const service::Call& call, const NamespaceAddress& address,
+Task<Result<>> try_save_item(service::ServiceContext& services, const service::RequestContext& ctx, const NamespaceAddress& address,
                                 const ItemChange& change) {
-  CO_TRY(const Unreleased before, co_await read_unreleased(context, call, address));
-  if (!before.content.text) CO_TRYV(check_is_linked(context, address));
-  CO_TRY(std::string text, co_await service::on_worker(context, call, service::Work::parse, [&](const Deadline&) {
-           return change_item(before.content, change);
+  CO_TRY(const NamespaceDraft before, co_await read_namespace_draft(services, ctx, address));
+  if (!before.content.text) CO_TRYV(check_is_linked(services, address));
+  CO_TRY(std::string text, co_await service::run_on_worker(services, ctx, service::WorkKind::parse, [&](const Deadline&) {
+           return apply_item_change(before.content, change);
          }));
-  CO_TRYV(co_await service::save_draft(context, call,
-                                       {.key = before.key,
+  CO_TRYV(co_await service::save_draft(services, ctx,
+                                       {.address = before.config_address,
                                         .content = std::move(text),
                                         .format = before.content.format,
-                                        .expected = service::Expected(before.draft),
-                                        .base = before.base,
-                                        .may_be_empty = change.kind == ItemChange::Kind::remove}));
+                                        .expected = service::ExpectedRevision(before.draft_revision),
+                                        .base_release = before.base_release,
+                                        .allow_empty = change.kind == ItemChange::Kind::remove}));
   co_return Result<>{};
 }
 
 }  // namespace
 
-Task<Result<std::string>> permitted_environment(service::Context& context, const service::Call& call,
+Task<Result<std::string>> resolve_and_authorize_environment(service::ServiceContext& services, const service::RequestContext& ctx,
                                                 Permission permission, AuditAction action, std::string name,
                                                 std::string application) {
-  CO_TRYV(check_name(name, "environment", context.limits.name));
-  if (!application.empty()) CO_TRYV(check_name(application, "application", context.limits.name));
-  std::vector<std::string> names = environments_meant_by(name);
+  CO_TRYV(validate_name(name, "environment", services.limits.max_name_bytes));
+  if (!application.empty()) CO_TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  std::vector<std::string> names = environment_candidates(name);
   const std::string last = names.back();
-  std::erase_if(names, [&](const auto& one) { return !call.caller->may_somewhere(permission, one, application); });
+  std::erase_if(names, [&](const auto& candidate) { return !ctx.caller->has_permission_anywhere(permission, candidate, application); });
   if (names.empty()) {
-    CO_TRYV(service::authorize(context, call, permission, action, fmt::format("{}/{}", last, application), last,
+    CO_TRYV(service::authorize(services, ctx, permission, action, fmt::format("{}/{}", last, application), last,
                                application));
   }
   CO_TRY(const auto existing,
-         co_await service::query_state(context, call, service::Work::query,
-                                       [](const state::Queries& queries) { return queries.environments(); }));
-  for (std::string& one : names) {
-    if (std::ranges::find(existing, one, &Environment::name) != existing.end()) co_return std::move(one);
+         co_await service::query_state(services, ctx, service::WorkKind::query,
+                                       [](const state::Queries& queries) { return queries.list_environments(); }));
+  for (std::string& candidate : names) {
+    if (std::ranges::find(existing, candidate, &Environment::name) != existing.end()) co_return std::move(candidate);
   }
   co_return fail(Code::invalid_argument,
                  fmt::format("there is no environment {}; see config-center env list", quote(name)));
 }
 
-std::string permitted_application(const service::Context& context, const service::Call& call, Permission permission,
+std::string resolve_application(const service::ServiceContext& services, const service::RequestContext& ctx, Permission permission,
                                   const std::string& environment, const std::string& app_id) {
-  for (const std::string& each : environments_meant_by(environment)) {
-    const std::string prefix = fmt::format("{}/{}/", each, app_id);
-    if (context.view.first_key_from(prefix).starts_with(prefix)) return app_id;
+  for (const std::string& candidate : environment_candidates(environment)) {
+    const std::string prefix = fmt::format("{}/{}/", candidate, app_id);
+    if (services.view.lower_bound_address(prefix).starts_with(prefix)) return app_id;
   }
-  for (const std::string& each : environments_meant_by(environment)) {
-    std::string respelled = respelled_application(context, each, app_id);
-    if (!respelled.empty() && call.caller->may_somewhere(permission, each, respelled)) return respelled;
+  for (const std::string& candidate : environment_candidates(environment)) {
+    std::string respelled = find_application_ignoring_case(services, candidate, app_id);
+    if (!respelled.empty() && ctx.caller->has_permission_anywhere(permission, candidate, respelled)) return respelled;
   }
   return app_id;
 }
 
-Task<Result<NamespaceAddress>> find_address(service::Context& context, const service::Call& call,
-                                            NamespaceAddress sent) {
-  NamespaceAddress address = std::move(sent);
-  CO_TRYV(check_name(address.cluster, "cluster", context.limits.name));
+Task<Result<NamespaceAddress>> resolve_address(service::ServiceContext& services, const service::RequestContext& ctx,
+                                            NamespaceAddress requested) {
+  NamespaceAddress address = std::move(requested);
+  CO_TRYV(validate_name(address.cluster, "cluster", services.limits.max_name_bytes));
   const auto clusters = co_await service::query_state(
-      context, call, service::Work::query,
-      [&](const state::Queries& queries) { return queries.clusters(address.environment, address.application); });
+      services, ctx, service::WorkKind::query,
+      [&](const state::Queries& queries) { return queries.list_clusters(address.environment, address.application); });
   if (!clusters && clusters.error().code != Code::not_found) co_return fail(clusters.error());
   if (clusters) {
-    auto at = std::ranges::find(*clusters, address.cluster, &Cluster::name);
-    if (at == clusters->end())
-      at = std::ranges::find_if(*clusters,
-                                [&](const Cluster& one) { return equal_ignoring_case(one.name, address.cluster); });
-    address.has_cluster = at != clusters->end();
-    if (address.has_cluster) address.cluster = at->name;
+    auto it = std::ranges::find(*clusters, address.cluster, &Cluster::name);
+    if (it == clusters->end())
+      it = std::ranges::find_if(*clusters,
+                                [&](const Cluster& candidate) { return equals_ignore_case(candidate.name, address.cluster); });
+    address.cluster_exists = it != clusters->end();
+    if (address.cluster_exists) address.cluster = it->name;
   }
-  if (address.name.configs.empty()) co_return address;
+  if (address.name.config_names.empty()) co_return address;
 
-  Place everywhere{.environment = address.environment,
+  SearchScope all_clusters{.environment = address.environment,
                    .application = address.application,
-                   .clusters = clusters_with_configs(context.view, address)};
-  everywhere.clusters.insert(everywhere.clusters.begin(), address.cluster);
-  const std::vector<Location> all = locations_of(context.view, everywhere, address.application, address.name);
-  const auto first = std::ranges::find_if(all, &Location::published);
-  if (first != all.end()) address.name.respell(parts_of(first->stem).name);
-  if (all.front().is_from_apollo) address.name.configs.resize(1);
-  address.is_in_application = first != all.end() || address.name.name == "application";
-  address.is_public = is_public_namespace(context, call, address);
+                   .clusters = clusters_with_configs(services.view, address)};
+  all_clusters.clusters.insert(all_clusters.clusters.begin(), address.cluster);
+  const std::vector<NamespaceLocation> locations = find_locations(services.view, all_clusters, address.application, address.name);
+  const auto first = std::ranges::find_if(locations, &NamespaceLocation::first_published);
+  if (first != locations.end()) address.name.set_spelling(split_address(first->address_stem).name);
+  if (locations.front().is_from_apollo) address.name.config_names.resize(1);
+  address.exists_in_application = first != locations.end() || address.name.name == "application";
+  address.is_public = is_public_namespace(services, ctx, address);
   co_return address;
 }
 
-ReleasePtr published_namespace(const service::Context& context, const NamespaceAddress& address) {
-  const Place place{
+ReleasePtr find_published_release(const service::ServiceContext& services, const NamespaceAddress& address) {
+  const SearchScope scope{
       .environment = address.environment, .application = address.application, .clusters = {address.cluster}};
-  const ReleasePtr found = find_namespace(context, place, address.name, /*with_shared=*/false).own;
-  return found && found->key.cluster == address.cluster ? service::with_sealed_values(found) : nullptr;
+  const ReleasePtr found = find_namespace(services, scope, address.name, /*include_shared=*/false).application_release;
+  return found && found->address.cluster == address.cluster ? service::with_encrypted_values(found) : nullptr;
 }
 
-Task<Result<ConfigKey>> config_of_namespace(service::Context& context, const service::Call& call,
+Task<Result<ConfigAddress>> resolve_config_address(service::ServiceContext& services, const service::RequestContext& ctx,
                                             const NamespaceAddress& address) {
-  const ConfigKey first = key_in_cluster(address, address.name.configs.front());
-  CO_TRYV(check(first));
-  if (const ReleasePtr published = published_namespace(context, address)) co_return published->key;
-  co_return co_await service::query_state(context, call, service::Work::query,
-                                          [&](const state::Queries& queries) -> Result<ConfigKey> {
-                                            for (const std::string& name : address.name.configs) {
-                                              ConfigKey key = key_in_cluster(address, name);
-                                              const auto draft = queries.draft(key);
-                                              if (draft) return key;
+  const ConfigAddress first = make_config_address(address, address.name.config_names.front());
+  CO_TRYV(validate(first));
+  if (const ReleasePtr published = find_published_release(services, address)) co_return published->address;
+  co_return co_await service::query_state(services, ctx, service::WorkKind::query,
+                                          [&](const state::Queries& queries) -> Result<ConfigAddress> {
+                                            for (const std::string& name : address.name.config_names) {
+                                              ConfigAddress config_address = make_config_address(address, name);
+                                              const auto draft = queries.get_draft(config_address);
+                                              if (draft) return config_address;
                                               if (draft.error().code != Code::not_found) return fail(draft.error());
                                             }
                                             return first;
                                           });
 }
 
-Task<Result<Unreleased>> read_unreleased(service::Context& context, const service::Call& call,
+Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& services, const service::RequestContext& ctx,
                                          const NamespaceAddress& address) {
-  CO_TRY(const ConfigKey key, co_await config_of_namespace(context, call, address));
-  Unreleased found{.key = key, .content = {.is_text = address.name.is_text, .format = format_of_name(key.name)}};
-  auto draft = co_await service::read_draft(context, call, key);
+  CO_TRY(const ConfigAddress config_address, co_await resolve_config_address(services, ctx, address));
+  NamespaceDraft found{.config_address = config_address, .content = {.is_text = address.name.is_text, .format = format_from_extension(config_address.name)}};
+  auto draft = co_await service::read_draft(services, ctx, config_address);
   if (draft) {
     // Saving a change would make the caller the author of the draft, who can see it.
-    if (service::hides_draft(context, call, key, *draft))
-      CO_TRYV(service::authorize(context, call, Permission::reveal, AuditAction::config_reveal, key));
+    if (service::is_draft_hidden(services, ctx, config_address, *draft))
+      CO_TRYV(service::authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, config_address));
     found.content.format = draft->format;
     found.content.text = std::move(draft->content);
-    found.draft = draft->revision;
-    found.base = draft->base_version;
+    found.draft_revision = draft->revision;
+    found.base_release = draft->base_release;
     found.author = std::move(draft->author);
-    found.time = draft->time;
+    found.modified_at = draft->time;
     co_return found;
   }
   if (draft.error().code != Code::not_found) co_return fail(std::move(draft).error());
   CO_TRY(const ReleasePtr published,
-         service::reveal(context, call, service::with_sealed_values(context.view.find(key.to_string()))));
+         service::reveal_or_deny(services, ctx, service::with_encrypted_values(services.view.find(config_address.to_string()))));
   if (!published || published->deleted) co_return found;
   found.content.format = published->format;
-  found.content.text = service::open_content(call, *published);
-  found.base = published->version;
+  found.content.text = service::reveal_content(ctx, *published);
+  found.base_release = published->number;
   found.author = published->author;
-  found.time = published->time;
+  found.modified_at = published->time;
   co_return found;
 }
 
-Task<Result<>> save_item(service::Context& context, const service::Call& call, const NamespaceAddress& address,
+Task<Result<>> save_item(service::ServiceContext& services, const service::RequestContext& ctx, const NamespaceAddress& address,
                          const ItemChange& change) {
   // In each round, one of the concurrent requests succeeds.
   constexpr int kMaxAttempts = 100;
   for (int attempt = 1;; ++attempt) {
-    const auto saved = co_await try_to_save_item(context, call, address, change);
-    if (saved || !is_about_changed_draft(saved.error()) || attempt == kMaxAttempts) co_return saved;
-    CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
+    const auto saved = co_await try_save_item(services, ctx, address, change);
+    if (saved || !is_draft_conflict(saved.error()) || attempt == kMaxAttempts) co_return saved;
+    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.strong = true}));
   }
 }
 
-Task<Result<Version>> release_namespace(service::Context& context, const service::Call& call,
-                                        const NamespaceAddress& address, const ConfigKey& key, std::string comment) {
+Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services, const service::RequestContext& ctx,
+                                        const NamespaceAddress& address, const ConfigAddress& config_address, std::string comment) {
   auto change =
-      co_await service::publish_draft(context, call, {.key = key, .comment = comment, .by_other_protocol = true});
+      co_await service::publish_draft(services, ctx, {.address = config_address, .comment = comment, .via_compat_protocol = true});
   if (change ? change->published.at(0).unchanged : change.error().code == Code::not_found) {
-    const ReleasePtr published = context.view.find(key.to_string());
+    const ReleasePtr published = services.view.find(config_address.to_string());
     const bool exists = published && !published->deleted;
-    if (!exists && (!address.exists_without_items() || address.name.is_text))
-      co_return fail(Code::not_found, fmt::format("there is no config {}: create an item first", key.to_string()));
-    change = co_await service::publish(context, call,
-                                       {.key = key,
-                                        .content = exists ? service::open_for_check(call, *published) : std::string(),
+    if (!exists && (!address.exists_implicitly() || address.name.is_text))
+      co_return fail(Code::not_found, fmt::format("there is no config {}: create an item first", config_address.to_string()));
+    change = co_await service::publish(services, ctx,
+                                       {.address = config_address,
+                                        .content = exists ? service::read_for_validation(ctx, *published) : std::string(),
                                         .format = exists ? published->format : Format::properties,
                                         .comment = std::move(comment),
-                                        .expected = service::Expected(exists ? published->revision : 0),
+                                        .expected = service::ExpectedRevision(exists ? published->revision : 0),
                                         .force = true,
-                                        .by_other_protocol = true});
+                                        .via_compat_protocol = true});
   }
   CO_TRYV(change);
-  service::end_check(call);
-  co_return change->published.at(0).version;
+  service::end_secret_validation(ctx);
+  co_return change->published.at(0).release_number;
 }
 
-Task<Result<>> roll_back_release(service::Context& context, const service::Call& call, std::string environment,
+Task<Result<>> roll_back_release(service::ServiceContext& services, const service::RequestContext& ctx, std::string environment,
                                  Revision revision) {
-  CO_TRY(const auto changes, co_await service::read_revision(context, call, revision));
+  CO_TRY(const auto changes, co_await service::read_revision(services, ctx, revision));
   const state::ConfigChange& change = changes.front();
-  const ConfigKey key = ConfigKey::of(parts_of(change.after.key_text));
-  const auto refuse = [&](std::string_view why) {
+  const ConfigAddress config_address = ConfigAddress::from_parts(split_address(change.release.address_text));
+  const auto reject = [&](std::string_view reason) {
     return fail(Code::invalid_argument,
-                fmt::format("release {} {}: choose a config and a release with config-center rollback", revision, why));
+                fmt::format("release {} {}: choose a config and a release with config-center rollback", revision, reason));
   };
-  if (changes.size() > 1) co_return refuse("was published together with other configs");
-  if (key.environment != environment || change.after.deleted) co_return refuse("is no release of this environment");
-  if (change.before == 0) co_return refuse("is the first of its namespace");
+  if (changes.size() > 1) co_return reject("was published together with other configs");
+  if (config_address.environment != environment || change.release.deleted) co_return reject("is no release of this environment");
+  if (change.previous_release == 0) co_return reject("is the first of its namespace");
   // Apollo would go further back. The release before this one is the one that was rolled back.
-  if (change.after.rolled_back_from) co_return refuse("is a rollback itself");
-  CO_TRYV(co_await service::roll_back(context, call, key, change.before, "", service::Expected(revision)));
+  if (change.release.rolled_back_from) co_return reject("is a rollback itself");
+  CO_TRYV(co_await service::roll_back_config(services, ctx, config_address, change.previous_release, "", service::ExpectedRevision(revision)));
   co_return Result<>{};
 }
 
-Task<Result<std::vector<NamespaceAddress>>> namespaces_in(service::Context& context, const service::Call& call,
+Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::ServiceContext& services, const service::RequestContext& ctx,
                                                           const NamespaceAddress& cluster) {
   constexpr std::size_t kMaxConfigs = 1000;
   const state::ConfigFilter filter{
       .environment = cluster.environment, .application = cluster.application, .cluster = cluster.cluster};
-  CO_TRY(const auto configs, co_await service::list_configs(context, call, filter, {.limit = kMaxConfigs}));
-  CO_TRY(const auto drafts, co_await service::list_drafts(context, call, filter, {.limit = kMaxConfigs}));
+  CO_TRY(const auto configs, co_await service::list_configs(services, ctx, filter, {.limit = kMaxConfigs}));
+  CO_TRY(const auto drafts, co_await service::list_drafts(services, ctx, filter, {.limit = kMaxConfigs}));
   if (!configs.next.empty() || !drafts.next.empty()) {
     co_return fail(Code::invalid_argument,
                    fmt::format("the cluster has more than {} configs: list them with GET /v1/configs", kMaxConfigs));
   }
   std::map<std::string, Namespace> by_name;
-  const auto add = [&](std::string_view key) {
-    if (const auto one = namespace_of_config(parts_of(key).name)) by_name.emplace(one->name, *one);
+  const auto add = [&](std::string_view config_address) {
+    if (const auto candidate = config_to_namespace(split_address(config_address).name)) by_name.emplace(candidate->name, *candidate);
   };
-  for (const state::FoundConfig& config : configs.items)
-    add(config.key_text);
+  for (const state::ConfigSearchResult& config : configs.items)
+    add(config.address_text);
   for (const Draft& draft : drafts.items)
-    add(draft.key);
-  if (cluster.has_cluster) {
+    add(draft.address);
+  if (cluster.cluster_exists) {
     constexpr std::size_t kMaxInApplication = 10 * kMaxConfigs;
     const std::string prefix = fmt::format("{}/{}/", cluster.environment, cluster.application);
-    for (const view::PackedPtr& release : context.view.list(prefix, {}, kMaxInApplication)) {
-      if (by_name.size() < kMaxConfigs) add(release->key());
+    for (const view::PackedReleasePtr& release : services.view.list(prefix, {}, kMaxInApplication)) {
+      if (by_name.size() < kMaxConfigs) add(release->address());
       if (release->is_from_apollo()) by_name.try_emplace("application", Namespace::parse("application"));
     }
   }
-  std::vector<NamespaceAddress> all;
-  all.reserve(by_name.size());
-  for (auto& [name, one] : by_name) {
-    NamespaceAddress& address = all.emplace_back(cluster);
-    address.name = std::move(one);
+  std::vector<NamespaceAddress> addresses;
+  addresses.reserve(by_name.size());
+  for (auto& [name, candidate] : by_name) {
+    NamespaceAddress& address = addresses.emplace_back(cluster);
+    address.name = std::move(candidate);
     // The others are listed under their own names.
     if (!address.name.is_text)
-      std::erase_if(address.name.configs, [](const std::string& config) {
+      std::erase_if(address.name.config_names, [](const std::string& config) {
         return !config.ends_with(".properties") && !config.ends_with(".toml");
       });
-    address.is_in_application = true;
-    address.is_public = is_public_namespace(context, call, address);
+    address.exists_in_application = true;
+    address.is_public = is_public_namespace(services, ctx, address);
   }
-  co_return all;
+  co_return addresses;
 }
 
 }  // namespace cc::api::apollo

@@ -10,6 +10,6 @@ namespace cc::api::console {
 
 // `files` must outlive the router; each file has its own route. Without files, /docs/ reports that this build has no
 // documentation.
-void add_documentation_routes(http::Router& router, std::span<const File> files);
+void add_documentation_routes(http::Router& router, std::span<const EmbeddedFile> files);
 
 }  // namespace cc::api::console

@@ -6,16 +6,16 @@
 namespace cc::api::console {
 namespace {
 
-constinit std::array<std::span<const File>, 2> embedded;
+constinit std::array<std::span<const EmbeddedFile>, 2> embedded;
 
 }  // namespace
 
-std::span<const File> embedded_files(Site site) noexcept {
-  return embedded[std::to_underlying(site)];
+std::span<const EmbeddedFile> embedded_files(Bundle bundle) noexcept {
+  return embedded[std::to_underlying(bundle)];
 }
 
-bool embed(Site site, std::span<const File> files) noexcept {
-  embedded[std::to_underlying(site)] = files;
+bool register_embedded_files(Bundle bundle, std::span<const EmbeddedFile> files) noexcept {
+  embedded[std::to_underlying(bundle)] = files;
   return true;
 }
 

@@ -8,17 +8,17 @@
 
 namespace cc::api::console {
 
-struct File {
+struct EmbeddedFile {
   std::string_view path;    // "index.html", "assets/editor-Bx91fK2a.js"
-  std::string_view gzip;    // the compressed content
+  std::string_view gzip_content;    // the compressed content
   std::string_view digest;  // hash of the content, for ETag
 };
 
-enum class Site : std::uint8_t { console, documentation };
+enum class Bundle : std::uint8_t { console, documentation };
 
-// The embedded files; empty unless embed() was called. `files` are never destroyed.
-std::span<const File> embedded_files(Site site) noexcept;
+// The embedded files; empty unless register_embedded_files() was called. `files` are never destroyed.
+std::span<const EmbeddedFile> embedded_files(Bundle bundle) noexcept;
 // Called before main(). Returns true, so that the initialiser of a constant can call it.
-bool embed(Site site, std::span<const File> files) noexcept;
+bool register_embedded_files(Bundle bundle, std::span<const EmbeddedFile> files) noexcept;
 
 }  // namespace cc::api::console

@@ -10,10 +10,10 @@
 namespace cc::api::console {
 namespace {
 
-bool takes_gzip(const http::Request& request) {
+bool accepts_gzip(const http::Request& request) {
   http::AcceptedEncodings accepted;
   accepted.add(request.header("Accept-Encoding"));
-  return accepted.takes_gzip();
+  return accepted.accepts_gzip();
 }
 
 }  // namespace
@@ -34,26 +34,26 @@ std::string_view content_type(std::string_view path) {
       {".txt", "text/plain; charset=utf-8"},
       {".xml", "application/xml"},
   }};
-  for (const auto& [ending, type] : kTypes) {
-    if (path.ends_with(ending)) return type;
+  for (const auto& [extension, type] : kTypes) {
+    if (path.ends_with(extension)) return type;
   }
   return "application/octet-stream";
 }
 
-http::Response file_response(const http::Request& request, const File& file, Caching caching) {
+http::Response file_response(const http::Request& request, const EmbeddedFile& file, CachePolicy cache_policy) {
   http::Response response(200);
   response.header("Content-Type", content_type(file.path))
-      .header("Cache-Control", caching == Caching::forever ? "public, max-age=31536000, immutable" : "no-cache")
-      .header("ETag", http::etag(file.digest))
+      .header("Cache-Control", cache_policy == CachePolicy::immutable ? "public, max-age=31536000, immutable" : "no-cache")
+      .header("ETag", http::format_etag(file.digest))
       .header("Referrer-Policy", "same-origin");
   if (http::if_none_match_matches(request.header("If-None-Match"), file.digest)) {
     response.status = 304;
-  } else if (takes_gzip(request)) {
+  } else if (accepts_gzip(request)) {
     // Part of the program, and never freed.
     static const auto keep = std::make_shared<const char>();
-    response.header("Vary", "Accept-Encoding").header("Content-Encoding", "gzip").shared_body(keep, file.gzip);
+    response.header("Vary", "Accept-Encoding").header("Content-Encoding", "gzip").shared_body(keep, file.gzip_content);
   } else {
-    response.body(http::decode_gzip(file.gzip));
+    response.body(http::decode_gzip(file.gzip_content));
   }
   return response;
 }

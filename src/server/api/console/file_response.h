@@ -9,13 +9,13 @@
 
 namespace cc::api::console {
 
-enum class Caching : std::uint8_t {
+enum class CachePolicy : std::uint8_t {
   revalidate,  // the browser checks each time whether the file has changed
-  forever,     // the file name changes with its content
+  immutable,     // the file name changes with its content
 };
 
 // 200, compressed with gzip if the client accepts it; or 304. Sets ETag and Referrer-Policy.
-http::Response file_response(const http::Request& request, const File& file, Caching caching);
+http::Response file_response(const http::Request& request, const EmbeddedFile& file, CachePolicy cache_policy);
 
 // The content type for a file name: "text/html; charset=utf-8".
 std::string_view content_type(std::string_view path);

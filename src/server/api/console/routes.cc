@@ -27,14 +27,14 @@ constexpr std::string_view kPolicy =
     "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-{}'; img-src 'self' data:; font-src 'self'; "
     "connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-const File* find_file(std::span<const File> files, std::string_view path) {
-  const auto found = std::ranges::find(files, path, &File::path);
+const EmbeddedFile* find_file(std::span<const EmbeddedFile> files, std::string_view path) {
+  const auto found = std::ranges::find(files, path, &EmbeddedFile::path);
   return found == files.end() ? nullptr : &*found;
 }
 
 // Files below assets/ have a hash of their content in their name.
-Caching caching_of(const File& file) {
-  return file.path.starts_with(kAssets) ? Caching::forever : Caching::revalidate;
+CachePolicy asset_cache_policy(const EmbeddedFile& file) {
+  return file.path.starts_with(kAssets) ? CachePolicy::immutable : CachePolicy::revalidate;
 }
 
 // Each response has a new nonce. Its links are relative, so it works below any path of a proxy: "./ becomes the way up
@@ -52,50 +52,50 @@ http::Response page_response(const http::Request& request, const std::string& in
       .header("Content-Security-Policy", fmt::format(kPolicy, nonce))
       .header("Referrer-Policy", "same-origin");
   // Without TLS browsers ignore this header and show an error.
-  if (http::came_over_tls(request)) response.header("Cross-Origin-Opener-Policy", "same-origin");
+  if (http::is_https_request(request)) response.header("Cross-Origin-Opener-Policy", "same-origin");
   response.body(std::move(page));
   return response;
 }
 
-http::Response no_asset(const http::Request& request) {
+http::Response asset_not_found_response(const http::Request& request) {
   const Error error = errors::ConsoleFileNotFound{.path = request.path()};
   http::Response response = http::Response::error(error, request.request_id);
   response.header("Cache-Control", "no-store");  // during an upgrade another node may have a different version
   return response;
 }
 
-Task<http::Response> no_console(http::Request&) {
-  return ready(http::Response::text(404,
+Task<http::Response> handle_missing_console(http::Request&) {
+  return make_ready_response(http::Response::text(404,
                                     "This build of config-center has no web console: it was built with "
                                     "CC_CONSOLE=OFF.\n/openapi.json describes the API.\n"));
 }
 
 }  // namespace
 
-void add_routes(http::Router& router, std::span<const File> files) {
+void add_routes(http::Router& router, std::span<const EmbeddedFile> files) {
   using http::Method;
-  const File* index = find_file(files, kIndex);
+  const EmbeddedFile* index = find_file(files, kIndex);
   if (index == nullptr) {
     for (const char* path : {"/", "/console", "/console/", "/console/{path...}"})
-      router.add(Method::get, path, no_console);
+      router.add(Method::get, path, handle_missing_console);
     return;
   }
   for (const char* path : {"/", "/console"}) {
     router.add(Method::get, path, [](http::Request& request) {
       // A relative link needs no knowledge of the proxy, but would leave a path that has no slash at its end.
-      const std::string outer_path = http::outer_url(request).path;
-      const std::string console = outer_path.empty() ? "console/" : outer_path + "/console/";
-      return ready(http::Response(302).header("Location", console).header("Cache-Control", "no-store"));
+      const std::string external_path = http::resolve_external_url(request).path;
+      const std::string console = external_path.empty() ? "console/" : external_path + "/console/";
+      return make_ready_response(http::Response(302).header("Location", console).header("Cache-Control", "no-store"));
     });
   }
-  const auto page = [html = std::make_shared<const std::string>(http::decode_gzip(index->gzip))](
-                        const http::Request& request) { return ready(page_response(request, *html)); };
+  const auto page = [html = std::make_shared<const std::string>(http::decode_gzip(index->gzip_content))](
+                        const http::Request& request) { return make_ready_response(page_response(request, *html)); };
   router.add(Method::get, "/console/", page);
   router.add(Method::get, "/console/{path...}", [files, page](http::Request& request) {
-    const std::string& path = request.captures.front();
-    const File* file = path == kIndex ? nullptr : find_file(files, path);
-    if (file != nullptr) return ready(file_response(request, *file, caching_of(*file)));
-    if (path.starts_with(kAssets)) return ready(no_asset(request));
+    const std::string& path = request.path_params.front();
+    const EmbeddedFile* file = path == kIndex ? nullptr : find_file(files, path);
+    if (file != nullptr) return make_ready_response(file_response(request, *file, asset_cache_policy(*file)));
+    if (path.starts_with(kAssets)) return make_ready_response(asset_not_found_response(request));
     return page(request);
   });
 }

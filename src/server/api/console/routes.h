@@ -10,6 +10,6 @@
 namespace cc::api::console {
 
 // `files` must outlive the router. Without an index.html in them, the paths report that this build has no console.
-void add_routes(http::Router& router, std::span<const File> files);
+void add_routes(http::Router& router, std::span<const EmbeddedFile> files);
 
 }  // namespace cc::api::console

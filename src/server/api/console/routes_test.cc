@@ -9,18 +9,18 @@
 namespace cc::api::console {
 namespace {
 
-using http::Coding;
+using http::ContentEncoding;
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
 constexpr std::string_view kScript = "console.log('config-center')";
 const std::string kPage =
-    http::encode(R"(<meta property="csp-nonce" nonce="@NONCE@"><style nonce="@NONCE@">)", Coding::gzip);
-const std::string kPackedScript = http::encode(kScript, Coding::gzip);
-const std::vector<File> kFiles = {{.path = "assets/index-Bx91.js", .gzip = kPackedScript, .digest = "1f2e"},
-                                  {.path = "favicon.svg", .gzip = kPackedScript, .digest = "3d4c"},
-                                  {.path = "index.html", .gzip = kPage, .digest = "5b6a"}};
+    http::encode(R"(<meta property="csp-nonce" nonce="@NONCE@"><style nonce="@NONCE@">)", ContentEncoding::gzip);
+const std::string kPackedScript = http::encode(kScript, ContentEncoding::gzip);
+const std::vector<EmbeddedFile> kFiles = {{.path = "assets/index-Bx91.js", .gzip_content = kPackedScript, .digest = "1f2e"},
+                                  {.path = "favicon.svg", .gzip_content = kPackedScript, .digest = "3d4c"},
+                                  {.path = "index.html", .gzip_content = kPage, .digest = "5b6a"}};
 
 class ConsoleRoutes : public testing::Test {
  protected:

@@ -9,14 +9,14 @@
 
 namespace cc::api::consul {
 
-AnsweredQueries::Id AnsweredQueries::id_of(const http::Request& request) {
-  return std::hash<std::string>{}(fmt::format("{}\n{}\n{}\n{}", request.remote_address, authorization_of(request),
+ServedQueryTracker::QueryId ServedQueryTracker::compute_id(const http::Request& request) {
+  return std::hash<std::string>{}(fmt::format("{}\n{}\n{}\n{}", request.remote_address, extract_authorization(request),
                                               request.header("X-Config-Instance"), request.target));
 }
 
-void AnsweredQueries::add(Id query) {
-  constexpr std::size_t kMaxRemembered = 50'000;
-  if (queries_.size() >= kMaxRemembered) queries_.clear();
+void ServedQueryTracker::add(QueryId query) {
+  constexpr std::size_t kMaxEntries = 50'000;
+  if (queries_.size() >= kMaxEntries) queries_.clear();
   queries_.insert(query);
 }
 

@@ -12,17 +12,17 @@
 namespace cc::api::consul {
 
 // Not thread-safe. A query that is unknown to a thread or a node, or was forgotten, costs its client one more request.
-class AnsweredQueries {
+class ServedQueryTracker {
  public:
   // Equal for requests with the same address, credential, instance and target.
-  using Id = std::size_t;
-  static Id id_of(const http::Request& request);
+  using QueryId = std::size_t;
+  static QueryId compute_id(const http::Request& request);
 
-  void add(Id query);
-  bool contains(Id query) const { return queries_.contains(query); }
+  void add(QueryId query);
+  bool contains(QueryId query) const { return queries_.contains(query); }
 
  private:
-  std::unordered_set<Id> queries_;
+  std::unordered_set<QueryId> queries_;
 };
 
 }  // namespace cc::api::consul

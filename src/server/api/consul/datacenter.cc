@@ -14,14 +14,14 @@
 
 namespace cc::api::consul {
 
-std::optional<http::Response> refuse_other_datacenter(service::Context& context, const http::Request& request) {
-  const std::string name = datacenter_of(request);
+std::optional<http::Response> reject_unknown_datacenter(service::ServiceContext& services, const http::Request& request) {
+  const std::string name = requested_datacenter(request);
   if (name.empty()) return std::nullopt;
-  const auto known = context.mappings->datacenters();
+  const auto known = services.mappings->datacenters();
   if (std::ranges::find(known, name) != known.end()) return std::nullopt;
-  if (const auto call = call_of(context, request, authorization_of(request)); !call)
-    return caller_error_answer(call.error());
-  const bool is_mapped = context.mappings->target_of(MappingKind::consul_datacenter, known.front()) == kLocalDatacenter;
+  if (const auto ctx = authenticate(services, request, extract_authorization(request)); !ctx)
+    return auth_error_response(ctx.error());
+  const bool is_mapped = services.mappings->resolve(MappingKind::consul_datacenter, known.front()) == kLocalDatacenter;
   const std::string caution =
       is_mapped ? "" : fmt::format(" (first run it for {}, or its clients are refused afterwards)", known.front());
   // Clients recognise the status and the first words.
@@ -31,10 +31,10 @@ std::optional<http::Response> refuse_other_datacenter(service::Context& context,
                        quote(name), fmt::join(known, ", "), kLocalDatacenter, caution));
 }
 
-http::Handler in_datacenter(service::Context& context, http::Handler handler) {
-  return [&context, handler = std::move(handler)](http::Request& request) {
-    auto refusal = refuse_other_datacenter(context, request);
-    return refusal ? ready(*std::move(refusal)) : handler(request);
+http::Handler with_datacenter_check(service::ServiceContext& services, http::Handler handler) {
+  return [&services, handler = std::move(handler)](http::Request& request) {
+    auto rejection = reject_unknown_datacenter(services, request);
+    return rejection ? make_ready_response(*std::move(rejection)) : handler(request);
   };
 }
 

@@ -30,8 +30,8 @@ class ConsulKv : public testing::Test {
     ASSERT_EQ(text(api.put("/v1/kv/" + key, value)), "true") << key;
   }
 
-  native::TestApi api{[](http::Router& router, service::Context& context) { add_routes(router, context, {}); }};
-  const std::string token = api.node.token("admin").substr(std::string_view("Bearer ").size());
+  native::TestApi api{[](http::Router& router, service::ServiceContext& services) { add_routes(router, services, {}); }};
+  const std::string token = api.node.make_bearer_token("admin").substr(std::string_view("Bearer ").size());
 };
 
 TEST_F(ConsulKv, ReadsWrittenValues) {
@@ -73,18 +73,18 @@ TEST_F(ConsulKv, SendsAnIndexForMissingKeys) {
 
 TEST_F(ConsulKv, AsksTheLeaderOnlyForConsistentReads) {
   put("dev/shop/default/a", "1");
-  service::TestGroup& group = api.node.group();
-  group.of_several = group.hold_barriers = true;
+  service::FakeRaftCluster& group = api.node.cluster();
+  group.multi_node = group.hold_barriers = true;
   for (const char* query : {"", "?raw", "?recurse", "?stale", "?stale&max_stale=1s"})
     EXPECT_EQ(api.get(std::string("/v1/kv/dev/shop/default/a") + query).status, 200u) << query;
   EXPECT_TRUE(group.barriers.empty());
   const auto read = api.start(Method::get, "/v1/kv/dev/shop/default/a?consistent");
-  api.node.until([&] { return !group.barriers.empty(); });
+  api.node.run_until([&] { return !group.barriers.empty(); });
   EXPECT_FALSE(read->done());
   group.barriers.front()({});
   EXPECT_EQ(read->value().status, 200u);
   group.hold_barriers = false;
-  group.without_leader = true;
+  group.leaderless = true;
   EXPECT_EQ(api.get("/v1/kv/dev/shop/default/a").status, 200u);
   EXPECT_EQ(api.get("/v1/kv/dev/shop/default/a?consistent").status, 503u);
 }
@@ -132,11 +132,11 @@ TEST_F(ConsulKv, ReportsAWriteThatFailsBecauseOfAnotherChange) {
   log::Command command;
   command.mutable_put_schema()->set_pattern("*/*/*/*");
   command.mutable_put_schema()->set_content("{}");
-  api.node.must(std::move(command));
+  api.node.must_propose(std::move(command));
   api.node.context().schemas = schemas;  // this thread does not have the schema yet
-  const auto refused = api.put("/v1/kv/dev/shop/default/a", "1");
-  EXPECT_EQ(refused.status, 503u);
-  EXPECT_THAT(text(refused), HasSubstr("try again"));
+  const auto rejection = api.put("/v1/kv/dev/shop/default/a", "1");
+  EXPECT_EQ(rejection.status, 503u);
+  EXPECT_THAT(text(rejection), HasSubstr("try again"));
 }
 
 TEST_F(ConsulKv, DeletesATreeInOneCommit) {
@@ -157,28 +157,28 @@ TEST_F(ConsulKv, ShowsFoldersThatAreNotEmpty) {
 }
 
 TEST_F(ConsulKv, ReturnsErrorsLikeConsul) {
-  const auto refused = [&](Method method, const std::string& target, unsigned status, const std::string& words) {
+  const auto rejection = [&](Method method, const std::string& target, unsigned status, const std::string& words) {
     const auto response = api.send(method, target, "x");
     EXPECT_EQ(response.status, status) << target;
     EXPECT_THAT(text(response), HasSubstr(words)) << target;
     EXPECT_EQ(response.header("Content-Type"), "text/plain; charset=utf-8");
   };
-  refused(Method::get, "/v1/kv/", 400, "Missing key name");
-  refused(Method::put, "/v1/kv/", 400, "Missing key name");
-  refused(Method::get, "/v1/kv/a?index=x", 400, "Invalid index");
-  refused(Method::get, "/v1/kv/a?index=1&wait=5", 400, "Invalid wait time");
-  refused(Method::get, "/v1/kv/a?stale&consistent", 400, "?consistent");
-  refused(Method::put, "/v1/kv/dev/a/b/c?acquire=x&cas=1", 400, "Conflicting flags: cas=1&acquire=x");
-  refused(Method::put, "/v1/kv/dev/a/b/c?acquire=x", 400, "not supported");
-  refused(Method::put, "/v1/kv/dev/a/b/c?flags=-1", 400, "flags");
-  refused(Method::put, "/v1/kv/dev/a/b//c", 400, "empty segment");
-  refused(Method::put, "/v1/kv/a/b", 400, "environment/application/cluster/name");
-  refused(Method::put, "/v1/kv/none/a/b/c", 400, "environment");
-  refused(Method::put, "/v1/kv/dev/a/b/c.json", 400, "c.json");
-  refused(Method::post, "/v1/kv/dev/a/b/c", 405, "method POST not allowed");
-  refused(Method::put, "/v1/session/create", 501, "Sessions");
-  refused(Method::get, "/v1/kv/a?cached&consistent", 400, "?cached");
-  refused(Method::get, "/v1/kv/a?max_stale=5", 400, "max_stale");
+  rejection(Method::get, "/v1/kv/", 400, "Missing key name");
+  rejection(Method::put, "/v1/kv/", 400, "Missing key name");
+  rejection(Method::get, "/v1/kv/a?index=x", 400, "Invalid index");
+  rejection(Method::get, "/v1/kv/a?index=1&wait=5", 400, "Invalid wait time");
+  rejection(Method::get, "/v1/kv/a?stale&consistent", 400, "?consistent");
+  rejection(Method::put, "/v1/kv/dev/a/b/c?acquire=x&cas=1", 400, "Conflicting flags: cas=1&acquire=x");
+  rejection(Method::put, "/v1/kv/dev/a/b/c?acquire=x", 400, "not supported");
+  rejection(Method::put, "/v1/kv/dev/a/b/c?flags=-1", 400, "flags");
+  rejection(Method::put, "/v1/kv/dev/a/b//c", 400, "empty segment");
+  rejection(Method::put, "/v1/kv/a/b", 400, "environment/application/cluster/name");
+  rejection(Method::put, "/v1/kv/none/a/b/c", 400, "environment");
+  rejection(Method::put, "/v1/kv/dev/a/b/c.json", 400, "c.json");
+  rejection(Method::post, "/v1/kv/dev/a/b/c", 405, "method POST not allowed");
+  rejection(Method::put, "/v1/session/create", 501, "Sessions");
+  rejection(Method::get, "/v1/kv/a?cached&consistent", 400, "?cached");
+  rejection(Method::get, "/v1/kv/a?max_stale=5", 400, "max_stale");
 }
 
 TEST_F(ConsulKv, RefusesServiceDiscovery) {
@@ -230,8 +230,8 @@ TEST_F(ConsulKv, AcceptsATokenInEachPosition) {
 TEST_F(ConsulKv, HidesKeysWithoutPermission) {
   put("dev/shop/default/a", "1");
   put("dev/bank/default/b", "1");
-  api.node.user("li", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
-  const std::string li = api.node.token("li");
+  api.node.create_user("li", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
+  const std::string li = api.node.make_bearer_token("li");
   const auto keys = api.get("/v1/kv/dev/?keys", {}, li);
   EXPECT_EQ(text(keys), R"(["dev/shop/default/a"])");
   EXPECT_EQ(keys.header("X-Consul-Results-Filtered-By-Acls"), "true");
@@ -251,16 +251,16 @@ TEST_F(ConsulKv, WakesOnlyTheClientsOfAChangedKey) {
   EXPECT_EQ(api.get(target + std::to_string(seen - 1)).status, 200u) << "there is something newer";
   const auto waiting = api.start(Method::get, target + std::to_string(seen));
   put("dev/shop/default/b", "1");
-  api.node.settle();
+  api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   put("dev/shop/default/a", "2");
   EXPECT_EQ(pair(waiting->value()).at("Value"), "Mg==");
 
   const auto gone = api.start(Method::get, target + std::to_string(index(api.get("/v1/kv/dev/shop/default/a"))));
   EXPECT_EQ(text(api.send(Method::delete_, "/v1/kv/dev/shop/default/a")), "true");
-  const auto answer = gone->value();
-  EXPECT_EQ(answer.status, 404u);
-  const auto comes = api.start(Method::get, target + std::to_string(index(answer)));
+  const auto response = gone->value();
+  EXPECT_EQ(response.status, 404u);
+  const auto comes = api.start(Method::get, target + std::to_string(index(response)));
   put("dev/shop/default/a", "3");
   EXPECT_EQ(comes->value().status, 200u);
 }
@@ -274,11 +274,11 @@ TEST_F(ConsulKv, RecordsAWaitingClientAsTheSameInstance) {
   put("dev/shop/default/a", "2");
   EXPECT_EQ(waiting->value().status, 200u);
   const auto instances =
-      service::instances_in(*api.node.context().instances, "dev/shop/default/a", api.node.clock().wall());
+      service::list_local_instances(*api.node.context().instances, "dev/shop/default/a", api.node.clock().wall_time());
   ASSERT_EQ(instances.size(), 1u);
-  EXPECT_EQ(instances.front().client, "consul-template");
+  EXPECT_EQ(instances.front().user_agent, "consul-template");
   EXPECT_EQ(instances.front().name, "shop-1");
-  EXPECT_EQ(instances.front().version, 2u);
+  EXPECT_EQ(instances.front().release_number, 2u);
 }
 
 TEST_F(ConsulKv, WakesClientsOfAFolderForChangesInItsEnvironment) {
@@ -286,12 +286,12 @@ TEST_F(ConsulKv, WakesClientsOfAFolderForChangesInItsEnvironment) {
   const auto seen = std::to_string(index(api.get("/v1/kv/dev/none/?recurse")));
   const auto waiting = api.start(Method::get, "/v1/kv/dev/none/?recurse&index=" + seen);
   put("prod/shop/default/a", "1");
-  api.node.settle();
+  api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   put("dev/shop/default/a", "2");
-  const auto answer = waiting->value();
-  EXPECT_EQ(answer.status, 404u);
-  EXPECT_GT(index(answer), std::stoull(seen));
+  const auto response = waiting->value();
+  EXPECT_EQ(response.status, 404u);
+  EXPECT_GT(index(response), std::stoull(seen));
 }
 
 TEST_F(ConsulKv, WaitsForTheFolderItselfWhenAnAnsweredQueryIsRepeated) {
@@ -303,7 +303,7 @@ TEST_F(ConsulKv, WaitsForTheFolderItselfWhenAnAnsweredQueryIsRepeated) {
   EXPECT_EQ(api.get(target, {}, login).status, 200u);
   const auto waiting = api.start(Method::get, target, {}, {}, login);
   put("dev/bank/default/a", "2");
-  api.node.settle();
+  api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   EXPECT_EQ(api.get(target, {{"X-Config-Instance", "shop-2"}}, login).status, 200u)
       << "another client asks for the first time";
@@ -334,9 +334,9 @@ TEST_F(ConsulKv, ReturnsTheSameValueAfterATimeout) {
   for (const auto after : {seen, seen + 1000}) {
     const auto waiting = api.start(Method::get, "/v1/kv/dev/shop/default/a?wait=1ms&index=" + std::to_string(after));
     api.node.clock().advance(std::chrono::seconds(1));
-    const auto answer = waiting->value();
-    EXPECT_EQ(answer.status, 200u);
-    EXPECT_EQ(index(answer), seen);
+    const auto response = waiting->value();
+    EXPECT_EQ(response.status, 200u);
+    EXPECT_EQ(index(response), seen);
   }
 }
 
@@ -348,7 +348,7 @@ TEST_F(ConsulKv, AppliesATransactionCompletelyOrNotAtAll) {
                                            {"KV":{"Verb":"get","Key":"dev/shop/default/b"}},
                                            {"KV":{"Verb":"delete","Key":"dev/shop/default/a"}}])");
   ASSERT_EQ(done.status, 200u) << text(done);
-  const auto results = native::json_of(done).at("Results").as_array();
+  const auto results = native::json_body(done).at("Results").as_array();
   ASSERT_EQ(results.size(), 2u);
   EXPECT_TRUE(results[0].at("KV").at("Value").is_null());
   EXPECT_EQ(results[1].at("KV").at("Value"), "Mg==");
@@ -356,10 +356,10 @@ TEST_F(ConsulKv, AppliesATransactionCompletelyOrNotAtAll) {
   EXPECT_EQ(results[1].at("KV").at("ModifyIndex").to_number<std::uint64_t>(), revision);
   EXPECT_EQ(api.node.view().find("dev/shop/default/a")->revision, revision);
 
-  const auto refused = api.put("/v1/txn", R"([{"KV":{"Verb":"set","Key":"dev/shop/default/c","Value":"Mg=="}},
+  const auto rejection = api.put("/v1/txn", R"([{"KV":{"Verb":"set","Key":"dev/shop/default/c","Value":"Mg=="}},
                                               {"KV":{"Verb":"cas","Key":"dev/shop/default/b","Index":1}}])");
-  EXPECT_EQ(refused.status, 409u);
-  EXPECT_EQ(text(refused), R"({"Results":null,"Errors":[{"OpIndex":1,"What":"failed to set key )"
+  EXPECT_EQ(rejection.status, 409u);
+  EXPECT_EQ(text(rejection), R"({"Results":null,"Errors":[{"OpIndex":1,"What":"failed to set key )"
                            R"(\"dev/shop/default/b\", index is stale"}]})");
   EXPECT_EQ(api.get("/v1/kv/dev/shop/default/c").status, 404u);
   EXPECT_EQ(api.put("/v1/txn", "{").status, 400u);
@@ -369,21 +369,21 @@ TEST_F(ConsulKv, ReadsTreesWithThePreviousOperationsAndWithoutOtherApplications)
   for (const char* key : {"dev/bank/default/a", "dev/shop/default/a", "dev/shop/default/c", "dev/shop/default/d",
                           "dev/shops/default/a", "prod/shop/default/a"})
     put(key, "1");
-  api.node.user("li", {{.role = Role::publisher, .scope = {.application = "shop"}}});
+  api.node.create_user("li", {{.role = Role::publisher, .scope = {.application = "shop"}}});
   const auto done =
       api.send(Method::put, "/v1/txn", R"([{"KV":{"Verb":"set","Key":"dev/shop/default/b","Value":"Mg=="}},
                                                          {"KV":{"Verb":"delete","Key":"dev/shop/default/d"}},
                                                          {"KV":{"Verb":"get-tree","Key":""}}])",
-               {}, api.node.token("li"));
+               {}, api.node.make_bearer_token("li"));
   ASSERT_EQ(done.status, 200u) << text(done);
-  const auto results = native::json_of(done).at("Results").as_array();
+  const auto results = native::json_body(done).at("Results").as_array();
   std::vector<std::string> keys;
   for (const auto& result : results)
     keys.emplace_back(std::string_view(result.at("KV").at("Key").as_string()));
   EXPECT_THAT(keys, testing::ElementsAre("dev/shop/default/b", "dev/shop/default/a", "dev/shop/default/b",
                                          "dev/shop/default/c", "prod/shop/default/a"));
   EXPECT_EQ(results.at(1).at("KV").at("Value"), "MQ==");
-  EXPECT_TRUE(api.node.audited({.outcome = "permission_denied"}).empty()) << "omitting a config is no refusal";
+  EXPECT_TRUE(api.node.audit_records({.outcome = "permission_denied"}).empty()) << "omitting a config is no refusal";
 }
 
 TEST_F(ConsulKv, ParsesOperationsLikeGo) {
@@ -398,7 +398,7 @@ TEST_F(ConsulKv, TreatsImpossibleKeysAsMissingInATransaction) {
                                            {"KV":{"Verb":"get-or-empty","Key":"dev/shop/default/a"}},
                                            {"KV":{"Verb":"set","Key":"dev/shop/default/a","Value":"MQ=="}}])");
   ASSERT_EQ(done.status, 200u) << text(done);
-  EXPECT_EQ(native::json_of(done).at("Results").at(0).at("KV").at("ModifyIndex").to_number<int>(), 0)
+  EXPECT_EQ(native::json_body(done).at("Results").at(0).at("KV").at("ModifyIndex").to_number<int>(), 0)
       << "it was missing then";
 }
 
@@ -406,11 +406,11 @@ TEST_F(ConsulKv, AuditsOneRefusalOfATransaction) {
   const std::string body = R"([{"KV":{"Verb":"get","Key":"dev/bank/default/a"}},
                                {"KV":{"Verb":"delete-tree","Key":"dev/shop"}}])";
   EXPECT_EQ(api.send(Method::put, "/v1/txn", body, {}, "").status, 403u);
-  api.node.user("li", {{.role = Role::publisher, .scope = {.application = "shop"}}});
-  const auto refused = api.send(Method::put, "/v1/txn", body, {}, api.node.token("li"));
-  EXPECT_EQ(refused.status, 409u);
-  EXPECT_EQ(native::json_of(refused).at("Errors").as_array().size(), 2u) << "dev/shop also matches dev/shops";
-  EXPECT_EQ(api.node.audited({.actor = "li", .outcome = "permission_denied"}).size(), 1u);
+  api.node.create_user("li", {{.role = Role::publisher, .scope = {.application = "shop"}}});
+  const auto rejection = api.send(Method::put, "/v1/txn", body, {}, api.node.make_bearer_token("li"));
+  EXPECT_EQ(rejection.status, 409u);
+  EXPECT_EQ(native::json_body(rejection).at("Errors").as_array().size(), 2u) << "dev/shop also matches dev/shops";
+  EXPECT_EQ(api.node.audit_records({.actor = "li", .outcome = "permission_denied"}).size(), 1u);
 }
 
 TEST_F(ConsulKv, LimitsTheKeysInTheTreesOfATransaction) {
@@ -429,17 +429,17 @@ TEST_F(ConsulKv, LimitsTheKeysInTheTreesOfATransaction) {
   ASSERT_EQ(transact(100, "set", true).status, 200u);
   const auto large = transact(100, "get-tree", false);
   ASSERT_EQ(large.status, 200u);
-  EXPECT_EQ(native::json_of(large).at("Results").as_array().size(), 10'000u);
-  const auto refused = transact(101, "get-tree", false);
-  EXPECT_EQ(refused.status, 409u);
-  EXPECT_THAT(text(refused), HasSubstr("use several transactions"));
+  EXPECT_EQ(native::json_body(large).at("Results").as_array().size(), 10'000u);
+  const auto rejection = transact(101, "get-tree", false);
+  EXPECT_EQ(rejection.status, 409u);
+  EXPECT_THAT(text(rejection), HasSubstr("use several transactions"));
 }
 
 TEST_F(ConsulKv, AnswersTheFirstRequestsOfClients) {
   EXPECT_EQ(text(api.get("/v1/status/leader")), R"("127.0.0.1:8300")");
   EXPECT_EQ(text(api.get("/v1/catalog/datacenters")), R"(["dc1"])");
-  EXPECT_EQ(native::json_of(api.get("/v1/agent/self")).at("Config").at("Datacenter"), "dc1");
-  EXPECT_EQ(native::json_of(api.get("/v1/agent/self")).at("Config").at("Version"), "1.1.0");
+  EXPECT_EQ(native::json_body(api.get("/v1/agent/self")).at("Config").at("Datacenter"), "dc1");
+  EXPECT_EQ(native::json_body(api.get("/v1/agent/self")).at("Config").at("Version"), "1.1.0");
 }
 
 }  // namespace

@@ -28,171 +28,171 @@
 namespace cc::api::consul {
 namespace {
 
-constexpr std::string_view kStart = "/v1/kv/";
+constexpr std::string_view kKvPathPrefix = "/v1/kv/";
 
 std::string value_json(const http::Request& request, const Release& release, bool pretty) {
   std::string json = "[";
-  append(json, pair_of(request.note, release));
+  append_kv_pair(json, make_kv_pair(request.secret_access_log, release));
   json += ']';
-  return pretty ? indented(json) : json;
+  return pretty ? indent_json(json) : json;
 }
 
-Task<http::Response> shared_value_answer(service::Context& context, http::Request& request, ReleasePtr release,
+Task<http::Response> cached_value_response(service::ServiceContext& services, http::Request& request, ReleasePtr release,
                                          bool pretty) {
-  SharedBody body{.key = service::AnswerKey(pretty ? "consul pretty value" : "consul value"),
-                  .maker = owner_of_application(release->key),
-                  .work = release->content.size(),
-                  .make = [&] { return value_json(request, *release, pretty); }};
-  body.key.add_source(release.get());
+  CachedBodySpec body{.cache_key = service::ResponseKey(pretty ? "consul pretty value" : "consul value"),
+                  .owner = application_owner(release->address),
+                  .estimated_bytes = release->content.size(),
+                  .build = [&] { return value_json(request, *release, pretty); }};
+  body.cache_key.add_source(release.get());
   auto response =
-      co_await shared_response(context, request, read_answer(context, 200, release->revision), std::move(body));
-  co_return response ? *std::move(response) : error_answer(response.error());
+      co_await make_cached_response(services, request, make_read_response(services, 200, release->revision), std::move(body));
+  co_return response ? *std::move(response) : error_response(response.error());
 }
 
-Task<http::Response> value_answer(service::Context& context, http::Request& request, const Show& show,
+Task<http::Response> value_response(service::ServiceContext& services, http::Request& request, const ReadOptions& read_options,
                                   ReleasePtr release) {
-  if (show.raw) {
-    http::Response response = read_answer(context, 200, release->revision, "text/plain");
-    response.header_lines(kUserContent).content(std::move(release));
-    return ready(std::move(response));
+  if (read_options.raw) {
+    http::Response response = make_read_response(services, 200, release->revision, "text/plain");
+    response.header_lines(kSandboxHeaderLine).content(std::move(release));
+    return make_ready_response(std::move(response));
   }
-  if (release->content.size() > service::kLargestUnshared)
-    return shared_value_answer(context, request, std::move(release), show.pretty);
-  return ready(read_answer(context, 200, release->revision).body(value_json(request, *release, show.pretty)));
+  if (release->content.size() > service::kMaxUncachedBytes)
+    return cached_value_response(services, request, std::move(release), read_options.pretty);
+  return make_ready_response(make_read_response(services, 200, release->revision).body(value_json(request, *release, read_options.pretty)));
 }
 
 // If no config can have this key, callers with any read permission get "not found".
-Result<> may_read(service::Context& context, const service::Call& call, std::string_view text) {
+Result<> authorize_read(service::ServiceContext& services, const service::RequestContext& ctx, std::string_view text) {
   if (text.empty()) return fail(Code::invalid_argument, "Missing key name");
-  if (const auto key = ConfigKey::parse(text); key)
-    return service::authorize(context, call, Permission::read, AuditAction::config_read, *key);
-  const KeyParts place = parts_of(text);
-  return service::authorize_somewhere(context, call, Permission::read, AuditAction::config_read, place.environment,
-                                      place.application);
+  if (const auto address = ConfigAddress::parse(text); address)
+    return service::authorize(services, ctx, Permission::read, AuditAction::config_read, *address);
+  const AddressParts scope = split_address(text);
+  return service::authorize_anywhere(services, ctx, Permission::read, AuditAction::config_read, scope.environment,
+                                      scope.application);
 }
 
 // `index` is used for responses without their own index: for a missing key, and for all keys below a prefix.
-Task<http::Response> one_answer(service::Context& context, const service::Call& call, http::Request& request,
-                                const Show& show, Revision index) {
-  const std::string_view key = key_of(request);
-  if (const auto allowed = may_read(context, call, key); !allowed) return ready(error_answer(allowed.error()));
-  ReleasePtr release = context.view.find(key, call.instance);
-  if (!release || release->deleted) return ready(read_answer(context, 404, index));
-  auto shown = service::reveal(context, call, std::move(release));
-  if (!shown) return ready(error_answer(shown.error()));
-  context.reads->add((*shown)->key.environment);
-  record_client(context, request, call, **shown, kProtocol.name,
-                request.waits() ? ReadKind::conditional : ReadKind::by_header);
-  return value_answer(context, request, show, *std::move(shown));
+Task<http::Response> respond_single(service::ServiceContext& services, const service::RequestContext& ctx, http::Request& request,
+                                const ReadOptions& read_options, Revision index) {
+  const std::string_view key = requested_key(request);
+  if (const auto allowed = authorize_read(services, ctx, key); !allowed) return make_ready_response(error_response(allowed.error()));
+  ReleasePtr release = services.view.find(key, ctx.instance);
+  if (!release || release->deleted) return make_ready_response(make_read_response(services, 404, index));
+  auto revealed = service::reveal_or_deny(services, ctx, std::move(release));
+  if (!revealed) return make_ready_response(error_response(revealed.error()));
+  services.read_counts->add((*revealed)->address.environment);
+  record_instance_read(services, request, ctx, **revealed, kProtocol.name,
+                request.is_long_polling() ? ReadKind::conditional : ReadKind::infer_from_header);
+  return value_response(services, request, read_options, *std::move(revealed));
 }
 
-Task<Result<http::Chunk>> next_pairs(service::Context& context, identity::Owner owner,
-                                     std::shared_ptr<PairsJson> pairs) {
+Task<Result<http::Chunk>> next_pairs(service::ServiceContext& services, identity::Owner owner,
+                                     std::shared_ptr<KvPairStream> pairs) {
   Result<http::Chunk> chunk;
-  co_await context.workers.run(service::Work::read, std::move(owner), [&] {
+  co_await services.workers.run(service::WorkKind::read, std::move(owner), [&] {
     try {
       chunk = pairs->next();
     } catch (const std::bad_alloc&) {
-      chunk = fail(service::out_of_memory());
+      chunk = fail(service::out_of_memory_error());
     }
   });
   co_return chunk;
 }
 
 // For more than the cache keeps: each client gets the pairs at its own speed.
-Task<Result<http::Response>> stream_pairs(service::Context& context, identity::Owner owner, http::Request& request,
+Task<Result<http::Response>> stream_pairs(service::ServiceContext& services, identity::Owner owner, http::Request& request,
                                           http::Response response, service::ListedReleases releases,
-                                          std::uint64_t largest, bool pretty) {
+                                          std::uint64_t max_content_bytes, bool pretty) {
   // The memory for one chunk and the config at its end: in Base64, and twice while it is indented.
-  CO_TRYV(request.reserve_answer(http::Chunk::kEnough + largest / 3 * (pretty ? 12 : 4)));
-  const auto pairs = std::make_shared<PairsJson>(request.note, *releases, pretty);
+  CO_TRYV(request.reserve_response_memory(http::Chunk::kTargetBytes + max_content_bytes / 3 * (pretty ? 12 : 4)));
+  const auto pairs = std::make_shared<KvPairStream>(request.secret_access_log, *releases, pretty);
   co_return co_await http::stream_chunks(std::move(response),
-                                         [&context, owner, pairs] { return next_pairs(context, owner, pairs); });
+                                         [&services, owner, pairs] { return next_pairs(services, owner, pairs); });
 }
 
-std::string listing_json(const http::Request& request, const std::vector<view::PackedPtr>& releases,
-                         std::string_view prefix, const Show& show) {
-  if (show.keys) {
-    const std::string json = keys_json(releases, prefix, show.separator);
-    return show.pretty ? indented(json) : json;
+std::string listing_json(const http::Request& request, const std::vector<view::PackedReleasePtr>& releases,
+                         std::string_view prefix, const ReadOptions& read_options) {
+  if (read_options.keys_only) {
+    const std::string json = render_keys_json(releases, prefix, read_options.separator);
+    return read_options.pretty ? indent_json(json) : json;
   }
-  PairsJson pairs(request.note, releases, show.pretty);
+  KvPairStream pairs(request.secret_access_log, releases, read_options.pretty);
   std::string json;
   for (bool last = false; !last;) {
-    const http::Chunk piece = pairs.next();
-    json += piece.bytes;
-    last = piece.last;
+    const http::Chunk chunk = pairs.next();
+    json += chunk.bytes;
+    last = chunk.last;
   }
   return json;
 }
 
 // An instance of a folder that is too large for that is still one of its configs with gray releases.
-void record_folder_read(service::Context& context, const service::Call& call, const http::Request& request,
+void record_prefix_read(service::ServiceContext& services, const service::RequestContext& ctx, const http::Request& request,
                         const service::Listing& listing) {
-  const std::string_view prefix = key_of(request);
-  if (!service::is_read_due(context, service::reader_of(call), call.instance.place, prefix,
-                            context.view.changes_below(prefix), context.clock.wall()))
+  const std::string_view prefix = requested_key(request);
+  if (!service::should_record_read(services, service::get_reader_id(ctx), ctx.instance.ring_position, prefix,
+                            services.view.prefix_generation(prefix), services.clock.wall_time()))
     return;
-  service::Requester requester = requester_of(request, *call.caller, kProtocol.name, call.instance);
-  requester.reads_folders = true;
-  if (listing.count <= service::kMaxConfigsOfFolder) {
-    service::note_reads(context, requester, service::configs_of_folder(context, *call.caller, prefix),
-                        !request.waits());
+  service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
+  requester.reads_directories = true;
+  if (listing.count <= service::kMaxConfigsPerDirectory) {
+    service::record_reads(services, requester, service::list_tracked_configs(services, *ctx.caller, prefix),
+                        !request.is_long_polling());
   } else {
-    const std::size_t count = std::min(listing.gray.size(), service::kMaxConfigsOfFolder);
-    service::note_reads(context, requester, std::span(listing.gray).first(count), !request.waits());
+    const std::size_t count = std::min(listing.gray_addresses.size(), service::kMaxConfigsPerDirectory);
+    service::record_reads(services, requester, std::span(listing.gray_addresses).first(count), !request.is_long_polling());
   }
 }
 
-Task<http::Response> many_answer(service::Context& context, service::Call call, http::Request& request, Show show,
+Task<http::Response> respond_listing(service::ServiceContext& services, service::RequestContext ctx, http::Request& request, ReadOptions read_options,
                                  Revision index) {
-  const std::string_view prefix = key_of(request);
-  const service::ListingPtr listing = service::find_listing(context, call, prefix);
-  if (!show.keys && listing->content_bytes > context.limits.transfer) {
-    co_return error_answer(
+  const std::string_view prefix = requested_key(request);
+  const service::ListingPtr listing = service::get_listing(services, ctx, prefix);
+  if (!read_options.keys_only && listing->content_bytes > services.limits.max_transfer_bytes) {
+    co_return error_response(
         {Code::exhausted,
          fmt::format("There are {} below this prefix, and a response has at most {}: use a longer prefix",
-                     format_size(listing->content_bytes), format_size(context.limits.transfer)),
-         boost::json::serialize(boost::json::object{{"limit_bytes", context.limits.transfer}})});
+                     format_size(listing->content_bytes), format_size(services.limits.max_transfer_bytes)),
+         boost::json::serialize(boost::json::object{{"limit_bytes", services.limits.max_transfer_bytes}})});
   }
-  const bool none = listing->count == 0 && !(show.keys && prefix.empty());
-  http::Response response = read_answer(context, none ? 404 : 200, index);
+  const bool is_empty = listing->count == 0 && !(read_options.keys_only && prefix.empty());
+  http::Response response = make_read_response(services, is_empty ? 404 : 200, index);
   if (listing->filtered) response.header("X-Consul-Results-Filtered-By-Acls", "true");
-  if (none) co_return response;
-  if (!show.keys) {
-    service::record_listing_read(context, call, *listing);
-    record_folder_read(context, call, request, *listing);
+  if (is_empty) co_return response;
+  if (!read_options.keys_only) {
+    service::record_listing_read(services, ctx, *listing);
+    record_prefix_read(services, ctx, request, *listing);
   }
 
-  service::AnswerKey key(show.keys ? "consul keys" : "consul values");
-  key.add(show.pretty ? "pretty" : "").add(show.keys ? show.separator : "").add_sources(listing->key);
-  if (try_shared_body(context, request, key, response)) co_return response;
-  const service::ListedReleases releases = service::releases_of(context, call, prefix, *listing);
+  service::ResponseKey key(read_options.keys_only ? "consul keys" : "consul values");
+  key.add_parameter(read_options.pretty ? "pretty" : "").add_parameter(read_options.keys_only ? read_options.separator : "").add_sources(listing->cache_key);
+  if (try_set_cached_body(services, request, key, response)) co_return response;
+  const service::ListedReleases releases = service::get_listed_releases(services, ctx, prefix, *listing);
   const std::uint64_t bytes =
-      listing->count * service::kResponseBytesPerItem + (show.keys ? 0 : listing->content_bytes / 3 * 4);
-  Result<http::Response> whole;
-  if (show.keys || bytes < context.answer_cache.largest() / 2) {
-    whole = co_await shared_response(context, request, std::move(response),
-                                     {.key = std::move(key), .maker = call.owner(), .work = bytes, .make = [&] {
-                                        return listing_json(request, *releases, prefix, show);
+      listing->count * service::kResponseBytesPerItem + (read_options.keys_only ? 0 : listing->content_bytes / 3 * 4);
+  Result<http::Response> result;
+  if (read_options.keys_only || bytes < services.response_cache.max_entry_bytes() / 2) {
+    result = co_await make_cached_response(services, request, std::move(response),
+                                     {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = bytes, .build = [&] {
+                                        return listing_json(request, *releases, prefix, read_options);
                                       }});
   } else {
-    whole = co_await stream_pairs(context, call.owner(), request, std::move(response), releases, listing->largest,
-                                  show.pretty);
+    result = co_await stream_pairs(services, ctx.owner(), request, std::move(response), releases, listing->max_content_bytes,
+                                  read_options.pretty);
   }
-  co_return whole ? *std::move(whole) : error_answer(whole.error());
+  co_return result ? *std::move(result) : error_response(result.error());
 }
 
-Task<http::Response> answer(service::Context& context, service::Call call, http::Request& request, Revision index) {
-  Show show = show_of(request);
-  if (show.many()) return many_answer(context, std::move(call), request, std::move(show), index);
-  return one_answer(context, call, request, show, index);
+Task<http::Response> respond(service::ServiceContext& services, service::RequestContext ctx, http::Request& request, Revision index) {
+  ReadOptions read_options = parse_read_options(request);
+  if (read_options.is_listing()) return respond_listing(services, std::move(ctx), request, std::move(read_options), index);
+  return respond_single(services, ctx, request, read_options, index);
 }
 
 // Consul's clients expect that no server returns an older value than another one has before.
-Task<http::Response> keep_order(service::Context& context, Task<http::Response> answering, view::Interest read) {
-  http::Response response = co_await std::move(answering);
-  if (response.status == 200 || response.status == 404) co_await service::await_settled_configs(context, {read});
+Task<http::Response> respond_monotonically(service::ServiceContext& services, Task<http::Response> pending, view::WatchKey watch_key) {
+  http::Response response = co_await std::move(pending);
+  if (response.status == 200 || response.status == 404) co_await service::await_configs_propagated(services, {watch_key});
   co_return response;
 }
 
@@ -201,141 +201,141 @@ Task<http::Response> keep_order(service::Context& context, Task<http::Response> 
 // A single key is watched alone. For a prefix every change in its environment ends the wait: clients such as Spring
 // query one folder after the other, and would otherwise see a change only after the wait for an unchanged folder.
 // A query that was already answered in this way waits only for changes below the prefix.
-std::vector<view::Interest> interests_of(const AnsweredQueries& answered, const http::Request& request,
+std::vector<view::WatchKey> make_watch_keys(const ServedQueryTracker& served_queries, const http::Request& request,
                                          std::uint64_t index) {
-  const std::string_view key = key_of(request);
-  const bool many = show_of(request).many();
+  const std::string_view key = requested_key(request);
+  const bool is_listing = parse_read_options(request).is_listing();
   const std::size_t slash = key.find('/');
   const bool whole_environment =
-      many && slash != std::string_view::npos && !answered.contains(AnsweredQueries::id_of(request));
+      is_listing && slash != std::string_view::npos && !served_queries.contains(ServedQueryTracker::compute_id(request));
   const std::string_view text = whole_environment ? key.substr(0, slash + 1) : key;
-  std::vector<view::Interest> interests;
-  interests.push_back({.text = std::string(text), .prefix = many, .after = index});
-  return interests;
+  std::vector<view::WatchKey> watch_keys;
+  watch_keys.push_back({.address = std::string(text), .is_prefix = is_listing, .after_revision = index});
+  return watch_keys;
 }
 
 // A client that lists only the names of keys gets no content.
-service::InstanceWait instance_wait_of(service::Context& context, const service::Call& call,
+service::InstanceWait make_instance_wait(service::ServiceContext& services, const service::RequestContext& ctx,
                                        const http::Request& request, Revision index) {
   service::InstanceWait wait;
-  const Show show = show_of(request);
-  if (show.keys) return wait;
-  service::Requester requester = requester_of(request, *call.caller, kProtocol.name, call.instance);
-  requester.reads_folders = show.many();
-  const view::Interest read{.text = std::string(key_of(request)), .prefix = show.many(), .after = index};
-  wait.add(context, requester, std::span(&read, 1), service::ChangeQuestion::Kind::long_poll);
+  const ReadOptions read_options = parse_read_options(request);
+  if (read_options.keys_only) return wait;
+  service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
+  requester.reads_directories = read_options.is_listing();
+  const view::WatchKey watch_key{.address = std::string(requested_key(request)), .is_prefix = read_options.is_listing(), .after_revision = index};
+  wait.add(services, requester, std::span(&watch_key, 1), service::PollRequest::Kind::long_poll);
   return wait;
 }
 
-Task<http::Response> answer_now(service::Context& context, http::Request& request, service::SessionPtr session,
-                                const InstanceIdentity& who, Revision index) {
-  const auto& caller = session->caller(context.directory, context.clock.wall());
-  if (!caller) return ready(error_answer(caller.error()));
-  service::Call call = call_without_caller(context, request);
-  call.caller = *caller;
-  call.session = std::move(session);
-  call.instance = who;
-  return answer(context, std::move(call), request, index);
+Task<http::Response> respond_now(service::ServiceContext& services, http::Request& request, service::SessionPtr session,
+                                const InstanceIdentity& instance, Revision index) {
+  const auto& caller = session->caller(services.user_directory, services.clock.wall_time());
+  if (!caller) return make_ready_response(error_response(caller.error()));
+  service::RequestContext ctx = make_unauthenticated_context(services, request);
+  ctx.caller = *caller;
+  ctx.session = std::move(session);
+  ctx.instance = instance;
+  return respond(services, std::move(ctx), request, index);
 }
 
 // The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.
-Task<http::Response> wait_and_answer(service::Context& context, AnsweredQueries& answered, AnsweredQueries::Id query,
-                                     http::Request& request, service::SessionPtr session, InstanceIdentity who,
-                                     std::vector<view::Interest> interests, service::InstanceWait wait, Mono until) {
-  const Revision seen = interests.front().after;
-  service::Watch watch(context, session, std::move(who), std::move(interests), std::move(wait));
-  until = watch.end_of_wait(until);
-  while (watch.must_wait(until))
-    co_await watch.sleep();
-  if (watch.refused()) co_return error_answer(*watch.refused());
-  if (seen <= context.view.revision()) {
-    const Revision revision = context.view.revision();
+Task<http::Response> wait_and_respond(service::ServiceContext& services, ServedQueryTracker& served_queries, ServedQueryTracker::QueryId query,
+                                     http::Request& request, service::SessionPtr session, InstanceIdentity instance,
+                                     std::vector<view::WatchKey> watch_keys, service::InstanceWait wait, SteadyTime deadline) {
+  const Revision seen = watch_keys.front().after_revision;
+  service::Watch watch(services, session, std::move(instance), std::move(watch_keys), std::move(wait));
+  deadline = watch.clamp_deadline(deadline);
+  while (watch.prepare_wait(deadline))
+    co_await watch.async_wait();
+  if (watch.error()) co_return error_response(*watch.error());
+  if (seen <= services.view.revision()) {
+    const Revision revision = services.view.revision();
     const bool changed = watch.has_changes();
     http::Response response =
-        co_await answer_now(context, request, std::move(session), watch.instance(), changed ? revision : seen);
-    co_await service::await_settled(context, revision);
+        co_await respond_now(services, request, std::move(session), watch.instance(), changed ? revision : seen);
+    co_await service::await_propagation(services, revision);
     // Not for a missing folder: Spring keeps its index after a 404, and must get on to its other folders.
-    if (changed && response.status == 200 && show_of(request).many()) answered.add(query);
+    if (changed && response.status == 200 && parse_read_options(request).is_listing()) served_queries.add(query);
     co_return response;
   }
   // After a read from another node, the client must not get older content from this one. An index that is newer than
   // all nodes comes from another server; the index of the response corrects it.
-  if (const auto fresh = co_await service::await_revision_of_client(context, session, seen); !fresh)
-    co_return error_answer(fresh.error());
-  co_return co_await answer_now(context, request, std::move(session), watch.instance(), context.view.revision());
+  if (const auto fresh = co_await service::await_client_revision(services, session, seen); !fresh)
+    co_return error_response(fresh.error());
+  co_return co_await respond_now(services, request, std::move(session), watch.instance(), services.view.revision());
 }
 
-Task<http::Response> answer_or_wait(service::Context& context, AnsweredQueries& answered, http::Request& request,
-                                    service::Call call, Blocking blocking) {
+Task<http::Response> respond_or_wait(service::ServiceContext& services, ServedQueryTracker& served_queries, http::Request& request,
+                                    service::RequestContext ctx, BlockingQuery blocking) {
   if (blocking.index == 0) {
-    Task<http::Response> answering = answer(context, std::move(call), request, context.view.revision());
-    if (service::is_all_settled(context)) return answering;
-    return keep_order(context, std::move(answering),
-                      {.text = std::string(key_of(request)), .prefix = show_of(request).many()});
+    Task<http::Response> pending = respond(services, std::move(ctx), request, services.view.revision());
+    if (service::is_fully_propagated(services)) return pending;
+    return respond_monotonically(services, std::move(pending),
+                      {.address = std::string(requested_key(request)), .is_prefix = parse_read_options(request).is_listing()});
   }
-  if (!show_of(request).many()) {
-    if (const auto allowed = may_read(context, call, key_of(request)); !allowed)
-      return ready(error_answer(allowed.error()));
-  } else if (!call.caller->may_somewhere(Permission::read)) {
-    return answer(context, std::move(call), request, context.view.revision());
+  if (!parse_read_options(request).is_listing()) {
+    if (const auto allowed = authorize_read(services, ctx, requested_key(request)); !allowed)
+      return make_ready_response(error_response(allowed.error()));
+  } else if (!ctx.caller->has_permission_anywhere(Permission::read)) {
+    return respond(services, std::move(ctx), request, services.view.revision());
   }
-  const AnsweredQueries::Id query = AnsweredQueries::id_of(request);
-  std::vector<view::Interest> interests = interests_of(answered, request, blocking.index);
-  service::InstanceWait wait = instance_wait_of(context, call, request, blocking.index);
-  // record_client() needs these headers at the end.
-  const Mono until = request.begin_to_wait(context.clock.now() + blocking.wait, {"User-Agent", "X-Config-Instance"});
-  return wait_and_answer(context, answered, query, request, std::move(call.session), std::move(call.instance),
-                         std::move(interests), std::move(wait), until);
+  const ServedQueryTracker::QueryId query = ServedQueryTracker::compute_id(request);
+  std::vector<view::WatchKey> watch_keys = make_watch_keys(served_queries, request, blocking.index);
+  service::InstanceWait wait = make_instance_wait(services, ctx, request, blocking.index);
+  // record_instance_read() needs these headers at the end.
+  const SteadyTime deadline = request.start_long_poll(services.clock.now() + blocking.wait, {"User-Agent", "X-Config-Instance"});
+  return wait_and_respond(services, served_queries, query, request, std::move(ctx.session), std::move(ctx.instance),
+                         std::move(watch_keys), std::move(wait), deadline);
 }
 
-Task<http::Response> catch_up_and_answer(service::Context& context, AnsweredQueries& answered, http::Request& request,
-                                         service::Call call, Blocking blocking) {
+Task<http::Response> catch_up_and_respond(service::ServiceContext& services, ServedQueryTracker& served_queries, http::Request& request,
+                                         service::RequestContext ctx, BlockingQuery blocking) {
   {
-    const std::string authorization = authorization_of(request);
-    auto now = co_await await_read_consistency(context, std::move(call), request, authorization, {.strong = true});
-    if (!now) co_return error_answer(now.error());
-    call = *std::move(now);
+    const std::string authorization = extract_authorization(request);
+    auto refreshed = co_await await_read_consistency(services, std::move(ctx), request, authorization, {.strong = true});
+    if (!refreshed) co_return error_response(refreshed.error());
+    ctx = *std::move(refreshed);
   }
-  co_return co_await answer_or_wait(context, answered, request, std::move(call), blocking);
+  co_return co_await respond_or_wait(services, served_queries, request, std::move(ctx), blocking);
 }
 
-bool is_slow_read(service::Context& context, const AnsweredQueries& answered, const service::Call& call,
-                  const http::Request& request, Blocking blocking) {
-  const Show show = show_of(request);
-  if (!show.many()) return false;
-  if (service::is_slow_to_list(context, call, key_of(request))) return true;
+bool is_slow_read(service::ServiceContext& services, const ServedQueryTracker& served_queries, const service::RequestContext& ctx,
+                  const http::Request& request, BlockingQuery blocking) {
+  const ReadOptions read_options = parse_read_options(request);
+  if (!read_options.is_listing()) return false;
+  if (service::is_listing_expensive(services, ctx, requested_key(request))) return true;
   // Each new separator needs the keys to be listed again.
   constexpr std::size_t kFewKeys = 128;
-  const bool is_usual = show.separator.empty() || show.separator == "/";
-  if (!is_usual && service::find_listing(context, call, key_of(request))->count > kFewKeys) return true;
-  return blocking.index != 0 && !context.view.finds_changes_quickly(interests_of(answered, request, blocking.index));
+  const bool is_usual = read_options.separator.empty() || read_options.separator == "/";
+  if (!is_usual && service::get_listing(services, ctx, requested_key(request))->count > kFewKeys) return true;
+  return blocking.index != 0 && !services.view.is_cheap_to_scan(make_watch_keys(served_queries, request, blocking.index));
 }
 
 }  // namespace
 
-Task<http::Response> read(service::Context& context, AnsweredQueries& answered, http::Request& request) {
-  if (const auto served = check_namespace(request); !served) return ready(error_answer(served.error()));
-  const std::string authorization = authorization_of(request);
+Task<http::Response> handle_get(service::ServiceContext& services, ServedQueryTracker& served_queries, http::Request& request) {
+  if (const auto served = check_namespace(request); !served) return make_ready_response(error_response(served.error()));
+  const std::string authorization = extract_authorization(request);
   const std::string_view path = request.path();
-  if (path.size() == request.target.size() && path.starts_with(kStart) && !path.contains('%')) {
+  if (path.size() == request.target.size() && path.starts_with(kKvPathPrefix) && !path.contains('%')) {
     if (ReleasePtr release =
-            try_fast_read(context, request, path.substr(kStart.size()), authorization, kProtocol.name)) {
-      Task<http::Response> answering = value_answer(context, request, {}, std::move(release));
-      if (service::is_all_settled(context)) return answering;
-      return keep_order(context, std::move(answering), {.text = std::string(path.substr(kStart.size()))});
+            try_fast_read(services, request, path.substr(kKvPathPrefix.size()), authorization, kProtocol.name)) {
+      Task<http::Response> pending = value_response(services, request, {}, std::move(release));
+      if (service::is_fully_propagated(services)) return pending;
+      return respond_monotonically(services, std::move(pending), {.address = std::string(path.substr(kKvPathPrefix.size()))});
     }
   }
-  if (!request.captures.empty()) request.captures.front() = without_empty_parts(key_of(request));
-  auto call = call_of(context, request, authorization);
-  if (!call) return ready(caller_error_answer(call.error()));
-  const auto blocking = blocking_of(request);
-  if (!blocking) return ready(error_answer(blocking.error()));
-  const auto wanted = consistency_of(request);
-  if (!wanted) return ready(error_answer(wanted.error()));
-  if (is_slow_read(context, answered, *call, request, *blocking) && request.defer()) return ready({});
-  if (*wanted == Consistency::consistent)
-    return catch_up_and_answer(context, answered, request, *std::move(call), *blocking);
-  return answer_or_wait(context, answered, request, *std::move(call), *blocking);
+  if (!request.path_params.empty()) request.path_params.front() = collapse_slashes(requested_key(request));
+  auto ctx = authenticate(services, request, authorization);
+  if (!ctx) return make_ready_response(auth_error_response(ctx.error()));
+  const auto blocking = parse_blocking_query(request);
+  if (!blocking) return make_ready_response(error_response(blocking.error()));
+  const auto consistency = parse_consistency(request);
+  if (!consistency) return make_ready_response(error_response(consistency.error()));
+  if (is_slow_read(services, served_queries, *ctx, request, *blocking) && request.try_defer()) return make_ready_response({});
+  if (*consistency == Consistency::consistent)
+    return catch_up_and_respond(services, served_queries, request, *std::move(ctx), *blocking);
+  return respond_or_wait(services, served_queries, request, *std::move(ctx), *blocking);
 }
 
 }  // namespace cc::api::consul

@@ -8,7 +8,7 @@
 
 namespace cc::api::consul {
 
-// `answered` must outlive the task.
-Task<http::Response> read(service::Context& context, AnsweredQueries& answered, http::Request& request);
+// `served_queries` must outlive the task.
+Task<http::Response> handle_get(service::ServiceContext& services, ServedQueryTracker& served_queries, http::Request& request);
 
 }  // namespace cc::api::consul

@@ -17,9 +17,9 @@ namespace {
 constexpr std::string_view kBearer = "Bearer ";
 constexpr std::array<std::pair<std::string_view, double>, 7> kUnits{
     {{"ns", 1e-6}, {"us", 1e-3}, {"µs", 1e-3}, {"ms", 1}, {"s", 1e3}, {"m", 6e4}, {"h", 3.6e6}}};
-constexpr double kLongest = 1e12;  // milliseconds; longer durations are equivalent
+constexpr double kMaxDurationMs = 1e12;  // milliseconds; longer durations are equivalent
 
-bool is_given(const http::Request& request, std::string_view name) {
+bool has_parameter(const http::Request& request, std::string_view name) {
   return request.query(name).has_value();
 }
 
@@ -34,14 +34,14 @@ bool is_kv_path(std::string_view path) {
   return path == "/v1/txn" || path == "/v1/kv" || path.starts_with("/v1/kv/");
 }
 
-std::string authorization_of(const http::Request& request) {
+std::string extract_authorization(const http::Request& request) {
   std::string bearer(kBearer);
   if (request.target.contains('?')) {
     if (const auto token = request.query("token"); token && !token->empty()) return bearer += *token;
   }
   if (const std::string_view token = trim(request.header("X-Consul-Token")); !token.empty()) return bearer += token;
   const std::string_view header = request.header("Authorization");
-  if (equal_ignoring_case(header.substr(0, kBearer.size()), kBearer)) return std::string(header);
+  if (equals_ignore_case(header.substr(0, kBearer.size()), kBearer)) return std::string(header);
   return {};  // Consul ignores other authentication schemes, which may be for a proxy
 }
 
@@ -59,17 +59,17 @@ std::optional<std::chrono::milliseconds> parse_go_duration(std::string_view text
     const std::string_view unit = text.substr(0, text.find_first_of("0123456789."));
     const auto* const known = std::ranges::find(kUnits, unit, &std::pair<std::string_view, double>::first);
     if (known == kUnits.end()) return std::nullopt;
-    milliseconds = std::min(milliseconds + number * known->second, kLongest);
+    milliseconds = std::min(milliseconds + number * known->second, kMaxDurationMs);
     text.remove_prefix(unit.size());
   }
   return std::chrono::milliseconds(static_cast<std::int64_t>(milliseconds));
 }
 
-std::string_view key_of(const http::Request& request) {
-  return request.captures.empty() ? std::string_view() : std::string_view(request.captures.front());
+std::string_view requested_key(const http::Request& request) {
+  return request.path_params.empty() ? std::string_view() : std::string_view(request.path_params.front());
 }
 
-std::string without_empty_parts(std::string_view key) {
+std::string collapse_slashes(std::string_view key) {
   std::string cleaned;
   for (const char c : key) {
     if (c != '/' || (!cleaned.empty() && cleaned.back() != '/')) cleaned += c;
@@ -77,18 +77,18 @@ std::string without_empty_parts(std::string_view key) {
   return cleaned;
 }
 
-Show show_of(const http::Request& request) {
+ReadOptions parse_read_options(const http::Request& request) {
   if (!request.target.contains('?')) return {};
-  return {.recurse = is_given(request, "recurse"),
-          .keys = is_given(request, "keys"),
-          .raw = is_given(request, "raw"),
-          .pretty = is_given(request, "pretty"),
+  return {.recurse = has_parameter(request, "recurse"),
+          .keys_only = has_parameter(request, "keys"),
+          .raw = has_parameter(request, "raw"),
+          .pretty = has_parameter(request, "pretty"),
           // Consul also accepts the spelling of its first versions.
           .separator = request.query("separator").value_or(request.query("seperator").value_or(""))};
 }
 
-Result<Blocking> blocking_of(const http::Request& request) {
-  Blocking blocking{.wait = service::kLongestWait};
+Result<BlockingQuery> parse_blocking_query(const http::Request& request) {
+  BlockingQuery blocking{.wait = service::kMaxWait};
   if (const auto wait = request.query("wait"); wait && !wait->empty()) {
     const auto duration = parse_go_duration(*wait);
     if (!duration) return fail(Code::invalid_argument, "Invalid wait time");
@@ -102,53 +102,53 @@ Result<Blocking> blocking_of(const http::Request& request) {
   return blocking;
 }
 
-Result<Consistency> consistency_of(const http::Request& request) {
+Result<Consistency> parse_consistency(const http::Request& request) {
   const std::string limit = request.query("max_stale").value_or("");
   const auto max = limit.empty() ? std::optional(std::chrono::milliseconds(0)) : parse_go_duration(limit);
   if (!max) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote(limit)));
-  const bool limited = max->count() != 0, stale = is_given(request, "stale");
-  if (!is_given(request, "consistent")) return Consistency::local;
+  const bool limited = max->count() != 0, stale = has_parameter(request, "stale");
+  if (!has_parameter(request, "consistent")) return Consistency::local;
   if (stale || limited)
     return fail(Code::invalid_argument, "Cannot specify ?stale with ?consistent, conflicting semantics.");
-  if (is_given(request, "cached"))
+  if (has_parameter(request, "cached"))
     return fail(Code::invalid_argument, "Cannot specify ?cached with ?consistent, conflicting semantics.");
   return Consistency::consistent;
 }
 
-Result<> check_is_default(std::string_view what, std::string_view name) {
+Result<> require_default_namespace(std::string_view field, std::string_view name) {
   if (name.empty() || name == "default") return {};
   return fail(Code::invalid_argument,
               fmt::format("Namespaces and partitions are not supported, and {} is {}: remove it, and choose the "
                           "environment and the application by the key",
-                          what, quote(name)));
+                          field, quote(name)));
 }
 
 Result<> check_namespace(const http::Request& request) {
   for (const std::string_view name : {"X-Consul-Namespace", "X-Consul-Partition"})
-    TRYV(check_is_default(name, request.header(name)));
+    TRYV(require_default_namespace(name, request.header(name)));
   if (!request.target.contains('?')) return {};
   for (const std::string_view name : {"ns", "partition"})
-    TRYV(check_is_default(name, request.query(name).value_or("")));
+    TRYV(require_default_namespace(name, request.query(name).value_or("")));
   return {};
 }
 
-Result<std::optional<std::uint64_t>> number_of(const http::Request& request, std::string_view name) {
+Result<std::optional<std::uint64_t>> parse_uint_parameter(const http::Request& request, std::string_view name) {
   const auto text = request.query(name);
   if (!text) return std::nullopt;
   TRY(const std::uint64_t number, parse_uint(*text, name));
   return number;
 }
 
-Result<> check_flags(const http::Request& request, std::initializer_list<std::string_view> exclusive) {
-  std::string given;
+Result<> check_exclusive_flags(const http::Request& request, std::initializer_list<std::string_view> exclusive) {
+  std::string flags;
   unsigned count = 0;
   for (const std::string_view name : exclusive) {
     const auto value = request.query(name);
     if (!value) continue;
-    given += fmt::format("{}{}={}", count++ == 0 ? "" : "&", name, *value);
+    flags += fmt::format("{}{}={}", count++ == 0 ? "" : "&", name, *value);
   }
-  if (count > 1) return fail(Code::invalid_argument, fmt::format("Conflicting flags: {}", given));
-  if (is_given(request, "acquire") || is_given(request, "release"))
+  if (count > 1) return fail(Code::invalid_argument, fmt::format("Conflicting flags: {}", flags));
+  if (has_parameter(request, "acquire") || has_parameter(request, "release"))
     return fail(Code::invalid_argument, "Sessions and locks are not supported: write without acquire and release");
   return {};
 }

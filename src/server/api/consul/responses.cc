@@ -13,15 +13,15 @@
 
 namespace cc::api::consul {
 
-Pair pair_of(const std::any& note, const Release& release) {
-  return {.key = release.key_text,
-          .value = service::opened_content(note, release),
+KvPair make_kv_pair(const std::any& secret_access, const Release& release) {
+  return {.key = release.address_text,
+          .value = service::content_if_revealed(secret_access, release),
           .flags = release.flags,
-          .created = release.created,
-          .modified = release.revision};
+          .create_index = release.create_revision,
+          .modify_index = release.revision};
 }
 
-void append_text(std::string& json, std::string_view text) {
+void append_json_string(std::string& json, std::string_view text) {
   const auto is_plain = [](char c) { return static_cast<unsigned char>(c) >= 0x20 && c != '"' && c != '\\'; };
   if (std::ranges::all_of(text, is_plain)) {
     json.append("\"").append(text).append("\"");
@@ -30,47 +30,47 @@ void append_text(std::string& json, std::string_view text) {
   }
 }
 
-void append(std::string& json, const Pair& pair) {
+void append_kv_pair(std::string& json, const KvPair& pair) {
   json.reserve(json.size() + pair.key.size() + pair.value.size() * 4 / 3 + 160);
   json += R"({"LockIndex":0,"Key":)";
-  append_text(json, pair.key);
+  append_json_string(json, pair.key);
   fmt::format_to(std::back_inserter(json), FMT_COMPILE(R"(,"Flags":{},"Value":)"), pair.flags);
   if (pair.value.empty()) {
     json += "null";
   } else {
     json.append("\"").append(to_base64(pair.value)).append("\"");
   }
-  fmt::format_to(std::back_inserter(json), FMT_COMPILE(R"(,"CreateIndex":{},"ModifyIndex":{}}})"), pair.created,
-                 pair.modified);
+  fmt::format_to(std::back_inserter(json), FMT_COMPILE(R"(,"CreateIndex":{},"ModifyIndex":{}}})"), pair.create_index,
+                 pair.modify_index);
 }
 
-http::Chunk PairsJson::next() {
-  http::Chunk piece;
-  if (next_ == 0) piece.bytes = "[";
-  while (next_ < releases_.size() && piece.bytes.size() < http::Chunk::kEnough) {
-    if (next_ > 0) piece.bytes += ',';
+http::Chunk KvPairStream::next() {
+  http::Chunk chunk;
+  if (next_ == 0) chunk.bytes = "[";
+  while (next_ < releases_.size() && chunk.bytes.size() < http::Chunk::kTargetBytes) {
+    if (next_ > 0) chunk.bytes += ',';
     const ReleasePtr release = std::exchange(releases_[next_++], nullptr)->unpack();
     if (pretty_) {
-      std::string one = "[";
-      append(one, pair_of(note_, *release));
-      const std::string text = indented(one += ']');
+      std::string json = "[";
+      append_kv_pair(json, make_kv_pair(secret_access_, *release));
+      const std::string text = indent_json(json += ']');
       // without the brackets, and without the newline before the closing one
-      piece.bytes.append(text, 1, text.size() - 3);
+      chunk.bytes.append(text, 1, text.size() - 3);
     } else {
-      append(piece.bytes, pair_of(note_, *release));
+      append_kv_pair(chunk.bytes, make_kv_pair(secret_access_, *release));
     }
   }
-  piece.last = next_ == releases_.size();
-  if (piece.last) piece.bytes += pretty_ && !releases_.empty() ? "\n]" : "]";
-  return piece;
+  chunk.last = next_ == releases_.size();
+  if (chunk.last) chunk.bytes += pretty_ && !releases_.empty() ? "\n]" : "]";
+  return chunk;
 }
 
-std::string keys_json(const std::vector<view::PackedPtr>& releases, std::string_view prefix,
+std::string render_keys_json(const std::vector<view::PackedReleasePtr>& releases, std::string_view prefix,
                       std::string_view separator) {
   std::string json = "[";
   std::string_view last;
-  for (const view::PackedPtr& release : releases) {
-    std::string_view key = release->key();
+  for (const view::PackedReleasePtr& release : releases) {
+    std::string_view key = release->address();
     if (!separator.empty()) {
       const std::size_t at = key.find(separator, prefix.size());
       if (at != std::string_view::npos) key = key.substr(0, at + separator.size());
@@ -78,12 +78,12 @@ std::string keys_json(const std::vector<view::PackedPtr>& releases, std::string_
     if (key == last) continue;
     last = key;
     if (json.size() > 1) json += ',';
-    append_text(json, key);
+    append_json_string(json, key);
   }
   return json += ']';
 }
 
-std::string indented(std::string_view json) {
+std::string indent_json(std::string_view json) {
   std::string out;
   std::size_t depth = 0;
   bool in_string = false;
@@ -112,32 +112,32 @@ std::string indented(std::string_view json) {
   return out;
 }
 
-http::Response read_answer(const service::Context& context, unsigned status, Revision index,
+http::Response make_read_response(const service::ServiceContext& services, unsigned status, Revision index,
                            std::string_view content_type) {
   http::Response response(status);
   response.header("Content-Type", content_type)
       .header("X-Consul-Index", fmt::format_int(index).str())
-      .header("X-Consul-KnownLeader", context.group->stale() ? "false" : "true")
+      .header("X-Consul-KnownLeader", services.cluster->is_stale() ? "false" : "true")
       .header("X-Consul-LastContact", "0");
   return response;
 }
 
-http::Response done_answer(bool done) {
-  return http::Response::json(200, done ? "true" : "false");
+http::Response make_write_response(bool succeeded) {
+  return http::Response::json(200, succeeded ? "true" : "false");
 }
 
-http::Response error_answer(const Error& error) {
-  const http::Response ours = http::Response::error(error, "");  // has the status and Retry-After
+http::Response error_response(const Error& error) {
+  const http::Response native = http::Response::error(error, "");  // has the status and Retry-After
   const bool denied = error.code == Code::permission_denied || error.code == Code::unauthenticated;
   http::Response response =
-      http::Response::text(denied ? 403 : ours.status, (denied ? "Permission denied: " : "") + error.message);
-  if (const std::string_view after = ours.header("Retry-After"); !after.empty()) response.header("Retry-After", after);
+      http::Response::text(denied ? 403 : native.status, (denied ? "Permission denied: " : "") + error.message);
+  if (const std::string_view after = native.header("Retry-After"); !after.empty()) response.header("Retry-After", after);
   return response;
 }
 
-http::Response caller_error_answer(const Error& error) {
+http::Response auth_error_response(const Error& error) {
   if (error.code == Code::unauthenticated) return http::Response::text(403, "ACL not found");
-  return error_answer(error);
+  return error_response(error);
 }
 
 }  // namespace cc::api::consul

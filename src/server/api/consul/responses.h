@@ -18,43 +18,43 @@ namespace cc::api::consul {
 
 // {"LockIndex":0,"Key":…,"Flags":…,"Value":…,"CreateIndex":…,"ModifyIndex":…}; the value in Base64, null when it is
 // empty.
-struct Pair {
+struct KvPair {
   std::string_view key, value;
   std::uint64_t flags = 0;
-  Revision created = 0, modified = 0;
+  Revision create_index = 0, modify_index = 0;
 };
-// `note`: of the request that has opened the release.
-Pair pair_of(const std::any& note, const Release& release);
-void append(std::string& json, const Pair& pair);
-void append_text(std::string& json, std::string_view text);  // a JSON string
+// `secret_access`: of the request that has opened the release.
+KvPair make_kv_pair(const std::any& secret_access, const Release& release);
+void append_kv_pair(std::string& json, const KvPair& pair);
+void append_json_string(std::string& json, std::string_view text);  // a JSON string
 
-// All pairs as a JSON array, written at the speed of the client; `pretty`: formatted as by indented().
-class PairsJson {
+// All pairs as a JSON array, written at the speed of the client; `pretty`: formatted as by indent_json().
+class KvPairStream {
  public:
-  PairsJson(const std::any& note, std::vector<view::PackedPtr> releases, bool pretty)
-      : note_(note), releases_(std::move(releases)), pretty_(pretty) {}
+  KvPairStream(const std::any& secret_access, std::vector<view::PackedReleasePtr> releases, bool pretty)
+      : secret_access_(secret_access), releases_(std::move(releases)), pretty_(pretty) {}
   http::Chunk next();
 
  private:
-  const std::any& note_;
-  std::vector<view::PackedPtr> releases_;
+  const std::any& secret_access_;
+  std::vector<view::PackedReleasePtr> releases_;
   std::size_t next_ = 0;
   bool pretty_;
 };
 // The keys, each cut after the first separator that follows the prefix, without duplicates. `releases` are sorted by
 // key.
-std::string keys_json(const std::vector<view::PackedPtr>& releases, std::string_view prefix,
+std::string render_keys_json(const std::vector<view::PackedReleasePtr>& releases, std::string_view prefix,
                       std::string_view separator);
 // The same JSON with one value per line, indented by 4 blanks.
-std::string indented(std::string_view json);
+std::string indent_json(std::string_view json);
 
 // A response with the headers of all reads.
-http::Response read_answer(const service::Context& context, unsigned status, Revision index,
+http::Response make_read_response(const service::ServiceContext& services, unsigned status, Revision index,
                            std::string_view content_type = "application/json");
-http::Response done_answer(bool done);  // the response to a write
+http::Response make_write_response(bool succeeded);  // the response to a write
 // One line of text; never status 401.
-http::Response error_answer(const Error& error);
+http::Response error_response(const Error& error);
 // For a caller whose authentication failed, or who sends too many requests.
-http::Response caller_error_answer(const Error& error);
+http::Response auth_error_response(const Error& error);
 
 }  // namespace cc::api::consul

@@ -25,46 +25,46 @@ namespace {
 
 namespace json = boost::json;
 
-using WriteHandler = Task<Result<http::Response>> (*)(service::Context& context, Options options, service::Call call,
+using WriteHandler = Task<Result<http::Response>> (*)(service::ServiceContext& services, Options options, service::RequestContext ctx,
                                                       http::Request& request);
 
-Task<http::Response> answer_write(service::Context& context, Options options, WriteHandler act,
+Task<http::Response> handle_write(service::ServiceContext& services, Options options, WriteHandler handler,
                                   http::Request& request) {
-  const std::string authorization = authorization_of(request);
+  const std::string authorization = extract_authorization(request);
   const auto current =
-      co_await service::await_current(context, {.authorization = authorization, .address = request.remote_address});
-  if (!current) co_return error_answer(current.error());
-  if (auto refusal = refuse_other_datacenter(context, request)) co_return *std::move(refusal);
-  auto call = call_of(context, request, authorization);
-  if (!call) co_return caller_error_answer(call.error());
-  current->give_to(*call);
-  if (const auto served = check_namespace(request); !served) co_return error_answer(served.error());
-  auto response = co_await act(context, options, *std::move(call), request);
+      co_await service::ensure_fresh(services, {.authorization = authorization, .client_ip = request.remote_address});
+  if (!current) co_return error_response(current.error());
+  if (auto rejection = reject_unknown_datacenter(services, request)) co_return *std::move(rejection);
+  auto ctx = authenticate(services, request, authorization);
+  if (!ctx) co_return auth_error_response(ctx.error());
+  current->attach_to(*ctx);
+  if (const auto served = check_namespace(request); !served) co_return error_response(served.error());
+  auto response = co_await handler(services, options, *std::move(ctx), request);
   if (response) co_return *std::move(response);
   // For Consul's clients 404 means a missing key; here the environment of a write is missing.
   if (response.error().code == Code::not_found) response.error().code = Code::invalid_argument;
   // Tools cannot add a parameter.
   if (response.error().is<errors::EmptyContentReplacesVersion>() ||
       response.error().is<errors::EmptyContentReplacesDraft>())
-    co_return error_answer(std::move(response).error().with_advice(errors::OrAllowEmptyForConsul{}));
-  co_return error_answer(response.error());
+    co_return error_response(std::move(response).error().with_advice(errors::OrAllowEmptyForConsul{}));
+  co_return error_response(response.error());
 }
 
-http::Handler by_caller(service::Context& context, Options options, WriteHandler act) {
-  return at_voter(
-      context,
-      [&context, options, act](http::Request& request) { return answer_write(context, options, act, request); },
-      [](const Error& error, const http::Request&) { return error_answer(error); });
+http::Handler make_write_handler(service::ServiceContext& services, Options options, WriteHandler handler) {
+  return with_voter_forwarding(
+      services,
+      [&services, options, handler](http::Request& request) { return handle_write(services, options, handler, request); },
+      [](const Error& error, const http::Request&) { return error_response(error); });
 }
 
 // Constant responses to requests that some libraries and health checks send before they use the store.
-http::Handler fact(service::Context& context, json::value (*value)(const service::Context& context)) {
-  return [&context, value](http::Request& request) {
-    const auto call = call_of(context, request, authorization_of(request));
-    if (!call) return ready(caller_error_answer(call.error()));
-    http::Response response = read_answer(context, 200, context.view.revision());
-    response.body(json::serialize(value(context)));
-    return ready(std::move(response));
+http::Handler make_static_handler(service::ServiceContext& services, json::value (*value)(const service::ServiceContext& services)) {
+  return [&services, value](http::Request& request) {
+    const auto ctx = authenticate(services, request, extract_authorization(request));
+    if (!ctx) return make_ready_response(auth_error_response(ctx.error()));
+    http::Response response = make_read_response(services, 200, services.view.revision());
+    response.body(json::serialize(value(services)));
+    return make_ready_response(std::move(response));
   };
 }
 
@@ -72,82 +72,82 @@ constexpr std::string_view kServer = "127.0.0.1:8300";
 // Tools compare this with Consul's releases to decide which APIs they can use, so it must not follow our own version.
 constexpr const char* kConsulVersion = "1.1.0";
 
-json::value leader(const service::Context& context) {
-  return json::string(context.group->status().stale ? std::string_view() : kServer);
+json::value leader_json(const service::ServiceContext& services) {
+  return json::string(services.cluster->status().stale ? std::string_view() : kServer);
 }
-json::value peers(const service::Context&) {
+json::value peers_json(const service::ServiceContext&) {
   return json::array{kServer};
 }
-json::value agent(const service::Context& context) {
+json::value agent_json(const service::ServiceContext& services) {
   return {{"Config",
-           {{"Datacenter", context.mappings->datacenters().front()},
+           {{"Datacenter", services.mappings->datacenters().front()},
             {"NodeName", "config-center"},
             {"Server", true},
             {"Version", kConsulVersion}}},
           {"Member", {{"Name", "config-center"}, {"Addr", "127.0.0.1"}, {"Status", 1}}}};
 }
-json::value datacenters(const service::Context& context) {
-  return json::value_from(context.mappings->datacenters());
+json::value datacenters_json(const service::ServiceContext& services) {
+  return json::value_from(services.mappings->datacenters());
 }
-json::value services(const service::Context&) {
+json::value services_json(const service::ServiceContext&) {
   return json::object{};
 }
 
-Task<http::Response> refuse_method(http::Request& request) {
+Task<http::Response> reject_method(http::Request& request) {
   http::Response response =
       http::Response::text(405, fmt::format("method {} not allowed", http::to_string(request.method)));
   response.header("Allow", "OPTIONS,GET,PUT,DELETE");
-  return ready(std::move(response));
+  return make_ready_response(std::move(response));
 }
 
 // Not 404, which clients take for a service or an object that does not exist.
-void add_refusal(http::Router& router, std::initializer_list<const char*> patterns, const char* message) {
+void add_unsupported_routes(http::Router& router, std::initializer_list<const char*> patterns, const char* message) {
   for (const char* pattern : patterns) {
     for (const http::Method method : {http::Method::get, http::Method::put, http::Method::post, http::Method::delete_})
-      router.add(method, pattern, [message](http::Request&) { return ready(http::Response::text(501, message)); });
+      router.add(method, pattern, [message](http::Request&) { return make_ready_response(http::Response::text(501, message)); });
   }
 }
 
 }  // namespace
 
-void add_routes(http::Router& router, service::Context& context, Options options) {
+void add_routes(http::Router& router, service::ServiceContext& services, Options options) {
   using http::Method;
-  const auto answered = std::make_shared<AnsweredQueries>();
+  const auto served_queries = std::make_shared<ServedQueryTracker>();
   for (const char* keys : {"/v1/kv", "/v1/kv/", "/v1/kv/{key...}"}) {
     router.add(Method::get, keys,
-               in_datacenter(
-                   context, [&context, answered](http::Request& request) { return read(context, *answered, request); }),
-               http::Cost::bounded);
-    router.add(Method::put, keys, by_caller(context, options, put), http::Cost::bounded);
-    router.add(Method::delete_, keys, by_caller(context, options, remove));
+               with_datacenter_check(
+                   services, [&services, served_queries](http::Request& request) { return handle_get(services, *served_queries, request); }),
+               http::HandlerCost::bounded);
+    router.add(Method::put, keys, make_write_handler(services, options, handle_put), http::HandlerCost::bounded);
+    router.add(Method::delete_, keys, make_write_handler(services, options, handle_delete));
     for (const Method method : {Method::head, Method::post})
-      router.add(method, keys, refuse_method);
+      router.add(method, keys, reject_method);
   }
-  router.add(Method::put, "/v1/txn", by_caller(context, options, transact));
-  add_refusal(router, {"/v1/session/{what...}"},
+  router.add(Method::put, "/v1/txn", make_write_handler(services, options, handle_txn));
+  add_unsupported_routes(router, {"/v1/session/{what...}"},
               "Sessions and locks are not supported: this is a configuration center with Consul's KV API");
-  add_refusal(router,
+  add_unsupported_routes(router,
               {"/v1/agent/{what...}", "/v1/catalog/{what...}", "/v1/health/{what...}", "/v1/connect/{what...}",
                "/v1/query", "/v1/query/{what...}"},
               "Service discovery is not supported: this is a configuration center with Consul's KV API. Keep the "
               "address of Consul for services and health checks");
-  add_refusal(router, {"/v1/acl/{what...}", "/v1/event/{what...}", "/v1/operator/{what...}"},
+  add_unsupported_routes(router, {"/v1/acl/{what...}", "/v1/event/{what...}", "/v1/operator/{what...}"},
               "This part of Consul's API is not supported: this is a configuration center with Consul's KV API");
-  router.add(Method::get, "/v1/status/leader", in_datacenter(context, fact(context, leader)));
-  router.add(Method::get, "/v1/status/peers", in_datacenter(context, fact(context, peers)));
-  router.add(Method::get, "/v1/agent/self", fact(context, agent));
-  router.add(Method::get, "/v1/catalog/datacenters", fact(context, datacenters));
-  router.add(Method::get, "/v1/catalog/services", in_datacenter(context, fact(context, services)));
+  router.add(Method::get, "/v1/status/leader", with_datacenter_check(services, make_static_handler(services, leader_json)));
+  router.add(Method::get, "/v1/status/peers", with_datacenter_check(services, make_static_handler(services, peers_json)));
+  router.add(Method::get, "/v1/agent/self", make_static_handler(services, agent_json));
+  router.add(Method::get, "/v1/catalog/datacenters", make_static_handler(services, datacenters_json));
+  router.add(Method::get, "/v1/catalog/services", with_datacenter_check(services, make_static_handler(services, services_json)));
 }
 
 constexpr Protocol kProtocol{
     .name = "consul",
     .add_routes =
-        [](http::Router& router, service::Context& context, const ProtocolOptions& options) {
-          add_routes(router, context, {.allow_empty = options.consul_allow_empty});
+        [](http::Router& router, service::ServiceContext& services, const ProtocolOptions& options) {
+          add_routes(router, services, {.allow_empty = options.consul_allow_empty});
         },
-    .has_own_credential = is_kv_path,
-    .credential = [](service::Context&,
-                     const http::Request& request) { return std::optional(authorization_of(request)); }};
+    .uses_custom_auth = is_kv_path,
+    .extract_credential = [](service::ServiceContext&,
+                     const http::Request& request) { return std::optional(extract_authorization(request)); }};
 
 }  // namespace cc::api::consul

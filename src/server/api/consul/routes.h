@@ -10,8 +10,8 @@
 
 namespace cc::api::consul {
 
-// `context` must outlive the router; both belong to one I/O thread.
-void add_routes(http::Router& router, service::Context& context, Options options);
+// `services` must outlive the router; both belong to one I/O thread.
+void add_routes(http::Router& router, service::ServiceContext& services, Options options);
 
 extern const Protocol kProtocol;
 

@@ -23,204 +23,204 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t kMaxOperations = 128;
-constexpr JsonLimits kLimits{.bytes = 2u << 20, .values = 16 * kMaxOperations};
+constexpr JsonLimits kLimits{.max_bytes = 2u << 20, .max_values = 16 * kMaxOperations};
 
 // Like Go, ignores the case of names, and takes the last member that matches. Null if there is none.
-const json::value* member_in(const json::object& object, std::string_view name) {
+const json::value* find_member(const json::object& object, std::string_view name) {
   const json::value* found = nullptr;
   for (const json::key_value_pair& member : object) {
-    if (equal_ignoring_case(member.key(), name)) found = &member.value();
+    if (equals_ignore_case(member.key(), name)) found = &member.value();
   }
   return found;
 }
 
-Result<std::string> text_in(const json::object& object, std::string_view name) {
-  const json::value* const value = member_in(object, name);
+Result<std::string> get_string(const json::object& object, std::string_view name) {
+  const json::value* const value = find_member(object, name);
   if (value == nullptr || value->is_null()) return std::string();
   if (!value->is_string()) return fail(Code::invalid_argument, fmt::format("{} is not a string", name));
   return std::string(value->get_string());
 }
 
-Result<std::uint64_t> number_in(const json::object& object, std::string_view name) {
-  const json::value* const value = member_in(object, name);
+Result<std::uint64_t> get_uint(const json::object& object, std::string_view name) {
+  const json::value* const value = find_member(object, name);
   if (value == nullptr || value->is_null()) return 0;
-  boost::system::error_code broken;
-  const auto number = value->to_number<std::uint64_t>(broken);
-  if (broken) return fail(Code::invalid_argument, fmt::format("{} is not a number of at least 0", name));
+  boost::system::error_code parse_error;
+  const auto number = value->to_number<std::uint64_t>(parse_error);
+  if (parse_error) return fail(Code::invalid_argument, fmt::format("{} is not a number of at least 0", name));
   return number;
 }
 
-Result<Operation> operation_of(const json::value& value) {
+Result<TxnOperation> parse_operation(const json::value& value) {
   const json::object* const object = value.if_object();
-  const json::value* const kv = object == nullptr ? nullptr : member_in(*object, "KV");
+  const json::value* const kv = object == nullptr ? nullptr : find_member(*object, "KV");
   if (kv == nullptr || !kv->is_object())
     return fail(Code::invalid_argument, "only operations on KV are supported: {\"KV\":{\"Verb\":…,\"Key\":…}}");
   const json::object& fields = kv->get_object();
   for (const std::string_view name : {"Namespace", "Partition"}) {
-    TRY(const std::string text, text_in(fields, name));
-    TRYV(check_is_default(name, text));
+    TRY(const std::string text, get_string(fields, name));
+    TRYV(require_default_namespace(name, text));
   }
-  Operation operation;
-  TRY(operation.verb, text_in(fields, "Verb"));
-  TRY(operation.key, text_in(fields, "Key"));
-  TRY(std::string value_text, text_in(fields, "Value"));
+  TxnOperation operation;
+  TRY(operation.verb, get_string(fields, "Verb"));
+  TRY(operation.key, get_string(fields, "Key"));
+  TRY(std::string value_text, get_string(fields, "Value"));
   std::erase_if(value_text, [](char c) { return c == '\n' || c == '\r'; });  // the command base64 wraps its lines
   auto bytes = from_base64(value_text);
   if (!bytes) return fail(Code::invalid_argument, "Value is not Base64");
   operation.value = *std::move(bytes);
-  TRY(operation.flags, number_in(fields, "Flags"));
-  TRY(operation.index, number_in(fields, "Index"));
+  TRY(operation.flags, get_uint(fields, "Flags"));
+  TRY(operation.index, get_uint(fields, "Index"));
   return operation;
 }
 
 // The published configs, with the changes of the previous operations.
 class Planner {
  public:
-  Planner(const view::View& view, const service::Call& call, std::uint64_t max_bytes, const InstanceIdentity& who)
-      : view_(view), call_(call), caller_(*call.caller), max_bytes_(max_bytes), who_(who) {}
+  Planner(const view::View& view, const service::RequestContext& ctx, std::uint64_t max_bytes, const InstanceIdentity& instance)
+      : view_(view), ctx_(ctx), caller_(*ctx.caller), max_bytes_(max_bytes), instance_(instance) {}
 
-  Result<> run(const Operation& operation);
-  Plan take();
+  Result<> run(const TxnOperation& operation);
+  TxnPlan take();
 
-  Plan plan;
+  TxnPlan plan;
 
  private:
   // The current value of a key; nullopt when there is no such config.
-  using Entry = std::optional<Shown>;
+  using Entry = std::optional<TxnResult>;
 
   Entry find(const std::string& key) const;
-  Result<std::vector<view::PackedPtr>> published_below(const std::string& prefix);
-  void read(const std::string& text, bool prefix);
+  Result<std::vector<view::PackedReleasePtr>> list_published(const std::string& prefix);
+  void track_read(const std::string& text, bool prefix);
   Result<> require(Permission permission, const std::string& key_or_prefix);
   Result<> require_for_key(Permission permission, const std::string& key);
 
-  Result<> get(const Operation& operation);
-  Result<> get_tree(const Operation& operation);
-  Result<> check(const Operation& operation);
-  Result<> set(const Operation& operation);
-  Result<> remove(const Operation& operation);
-  Result<> remove_tree(const Operation& operation);
-  Result<> show(Shown shown, bool with_value);
+  Result<> get(const TxnOperation& operation);
+  Result<> get_tree(const TxnOperation& operation);
+  Result<> check(const TxnOperation& operation);
+  Result<> set(const TxnOperation& operation);
+  Result<> remove(const TxnOperation& operation);
+  Result<> remove_tree(const TxnOperation& operation);
+  Result<> add_result(TxnResult result, bool with_value);
 
   const view::View& view_;
-  const service::Call& call_;
+  const service::RequestContext& ctx_;
   const identity::Caller& caller_;
   const std::uint64_t max_bytes_;
-  const InstanceIdentity& who_;
-  std::size_t in_trees_ = 0;  // number of configs that get-tree and delete-tree have covered
+  const InstanceIdentity& instance_;
+  std::size_t tree_config_count_ = 0;  // number of configs that get-tree and delete-tree have covered
   std::map<std::string, Entry, std::less<>> changed_;
-  std::map<std::string, ConfigKey> keys_;  // keys of the changed configs
+  std::map<std::string, ConfigAddress> addresses_;  // keys of the changed configs
 };
 
-Shown shown_of(const ReleasePtr& release, const identity::Caller& caller) {
-  const ReleasePtr shown = service::with_values_for(caller, release);
-  return {.key = release->key_text,
+TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller) {
+  const ReleasePtr visible = service::decrypt_values_if_permitted(caller, release);
+  return {.key = release->address_text,
           .value = nullptr,
           .flags = release->flags,
-          .created = release->created,
-          .modified = release->revision,
-          .secret = release->secret,
-          .gray = !release->gray_name.empty(),
-          .release = shown,
-          .etag = shown->etag};
+          .create_index = release->create_revision,
+          .modify_index = release->revision,
+          .is_secret = release->secret,
+          .is_gray = !release->gray_name.empty(),
+          .release = visible,
+          .etag = visible->etag};
 }
 
 Planner::Entry Planner::find(const std::string& key) const {
   if (const auto changed = changed_.find(key); changed != changed_.end()) return changed->second;
-  const ReleasePtr release = view_.find(key, who_);
+  const ReleasePtr release = view_.find(key, instance_);
   if (!release || release->deleted) return std::nullopt;
-  return shown_of(release, caller_);
+  return make_result(release, caller_);
 }
 
 // Without the changes of the previous operations.
-Result<std::vector<view::PackedPtr>> Planner::published_below(const std::string& prefix) {
-  if (in_trees_ >= kMaxConfigsInTrees) {
+Result<std::vector<view::PackedReleasePtr>> Planner::list_published(const std::string& prefix) {
+  if (tree_config_count_ >= kMaxTreeConfigs) {
     return fail(Code::exhausted,
                 fmt::format("the previous operations cover {} keys, and the limit is {}: use several transactions",
-                            in_trees_, kMaxConfigsInTrees));
+                            tree_config_count_, kMaxTreeConfigs));
   }
-  read(prefix, true);
-  std::vector<view::PackedPtr> releases = service::list_readable(view_, caller_, prefix);
-  in_trees_ += releases.size();
+  track_read(prefix, true);
+  std::vector<view::PackedReleasePtr> releases = service::list_readable_configs(view_, caller_, prefix);
+  tree_config_count_ += releases.size();
   return releases;
 }
 
-void Planner::read(const std::string& text, bool prefix) {
-  const auto known = [&](const view::Interest& one) { return one.prefix == prefix && one.text == text; };
-  if (std::ranges::any_of(plan.reads, known) || (!prefix && !ConfigKey::parse(text))) return;
-  plan.reads.push_back({.text = text, .prefix = prefix, .after = view_.revision()});
+void Planner::track_read(const std::string& text, bool prefix) {
+  const auto known = [&](const view::WatchKey& item) { return item.is_prefix == prefix && item.address == text; };
+  if (std::ranges::any_of(plan.reads, known) || (!prefix && !ConfigAddress::parse(text))) return;
+  plan.reads.push_back({.address = text, .is_prefix = prefix, .after_revision = view_.revision()});
 }
 
 // A prefix requires the permission for all keys that could begin with it.
 Result<> Planner::require(Permission permission, const std::string& key_or_prefix) {
-  const KeyParts place = parts_of(key_or_prefix);
-  auto permitted = caller_.require(permission, place.environment, place.application);
-  if (!permitted && !plan.refusal) plan.refusal = Plan::Refusal{.permission = permission, .target = key_or_prefix};
+  const AddressParts scope = split_address(key_or_prefix);
+  auto permitted = caller_.require_permission(permission, scope.environment, scope.application);
+  if (!permitted && !plan.denial) plan.denial = TxnPlan::Denial{.permission = permission, .target = key_or_prefix};
   return permitted;
 }
 
 // Accepts a key that no config can have: it does not exist.
 Result<> Planner::require_for_key(Permission permission, const std::string& key) {
   if (key.empty()) return fail(Code::invalid_argument, "Must provide key");
-  if (caller_.may(permission, ConfigKey::of(parts_of(key)))) return {};
+  if (caller_.has_permission(permission, ConfigAddress::from_parts(split_address(key)))) return {};
   return require(permission, key);
 }
 
-Result<> Planner::show(Shown shown, bool with_value) {
+Result<> Planner::add_result(TxnResult result, bool with_value) {
   if (!with_value) {
-    shown.value.reset();
-  } else if (shown.release) {
-    shown.value = {shown.release, &service::open_content(call_, *shown.release)};
-    plan.has_secrets = plan.has_secrets || shown.release->is_guarded();
+    result.value.reset();
+  } else if (result.release) {
+    result.value = {result.release, &service::reveal_content(ctx_, *result.release)};
+    plan.has_secrets = plan.has_secrets || result.release->requires_reveal();
   }
-  if (shown.value) plan.bytes += shown.value->size();
-  if (shown.packed) plan.bytes += shown.packed->content_size();
-  if (plan.bytes > max_bytes_) {
+  if (result.value) plan.value_bytes += result.value->size();
+  if (result.packed_release) plan.value_bytes += result.packed_release->content_size();
+  if (plan.value_bytes > max_bytes_) {
     return fail(Code::exhausted,
                 fmt::format("the operations read more than {}, the limit of a response: use fewer operations",
                             format_size(max_bytes_)));
   }
-  plan.results.push_back(std::move(shown));
+  plan.results.push_back(std::move(result));
   return {};
 }
 
-Result<> Planner::get(const Operation& operation) {
+Result<> Planner::get(const TxnOperation& operation) {
   TRYV(require_for_key(Permission::read, operation.key));
-  read(operation.key, false);
+  track_read(operation.key, false);
   auto entry = find(operation.key);
-  if (entry && entry->secret) TRYV(require_for_key(Permission::reveal, operation.key));
+  if (entry && entry->is_secret) TRYV(require_for_key(Permission::reveal, operation.key));
   if (!entry && operation.verb == "get")
     return fail(Code::not_found, fmt::format("key \"{}\" doesn't exist", operation.key));
-  return show(entry ? *std::move(entry) : Shown{.key = operation.key}, true);
+  return add_result(entry ? *std::move(entry) : TxnResult{.key = operation.key}, true);
 }
 
 // Configs that the caller may not read are omitted. That is not a refusal.
-Result<> Planner::get_tree(const Operation& operation) {
-  TRY(std::vector<view::PackedPtr> releases, published_below(operation.key));
+Result<> Planner::get_tree(const TxnOperation& operation) {
+  TRY(std::vector<view::PackedReleasePtr> releases, list_published(operation.key));
   const auto first = static_cast<std::ptrdiff_t>(plan.results.size());
-  for (view::PackedPtr& release : releases) {
-    if (changed_.contains(release->key())) continue;
-    if (!release->secret() && !release->has_values() && release->gray() == nullptr) {
+  for (view::PackedReleasePtr& release : releases) {
+    if (changed_.contains(release->address())) continue;
+    if (!release->secret() && !release->has_encrypted_values() && release->gray() == nullptr) {
       const Revision modified = release->revision();
-      TRYV(show({.modified = modified, .packed = std::move(release)}, true));
+      TRYV(add_result({.modify_index = modified, .packed_release = std::move(release)}, true));
       continue;
     }
-    Entry shown = find(std::string(release->key()));
-    if (shown && !service::hides(call_, *shown->release)) TRYV(show(*std::move(shown), true));
+    Entry result = find(std::string(release->address()));
+    if (result && !service::is_hidden_from_caller(ctx_, *result->release)) TRYV(add_result(*std::move(result), true));
   }
   const std::size_t sorted = plan.results.size();
-  for (auto at = changed_.lower_bound(operation.key); at != changed_.end() && at->first.starts_with(operation.key);
-       ++at) {
-    if (at->second) TRYV(show(*at->second, true));
+  for (auto it = changed_.lower_bound(operation.key); it != changed_.end() && it->first.starts_with(operation.key);
+       ++it) {
+    if (it->second) TRYV(add_result(*it->second, true));
   }
-  const auto key_text = [](const Shown& one) { return one.packed ? one.packed->key() : std::string_view(one.key); };
+  const auto key_text = [](const TxnResult& item) { return item.packed_release ? item.packed_release->address() : std::string_view(item.key); };
   if (plan.results.size() > sorted) std::ranges::sort(plan.results.begin() + first, plan.results.end(), {}, key_text);
   return {};
 }
 
-Result<> Planner::check(const Operation& operation) {
+Result<> Planner::check(const TxnOperation& operation) {
   TRYV(require_for_key(Permission::read, operation.key));
-  read(operation.key, false);
+  track_read(operation.key, false);
   auto entry = find(operation.key);
   if (operation.verb == "check-not-exists") {
     if (entry) return fail(Code::conflict, fmt::format("key \"{}\" exists", operation.key));
@@ -228,63 +228,63 @@ Result<> Planner::check(const Operation& operation) {
   }
   if (!entry)
     return fail(Code::conflict, fmt::format("failed to check index, key \"{}\" doesn't exist", operation.key));
-  if (entry->modified != operation.index || operation.index == 0) {
+  if (entry->modify_index != operation.index || operation.index == 0) {
     return fail(Code::conflict, fmt::format("failed index check for key \"{}\", current modify index {} != {}",
-                                            operation.key, entry->modified, operation.index));
+                                            operation.key, entry->modify_index, operation.index));
   }
-  return show(*std::move(entry), false);
+  return add_result(*std::move(entry), false);
 }
 
-Result<> Planner::set(const Operation& operation) {
+Result<> Planner::set(const TxnOperation& operation) {
   TRYV(require_for_key(Permission::publish, operation.key));
-  TRY(ConfigKey key, ConfigKey::parse(operation.key));
+  TRY(ConfigAddress address, ConfigAddress::parse(operation.key));
   const auto before = find(operation.key);
   if (operation.verb == "cas") {
-    read(operation.key, false);
-    if (before ? before->modified != operation.index || operation.index == 0 || before->gray : operation.index != 0)
+    track_read(operation.key, false);
+    if (before ? before->modify_index != operation.index || operation.index == 0 || before->is_gray : operation.index != 0)
       return fail(Code::conflict, fmt::format("failed to set key \"{}\", index is stale", operation.key));
   }
-  Shown now{.key = operation.key,
+  TxnResult updated{.key = operation.key,
             .value = std::make_shared<const std::string>(operation.value),
             .flags = operation.flags,
-            .written = true};
-  changed_[operation.key] = now;
-  keys_.emplace(operation.key, std::move(key));
-  return show(std::move(now), false);
+            .is_written = true};
+  changed_[operation.key] = updated;
+  addresses_.emplace(operation.key, std::move(address));
+  return add_result(std::move(updated), false);
 }
 
-Result<> Planner::remove(const Operation& operation) {
+Result<> Planner::remove(const TxnOperation& operation) {
   TRYV(require_for_key(Permission::remove, operation.key));
-  auto key = ConfigKey::parse(operation.key);
-  if (!key) return {};
+  auto address = ConfigAddress::parse(operation.key);
+  if (!address) return {};
   const auto before = find(operation.key);
   if (operation.verb == "delete-cas") {
-    read(operation.key, false);
-    if (before && (before->modified != operation.index || operation.index == 0 || before->gray))
+    track_read(operation.key, false);
+    if (before && (before->modify_index != operation.index || operation.index == 0 || before->is_gray))
       return fail(Code::conflict, fmt::format("failed to delete key \"{}\", index is stale", operation.key));
   }
   changed_[operation.key] = std::nullopt;
-  keys_.emplace(operation.key, *std::move(key));
+  addresses_.emplace(operation.key, *std::move(address));
   return {};
 }
 
-Result<> Planner::remove_tree(const Operation& operation) {
+Result<> Planner::remove_tree(const TxnOperation& operation) {
   TRYV(require(Permission::remove, operation.key));
-  TRY(const std::vector<view::PackedPtr> releases, published_below(operation.key));
-  for (auto at = changed_.lower_bound(operation.key); at != changed_.end() && at->first.starts_with(operation.key);
-       ++at)
-    at->second = std::nullopt;
-  for (const view::PackedPtr& release : releases) {
-    const std::string text(release->key());
+  TRY(const std::vector<view::PackedReleasePtr> releases, list_published(operation.key));
+  for (auto it = changed_.lower_bound(operation.key); it != changed_.end() && it->first.starts_with(operation.key);
+       ++it)
+    it->second = std::nullopt;
+  for (const view::PackedReleasePtr& release : releases) {
+    const std::string text(release->address());
     changed_[text] = std::nullopt;
-    keys_.emplace(text, ConfigKey::of(parts_of(text)));
+    addresses_.emplace(text, ConfigAddress::from_parts(split_address(text)));
   }
   return {};
 }
 
-Result<> Planner::run(const Operation& operation) {
-  using Act = Result<> (Planner::*)(const Operation&);
-  static const std::map<std::string_view, Act> kActs{{"get", &Planner::get},
+Result<> Planner::run(const TxnOperation& operation) {
+  using Handler = Result<> (Planner::*)(const TxnOperation&);
+  static const std::map<std::string_view, Handler> kHandlers{{"get", &Planner::get},
                                                      {"get-or-empty", &Planner::get},
                                                      {"get-tree", &Planner::get_tree},
                                                      {"check-index", &Planner::check},
@@ -294,16 +294,16 @@ Result<> Planner::run(const Operation& operation) {
                                                      {"delete", &Planner::remove},
                                                      {"delete-cas", &Planner::remove},
                                                      {"delete-tree", &Planner::remove_tree}};
-  if (const auto act = kActs.find(operation.verb); act != kActs.end()) return (this->*act->second)(operation);
+  if (const auto it = kHandlers.find(operation.verb); it != kHandlers.end()) return (this->*it->second)(operation);
   if (operation.verb == "lock" || operation.verb == "unlock" || operation.verb == "check-session")
     return fail(Code::invalid_argument, fmt::format("sessions and locks are not supported: {}", operation.verb));
   return fail(Code::invalid_argument, fmt::format("unknown KV verb \"{}\"", operation.verb));
 }
 
-Plan Planner::take() {
+TxnPlan Planner::take() {
   for (auto& [text, entry] : changed_) {
-    service::Write& write = plan.writes.emplace_back();
-    write.key = std::move(keys_.at(text));
+    service::WriteOperation& write = plan.writes.emplace_back();
+    write.address = std::move(addresses_.at(text));
     write.remove = !entry;
     if (!entry) continue;
     if (entry->value) write.content = *entry->value;
@@ -314,74 +314,74 @@ Plan Planner::take() {
 
 }  // namespace
 
-Result<std::vector<Operation>> parse_operations(std::string_view body) {
+Result<std::vector<TxnOperation>> parse_operations(std::string_view body) {
   TRY(const json::value value, parse_json(body, kLimits));
   if (!value.is_array()) return fail(Code::invalid_argument, "the body must be a JSON array of operations");
-  const json::array& all = value.get_array();
-  if (all.size() > kMaxOperations) {
+  const json::array& items = value.get_array();
+  if (items.size() > kMaxOperations) {
     return fail(Code::exhausted,
-                fmt::format("Transaction contains too many operations ({} > {})", all.size(), kMaxOperations),
+                fmt::format("Transaction contains too many operations ({} > {})", items.size(), kMaxOperations),
                 R"({"limit_bytes":0})");
   }
-  std::vector<Operation> operations;
-  operations.reserve(all.size());
-  for (const json::value& one : all) {
-    TRY(Operation operation, operation_of(one));
+  std::vector<TxnOperation> operations;
+  operations.reserve(items.size());
+  for (const json::value& item : items) {
+    TRY(TxnOperation operation, parse_operation(item));
     operations.push_back(std::move(operation));
   }
   return operations;
 }
 
-Plan plan(const std::vector<Operation>& operations, const view::View& view, const service::Call& call,
-          std::uint64_t max_bytes, const InstanceIdentity& who) {
-  Planner planner(view, call, max_bytes, who);
+TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::View& view, const service::RequestContext& ctx,
+          std::uint64_t max_bytes, const InstanceIdentity& instance) {
+  Planner planner(view, ctx, max_bytes, instance);
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (auto done = planner.run(operations[i]); !done)
-      planner.plan.failures.push_back({.operation = i, .what = std::move(done).error().message});
+      planner.plan.failures.push_back({.operation_index = i, .message = std::move(done).error().message});
   }
   return planner.take();
 }
 
-std::string results_json(const std::vector<Shown>& results) {
+std::string render_results_json(const std::vector<TxnResult>& results) {
   std::string out = R"({"Results":[)";
-  for (const Shown& shown : results) {
+  for (const TxnResult& result : results) {
     if (out.back() != '[') out += ',';
     out += R"({"KV":)";
-    if (shown.packed) {
-      const ReleasePtr release = shown.packed->unpack();
-      append(out, pair_of({}, *release));
+    if (result.packed_release) {
+      const ReleasePtr release = result.packed_release->unpack();
+      append_kv_pair(out, make_kv_pair({}, *release));
     } else {
-      append(out, {.key = shown.key,
-                   .value = shown.value ? std::string_view(*shown.value) : std::string_view(),
-                   .flags = shown.flags,
-                   .created = shown.created,
-                   .modified = shown.modified});
+      append_kv_pair(out, {.key = result.key,
+                   .value = result.value ? std::string_view(*result.value) : std::string_view(),
+                   .flags = result.flags,
+                   .create_index = result.create_index,
+                   .modify_index = result.modify_index});
     }
     out += '}';
   }
   return out += R"(],"Errors":null})";
 }
 
-service::AnswerKey results_key(const std::vector<Operation>& operations, const Plan& plan, const view::View& view) {
-  service::AnswerKey key("consul transaction");
-  for (const Operation& operation : operations)
-    key.add(operation.verb).add(operation.key);
+service::ResponseKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan, const view::View& view) {
+  service::ResponseKey key("consul transaction");
+  for (const TxnOperation& operation : operations)
+    key.add_parameter(operation.verb).add_parameter(operation.key);
   if (plan.has_secrets) key.mark_secret();
-  key.add_version(view.loads());
-  for (const Shown& shown : plan.results) {
-    if (shown.gray) key.add(shown.etag);
-    key.add_version(shown.packed ? shown.packed->key() : std::string_view(shown.key)).add_version(shown.modified);
-    key.add_version(shown.etag).add_version(shown.value ? "value" : "");
+  key.add_version(view.load_count());
+  for (const TxnResult& result : plan.results) {
+    if (result.is_gray) key.add_parameter(result.etag);
+    key.add_version(result.packed_release ? result.packed_release->address() : std::string_view(result.key)).add_version(result.modify_index);
+    key.add_version(result.etag).add_version(result.value ? "value" : "");
   }
   return key;
 }
 
-std::string failures_json(const std::vector<Plan::Failure>& failures) {
+std::string render_failures_json(const std::vector<TxnPlan::Failure>& failures) {
   std::string out = R"({"Results":null,"Errors":[)";
-  for (const Plan::Failure& failure : failures) {
+  for (const TxnPlan::Failure& failure : failures) {
     if (out.back() != '[') out += ',';
-    out += fmt::format(R"({{"OpIndex":{},"What":)", failure.operation);
-    append_text(out, failure.what);
+    out += fmt::format(R"({{"OpIndex":{},"What":)", failure.operation_index);
+    append_json_string(out, failure.message);
     out += '}';
   }
   return out += "]}";

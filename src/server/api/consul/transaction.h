@@ -18,56 +18,56 @@
 
 namespace cc::api::consul {
 
-struct Operation {
+struct TxnOperation {
   std::string verb, key, value;
   std::uint64_t flags = 0, index = 0;
 };
 // [{"KV":{"Verb":"set","Key":…,"Value":…}},…], at most 128.
-Result<std::vector<Operation>> parse_operations(std::string_view body);
+Result<std::vector<TxnOperation>> parse_operations(std::string_view body);
 
 // One entry of the response.
-struct Shown {
+struct TxnResult {
   std::string key;
   std::shared_ptr<const std::string> value;  // shared with the release, not a copy; null: the JSON value null
   std::uint64_t flags = 0;
-  Revision created = 0, modified = 0;  // 0 for a missing key, and until the commit if it is `written`
-  bool written = false;                // by an operation of this transaction
-  bool secret = false;
-  bool gray = false;         // from a gray release, which other clients may not get
+  Revision create_index = 0, modify_index = 0;  // 0 for a missing key, and until the commit if it is `is_written`
+  bool is_written = false;                // by an operation of this transaction
+  bool is_secret = false;
+  bool is_gray = false;         // from a gray release, which other clients may not get
   ReleasePtr release{};      // whose content is the value, until that is opened
-  std::string etag{};        // of the release, unless it is `packed`
-  view::PackedPtr packed{};  // instead of the key and the value: get-tree leaves unpacking to results_json()
+  std::string etag{};        // of the release, unless it is `packed_release`
+  view::PackedReleasePtr packed_release{};  // instead of the key and the value: get-tree leaves unpacking to render_results_json()
 };
 
-struct Plan {
+struct TxnPlan {
   struct Failure {
-    std::size_t operation;
-    std::string what;
+    std::size_t operation_index;
+    std::string message;
   };
-  struct Refusal {
+  struct Denial {
     Permission permission;
     std::string target;  // a key or a prefix
   };
-  std::optional<Refusal> refusal;      // the first operation that is not permitted, for the audit log
+  std::optional<Denial> denial;      // the first operation that is not permitted, for the audit log
   bool has_secrets = false;            // in the results
   std::vector<Failure> failures;       // if there is any, the transaction is rolled back
-  std::vector<Shown> results;          // in order of the operations
-  std::vector<service::Write> writes;  // one entry for each changed config
-  std::vector<view::Interest> reads;   // the configs on which the plan depends, at the revision of the view
-  std::uint64_t bytes = 0;             // of the values in the results
+  std::vector<TxnResult> results;          // in order of the operations
+  std::vector<service::WriteOperation> writes;  // one entry for each changed config
+  std::vector<view::WatchKey> reads;   // the configs on which the plan depends, at the revision of the view
+  std::uint64_t value_bytes = 0;             // of the values in the results
 };
 
-// Each operation sees the configs that `who` gets, with the results of the previous operations. An operation that the
+// Each operation sees the configs that `instance` gets, with the results of the previous operations. An operation that the
 // caller may not do fails before it looks at a config. The values read have at most `max_bytes` in total. After the
-// trees of a transaction have covered kMaxConfigsInTrees configs, another get-tree or delete-tree fails.
-inline constexpr std::size_t kMaxConfigsInTrees = 10'000;
-Plan plan(const std::vector<Operation>& operations, const view::View& view, const service::Call& call,
-          std::uint64_t max_bytes, const InstanceIdentity& who = view::kSeesMain);
+// trees of a transaction have covered kMaxTreeConfigs configs, another get-tree or delete-tree fails.
+inline constexpr std::size_t kMaxTreeConfigs = 10'000;
+TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::View& view, const service::RequestContext& ctx,
+          std::uint64_t max_bytes, const InstanceIdentity& instance = view::kNonGrayInstance);
 
 // {"Results":[{"KV":…}],"Errors":null}, or only the failures. Any thread.
-std::string results_json(const std::vector<Shown>& results);
-// Of results_json(), for a transaction that writes nothing.
-service::AnswerKey results_key(const std::vector<Operation>& operations, const Plan& plan, const view::View& view);
-std::string failures_json(const std::vector<Plan::Failure>& failures);
+std::string render_results_json(const std::vector<TxnResult>& results);
+// Of render_results_json(), for a transaction that writes nothing.
+service::ResponseKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan, const view::View& view);
+std::string render_failures_json(const std::vector<TxnPlan::Failure>& failures);
 
 }  // namespace cc::api::consul

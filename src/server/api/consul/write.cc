@@ -30,93 +30,93 @@ namespace {
 constexpr int kMaxAttempts = 10;
 
 // Responds whether the change was made; false when the config differed from the expected one.
-Task<Result<http::Response>> write_one(service::Context& context, const service::Call& call, service::Write write) {
+Task<Result<http::Response>> write_single(service::ServiceContext& services, const service::RequestContext& ctx, service::WriteOperation write) {
   const bool is_conditional = write.expected.has_value();
   service::Transaction transaction;
-  transaction.by_other_protocol = true;
+  transaction.via_compat_protocol = true;
   transaction.writes.push_back(std::move(write));
-  const auto change = co_await service::write_configs(context, call, std::move(transaction));
+  const auto change = co_await service::commit_transaction(services, ctx, std::move(transaction));
   if (change) {
-    http::Response response = done_answer(true);
-    name_gray_releases(response, *change);
+    http::Response response = make_write_response(true);
+    add_gray_releases_header(response, *change);
     co_return response;
   }
   Error error = change.error();
   if (error.code == Code::conflict) {
-    if (is_conditional) co_return done_answer(false);
+    if (is_conditional) co_return make_write_response(false);
     error.code = Code::unavailable;  // a schema, or whether the config is secret, was changed at the same time
   }
   co_return fail(std::move(error));
 }
 
-bool may_be_empty(Options options, const http::Request& request) {
+bool allows_empty(Options options, const http::Request& request) {
   return options.allow_empty || request.query("empty") == "true";
 }
 
 // A folder, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create it.
-Result<> may_write_below(service::Context& context, const service::Call& call, Permission permission,
+Result<> authorize_prefix_write(service::ServiceContext& services, const service::RequestContext& ctx, Permission permission,
                          AuditAction action, std::string_view text) {
-  const KeyParts place = parts_of(text);
-  return service::authorize_somewhere(context, call, permission, action, place.environment, place.application);
+  const AddressParts scope = split_address(text);
+  return service::authorize_anywhere(services, ctx, permission, action, scope.environment, scope.application);
 }
 
-struct Done {
-  Plan plan;
-  std::optional<service::Change> change;  // nullopt when there was nothing to write
+struct TxnOutcome {
+  TxnPlan plan;
+  std::optional<service::PublishResult> change;  // nullopt when there was nothing to write
 };
 
 // One record for a refused transaction, however many of its operations are not permitted.
-void audit_plan(service::Context& context, const service::Call& call, const Plan& planned) {
-  if (planned.refusal) {
-    const auto& [permission, target] = *planned.refusal;
+void audit_plan(service::ServiceContext& services, const service::RequestContext& ctx, const TxnPlan& plan) {
+  if (plan.denial) {
+    const auto& [permission, target] = *plan.denial;
     const AuditAction action = permission == Permission::read     ? AuditAction::config_read
                                : permission == Permission::reveal ? AuditAction::config_reveal
                                : permission == Permission::remove ? AuditAction::config_delete
                                                                   : AuditAction::config_publish;
-    const KeyParts place = parts_of(target);
+    const AddressParts scope = split_address(target);
     static_cast<void>(
-        service::authorize(context, call, permission, action, target, place.environment, place.application));
+        service::authorize(services, ctx, permission, action, target, scope.environment, scope.application));
   }
 }
 
 // The sender of a transaction that only reads is an instance. As for a folder, the number of its configs is limited.
-void record_transaction_read(service::Context& context, const service::Call& call, const http::Request& request,
-                             const Plan& planned) {
-  const bool is_large = planned.results.size() > service::kMaxConfigsOfFolder;
+void record_transaction_read(service::ServiceContext& services, const service::RequestContext& ctx, const http::Request& request,
+                             const TxnPlan& plan) {
+  const bool is_large = plan.results.size() > service::kMaxConfigsPerDirectory;
   std::vector<std::string> keys;
-  for (const Shown& shown : planned.results) {
-    if ((shown.value || shown.packed) && (shown.gray || !is_large) && keys.size() < service::kMaxConfigsOfFolder)
-      keys.emplace_back(shown.packed ? shown.packed->key() : std::string_view(shown.key));
+  for (const TxnResult& result : plan.results) {
+    if ((result.value || result.packed_release) && (result.is_gray || !is_large) && keys.size() < service::kMaxConfigsPerDirectory)
+      keys.emplace_back(result.packed_release ? result.packed_release->address() : std::string_view(result.key));
   }
-  service::note_reads(context, requester_of(request, *call.caller, kProtocol.name, call.instance), keys, true);
+  service::record_reads(services, make_requester(request, *ctx.caller, kProtocol.name, ctx.instance), keys, true);
 }
 
 // Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
 // again.
-Task<Result<Done>> carry_out(service::Context& context, Options options, service::Call call, http::Request& request,
-                             const std::vector<Operation>& operations) {
+Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, Options options, service::RequestContext ctx, http::Request& request,
+                             const std::vector<TxnOperation>& operations) {
   // Each role that may change configs may also read them.
-  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, AuditAction::config_read));
+  CO_TRYV(service::authorize_anywhere(services, ctx, Permission::read, AuditAction::config_read));
   for (int attempt = 1;; ++attempt) {
-    const bool has_latest_data = attempt == 1 && call.current && call.current->is_confirmed();
-    CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = !has_latest_data}));
-    Done done{.plan = plan(operations, context.view, call, context.limits.transfer, call.instance),
+    const bool has_latest_data = attempt == 1 && ctx.freshness && ctx.freshness->is_leader_confirmed();
+    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.strong = !has_latest_data}));
+    TxnOutcome outcome{.plan = plan_transaction(operations, services.view, ctx, services.limits.max_transfer_bytes, ctx.instance),
               .change = std::nullopt};
-    audit_plan(context, call, done.plan);
-    if (!done.plan.failures.empty()) co_return done;
-    CO_TRYV(request.reserve_answer(done.plan.bytes / 3 * 4));  // in Base64; reserved before the commit
-    if (done.plan.writes.empty()) {
-      record_transaction_read(context, call, request, done.plan);
-      co_return done;
+    audit_plan(services, ctx, outcome.plan);
+    if (!outcome.plan.failures.empty()) co_return outcome;
+    CO_TRYV(request.reserve_response_memory(outcome.plan.value_bytes / 3 * 4));  // in Base64; reserved before the commit
+    if (outcome.plan.writes.empty()) {
+      record_transaction_read(services, ctx, request, outcome.plan);
+      co_return outcome;
     }
-    for (service::Write& write : done.plan.writes)
-      write.may_be_empty = may_be_empty(options, request);
-    auto change = co_await service::write_configs(
-        context, call,
-        {.writes = std::move(done.plan.writes), .comment = "", .reads = done.plan.reads, .by_other_protocol = true});
+    for (service::WriteOperation& write : outcome.plan.writes)
+      write.allow_empty = allows_empty(options, request);
+    auto change = co_await service::commit_transaction(
+        services, ctx,
+        {.writes = std::move(outcome.plan.writes), .comment = "", .read_set = outcome.plan.reads, .via_compat_protocol = true});
     if (change) {
-      done.change = *std::move(change);
-      co_return done;
+      outcome.change = *std::move(change);
+      co_return outcome;
     }
     if (change.error().code != Code::conflict) co_return fail(std::move(change).error());
     if (attempt == kMaxAttempts) {
@@ -124,36 +124,36 @@ Task<Result<Done>> carry_out(service::Context& context, Options options, service
                      fmt::format("other clients changed the same keys {} times, and nothing was written: try again",
                                  kMaxAttempts));
     }
-    call.request_id = random_id();
-    if (!call.idempotency_key.empty()) call.idempotency_key += "-again";  // a rejected key stays rejected
+    ctx.request_id = random_id();
+    if (!ctx.idempotency_key.empty()) ctx.idempotency_key += "-again";  // a rejected key stays rejected
   }
 }
 
 // Adds the revisions of the commit to the written entries.
-void complete(const service::Context& context, const service::Change& change, std::vector<Shown>& results) {
-  for (Shown& shown : results) {
-    if (!shown.written) continue;
-    const auto published = std::ranges::find(change.published, shown.key, &service::Published::key);
+void fill_commit_indexes(const service::ServiceContext& services, const service::PublishResult& change, std::vector<TxnResult>& results) {
+  for (TxnResult& result : results) {
+    if (!result.is_written) continue;
+    const auto published = std::ranges::find(change.published, result.key, &service::PublishedConfig::address);
     if (published == change.published.end()) continue;  // deleted by a later operation
-    shown.modified = published->revision;
-    const view::PackedRelease* const release = context.view.look_up(shown.key);
-    const bool is_there = release != nullptr && !release->deleted();
-    shown.created = is_there ? std::min(release->created(), shown.modified) : shown.modified;
+    result.modify_index = published->revision;
+    const view::PackedRelease* const release = services.view.find_packed(result.key);
+    const bool exists = release != nullptr && !release->deleted();
+    result.create_index = exists ? std::min(release->created_revision(), result.modify_index) : result.modify_index;
   }
 }
 
 }  // namespace
 
-Task<Result<http::Response>> put(service::Context& context, Options options, service::Call call,
+Task<Result<http::Response>> handle_put(service::ServiceContext& services, Options options, service::RequestContext ctx,
                                  http::Request& request) {
-  const std::string_view key = key_of(request);
+  const std::string_view key = requested_key(request);
   if (key.empty()) co_return fail(Code::invalid_argument, "Missing key name");
-  CO_TRYV(check_flags(request, {"cas", "acquire", "release"}));
-  CO_TRY(const auto flags, number_of(request, "flags"));
-  CO_TRY(const auto index, number_of(request, "cas"));
+  CO_TRYV(check_exclusive_flags(request, {"cas", "acquire", "release"}));
+  CO_TRY(const auto flags, parse_uint_parameter(request, "flags"));
+  CO_TRY(const auto index, parse_uint_parameter(request, "cas"));
   if (key.ends_with('/') && request.body.empty()) {
-    CO_TRYV(may_write_below(context, call, Permission::publish, AuditAction::config_publish, key));
-    co_return done_answer(true);
+    CO_TRYV(authorize_prefix_write(services, ctx, Permission::publish, AuditAction::config_publish, key));
+    co_return make_write_response(true);
   }
   // `curl -d` also sends the content type of a form, and is the usual way to write to Consul; the body of `curl -F` has
   // an envelope.
@@ -162,42 +162,42 @@ Task<Result<http::Response>> put(service::Context& context, Options options, ser
                    "The body is a form with parts, not a value: send it with curl -T FILE or "
                    "--data-binary @FILE");
   }
-  service::Write write;
-  CO_TRY(write.key, ConfigKey::parse(key));
+  service::WriteOperation write;
+  CO_TRY(write.address, ConfigAddress::parse(key));
   write.content = std::move(request.body);
   write.flags = flags.value_or(0);
-  write.may_be_empty = may_be_empty(options, request);
-  if (index) write.expected = service::Expected(*index);
-  co_return co_await write_one(context, call, std::move(write));
+  write.allow_empty = allows_empty(options, request);
+  if (index) write.expected = service::ExpectedRevision(*index);
+  co_return co_await write_single(services, ctx, std::move(write));
 }
 
-Task<Result<http::Response>> remove(service::Context& context, Options options, service::Call call,
+Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Options options, service::RequestContext ctx,
                                     http::Request& request) {
-  const std::string_view key = key_of(request);
-  CO_TRYV(check_flags(request, {"recurse", "cas"}));
+  const std::string_view key = requested_key(request);
+  CO_TRYV(check_exclusive_flags(request, {"recurse", "cas"}));
   // Otherwise the response would be `true`, and a read of the same key would still find it.
-  if (const std::string cleaned = without_empty_parts(key); cleaned != key)
+  if (const std::string cleaned = collapse_slashes(key); cleaned != key)
     co_return fail(Code::invalid_argument, fmt::format("The key has an empty segment: use {}", quote(cleaned)));
-  CO_TRY(const auto index, number_of(request, "cas"));
-  if (show_of(request).recurse) {
-    CO_TRYV(may_write_below(context, call, Permission::remove, AuditAction::config_delete, key));
-    const std::vector<Operation> operations{{.verb = "delete-tree", .key = std::string(key)}};
-    CO_TRY(const Done done, co_await carry_out(context, options, call, request, operations));
-    if (!done.plan.failures.empty()) co_return fail(Code::permission_denied, done.plan.failures.front().what);
-    co_return done_answer(true);
+  CO_TRY(const auto index, parse_uint_parameter(request, "cas"));
+  if (parse_read_options(request).recurse) {
+    CO_TRYV(authorize_prefix_write(services, ctx, Permission::remove, AuditAction::config_delete, key));
+    const std::vector<TxnOperation> operations{{.verb = "delete-tree", .key = std::string(key)}};
+    CO_TRY(const TxnOutcome outcome, co_await execute_transaction(services, options, ctx, request, operations));
+    if (!outcome.plan.failures.empty()) co_return fail(Code::permission_denied, outcome.plan.failures.front().message);
+    co_return make_write_response(true);
   }
   if (key.empty()) co_return fail(Code::invalid_argument, "Missing key name");
-  auto parsed = ConfigKey::parse(key);
+  auto parsed = ConfigAddress::parse(key);
   if (!parsed) {  // no config can have this key
-    CO_TRYV(may_write_below(context, call, Permission::remove, AuditAction::config_delete, key));
-    co_return done_answer(true);
+    CO_TRYV(authorize_prefix_write(services, ctx, Permission::remove, AuditAction::config_delete, key));
+    co_return make_write_response(true);
   }
-  service::Write write{.key = *std::move(parsed), .remove = true};
-  if (index) write.expected = service::Expected(*index);
-  co_return co_await write_one(context, call, std::move(write));
+  service::WriteOperation write{.address = *std::move(parsed), .remove = true};
+  if (index) write.expected = service::ExpectedRevision(*index);
+  co_return co_await write_single(services, ctx, std::move(write));
 }
 
-Task<Result<http::Response>> transact(service::Context& context, Options options, service::Call call,
+Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Options options, service::RequestContext ctx,
                                       http::Request& request) {
   auto operations = parse_operations(request.body);
   if (!operations) {
@@ -205,24 +205,24 @@ Task<Result<http::Response>> transact(service::Context& context, Options options
       co_return fail(std::move(operations).error().with_context("Failed to parse body"));
     co_return fail(std::move(operations).error());
   }
-  CO_TRY(Done done, co_await carry_out(context, options, call, request, *operations));
-  if (!done.plan.failures.empty()) co_return http::Response::json(409, failures_json(done.plan.failures));
-  if (done.change) complete(context, *done.change, done.plan.results);
+  CO_TRY(TxnOutcome outcome, co_await execute_transaction(services, options, ctx, request, *operations));
+  if (!outcome.plan.failures.empty()) co_return http::Response::json(409, render_failures_json(outcome.plan.failures));
+  if (outcome.change) fill_commit_indexes(services, *outcome.change, outcome.plan.results);
   http::Response response =
-      done.change ? http::Response::json(200, "") : read_answer(context, 200, context.view.revision());
-  if (done.change) name_gray_releases(response, *done.change);
-  const std::uint64_t bytes = done.plan.bytes + done.plan.results.size() * service::kResponseBytesPerItem;
-  if (!done.change && bytes > service::kLargestUnshared) {
-    request.answer_share.release();  // a shared body is not counted for each request
-    co_return co_await shared_response(
-        context, request, std::move(response),
-        {.key = results_key(*operations, done.plan, context.view), .maker = call.owner(), .work = bytes, .make = [&] {
-           return results_json(done.plan.results);
+      outcome.change ? http::Response::json(200, "") : make_read_response(services, 200, services.view.revision());
+  if (outcome.change) add_gray_releases_header(response, *outcome.change);
+  const std::uint64_t bytes = outcome.plan.value_bytes + outcome.plan.results.size() * service::kResponseBytesPerItem;
+  if (!outcome.change && bytes > service::kMaxUncachedBytes) {
+    request.response_reservation.release();  // a shared body is not counted for each request
+    co_return co_await make_cached_response(
+        services, request, std::move(response),
+        {.cache_key = results_cache_key(*operations, outcome.plan, services.view), .owner = ctx.owner(), .estimated_bytes = bytes, .build = [&] {
+           return render_results_json(outcome.plan.results);
          }});
   }
-  const auto build = [&] { response.body(results_json(std::exchange(done.plan.results, {}))); };
-  if (bytes >= service::kLargeResponse) {
-    co_await context.workers.run(service::Work::read, call.owner(), build);  // a commit must not end in a timeout
+  const auto build = [&] { response.body(render_results_json(std::exchange(outcome.plan.results, {}))); };
+  if (bytes >= service::kLargeResponseBytes) {
+    co_await services.workers.run(service::WorkKind::read, ctx.owner(), build);  // a commit must not end in a timeout
   } else {
     build();
   }

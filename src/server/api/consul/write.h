@@ -8,11 +8,11 @@
 
 namespace cc::api::consul {
 
-Task<Result<http::Response>> put(service::Context& context, Options options, service::Call call,
+Task<Result<http::Response>> handle_put(service::ServiceContext& services, Options options, service::RequestContext ctx,
                                  http::Request& request);
-Task<Result<http::Response>> remove(service::Context& context, Options options, service::Call call,
+Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Options options, service::RequestContext ctx,
                                     http::Request& request);
-Task<Result<http::Response>> transact(service::Context& context, Options options, service::Call call,
+Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Options options, service::RequestContext ctx,
                                       http::Request& request);
 
 }  // namespace cc::api::consul

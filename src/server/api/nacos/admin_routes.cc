@@ -24,55 +24,55 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::uint64_t kUsualPageSize = 100, kMaxInOneList = 10'000;
+constexpr std::uint64_t kDefaultPageSize = 100, kMaxListSize = 10'000;
 
-json::object summary_json(const Address& address, const Release& release) {
+json::object summary_json(const ConfigId& address, const Release& release) {
   json::object summary{{"namespaceId", address.tenant.empty() ? "public" : address.tenant},
                        {"groupName", address.group},
                        {"dataId", address.data_id},
-                       {"type", type_of(release)},
+                       {"type", config_type(release)},
                        {"modifyTime", release.time.time_since_epoch().count()}};
   // The checksum of a short secret reveals it.
-  if (!release.secret && !release.with_values) summary["md5"] = release.md5;
+  if (!release.secret && !release.revealed_copy) summary["md5"] = release.md5;
   return summary;
 }
 
-json::object detail_json(const service::Call& call, const Address& address, const Release& release) {
+json::object detail_json(const service::RequestContext& ctx, const ConfigId& address, const Release& release) {
   json::object detail = summary_json(address, release);
   detail["md5"] = release.md5;
-  detail["content"] = service::open_content(call, release);
+  detail["content"] = service::reveal_content(ctx, release);
   detail["desc"] = release.comment;
   detail["createUser"] = release.author;
   detail["encryptedDataKey"] = release.encrypted_data_key;
   return detail;
 }
 
-Task<Result<http::Response>> get_detail(Exchange& exchange) {
-  CO_TRY(const ConfigKey key, exchange.key());
-  exchange.call.instance = {};  // the published release, also for a pipeline at the address of a beta release
-  CO_TRY(const ReleasePtr release, read(exchange.context, exchange.call, key));
-  http::Response response = release ? data_answer(detail_json(exchange.call, exchange.parameters.address(), *release))
-                                    : missing_answer(kNotThere);
-  mark_stale(exchange.context, response);
+Task<Result<http::Response>> get_detail(HttpExchange& exchange) {
+  CO_TRY(const ConfigAddress address, exchange.config_address());
+  exchange.ctx.instance = {};  // the published release, also for a pipeline at the address of a beta release
+  CO_TRY(const ReleasePtr release, read_nacos_config(exchange.services, exchange.ctx, address));
+  http::Response response = release ? data_response(detail_json(exchange.ctx, exchange.parameters.config_id(), *release))
+                                    : not_found_response(kConfigNotFoundMessage);
+  mark_if_stale(exchange.services, response);
   co_return response;
 }
 
 // --- lists ---
 
 struct ListedConfig {
-  Address address;
-  view::PackedPtr release;
+  ConfigId address;
+  view::PackedReleasePtr release;
 };
 
-Result<Selection> selection_of(const Exchange& exchange) {
-  const Parameters& parameters = exchange.parameters;
+Result<ConfigSelector> parse_selection(const HttpExchange& exchange) {
+  const RequestParameters& parameters = exchange.parameters;
   for (const std::string_view filter : {"appName", "configTags", "configDetail"}) {
     if (!parameters.get(filter).empty()) {
       return fail(Code::invalid_argument,
                   fmt::format("The filter {} is not supported. Use dataId, groupName and type", filter));
     }
   }
-  Address patterns = parameters.address();
+  ConfigId patterns = parameters.config_id();
   const std::string search = parameters.get("search");
   if (!search.empty() && search != "blur" && search != "accurate")
     return fail(Code::invalid_argument, "search must be accurate or blur");
@@ -80,80 +80,80 @@ Result<Selection> selection_of(const Exchange& exchange) {
     return fail(Code::invalid_argument, "A name with * needs search=blur");
   if (patterns.group.empty()) patterns.group = "*";
   if (patterns.data_id.empty()) patterns.data_id = "*";
-  return Selection::of(exchange.context, patterns);
+  return ConfigSelector::create(exchange.services, patterns);
 }
 
 // In order of key.
-Task<Result<std::vector<ListedConfig>>> find_listed(Exchange& exchange) {
-  CO_TRY(const Selection selection, selection_of(exchange));
-  CO_TRYV(service::authorize_somewhere(exchange.context, exchange.call, Permission::read, AuditAction::config_list,
+Task<Result<std::vector<ListedConfig>>> list_matching_configs(HttpExchange& exchange) {
+  CO_TRY(const ConfigSelector selection, parse_selection(exchange));
+  CO_TRYV(service::authorize_anywhere(exchange.services, exchange.ctx, Permission::read, AuditAction::config_list,
                                        selection.environment(), selection.application()));
-  const identity::Caller& caller = *exchange.call.caller;
+  const identity::Caller& caller = *exchange.ctx.caller;
   const std::string type = exchange.parameters.get("type");
   const std::vector<std::string_view> types = split(type, ',');
   std::vector<ListedConfig> found;
-  for (const view::PackedPtr& release : service::list_readable(exchange.context.view, caller, selection.prefix())) {
-    if (!is_listed_for(caller, *release)) continue;
-    if (!type.empty() && std::ranges::find(types, type_of(*release->unpack())) == types.end()) continue;
-    for (Address& address : selection.addresses_of(release->key()))
+  for (const view::PackedReleasePtr& release : service::list_readable_configs(exchange.services.view, caller, selection.prefix())) {
+    if (!is_visible_to(caller, *release)) continue;
+    if (!type.empty() && std::ranges::find(types, config_type(*release->unpack())) == types.end()) continue;
+    for (ConfigId& address : selection.matching_ids(release->address()))
       found.push_back({.address = std::move(address), .release = release});
   }
   co_return found;
 }
 
-json::array summaries_json(const std::vector<ListedConfig>& all, std::size_t first, std::size_t count) {
+json::array summaries_json(const std::vector<ListedConfig>& configs, std::size_t first, std::size_t count) {
   json::array summaries;
-  for (std::size_t i = first; i < std::min(all.size(), first + count); ++i)
-    summaries.push_back(summary_json(all[i].address, *all[i].release->unpack()));
+  for (std::size_t i = first; i < std::min(configs.size(), first + count); ++i)
+    summaries.push_back(summary_json(configs[i].address, *configs[i].release->unpack()));
   return summaries;
 }
 
-Result<std::uint64_t> page_parameter(const Parameters& parameters, std::string_view name, std::uint64_t absent) {
+Result<std::uint64_t> page_parameter(const RequestParameters& parameters, std::string_view name, std::uint64_t default_value) {
   const std::string text = parameters.get(name);
-  if (text.empty()) return absent;
+  if (text.empty()) return default_value;
   TRY(const std::uint64_t number, parse_uint(text, name));
   if (number == 0 || number > INT32_MAX)
     return fail(Code::invalid_argument, fmt::format("{} must be 1 to {}", name, INT32_MAX));
   return number;
 }
 
-std::unexpected<Error> list_too_long() {
+std::unexpected<Error> list_too_long_error() {
   return fail(Code::invalid_argument,
               fmt::format("The list has more than {0} configs. Use /nacos/v3/admin/cs/config/list with a pageSize of "
                           "at most {0}",
-                          kMaxInOneList));
+                          kMaxListSize));
 }
 
-Task<Result<http::Response>> list_page(Exchange& exchange) {
+Task<Result<http::Response>> list_page(HttpExchange& exchange) {
   CO_TRY(const std::uint64_t page, page_parameter(exchange.parameters, "pageNo", 1));
-  CO_TRY(const std::uint64_t size, page_parameter(exchange.parameters, "pageSize", kUsualPageSize));
-  CO_TRY(const auto all, co_await find_listed(exchange));
-  if (std::min<std::uint64_t>(size, all.size()) > kMaxInOneList) co_return list_too_long();
-  co_return data_answer(json::object{{"totalCount", all.size()},
+  CO_TRY(const std::uint64_t size, page_parameter(exchange.parameters, "pageSize", kDefaultPageSize));
+  CO_TRY(const auto configs, co_await list_matching_configs(exchange));
+  if (std::min<std::uint64_t>(size, configs.size()) > kMaxListSize) co_return list_too_long_error();
+  co_return data_response(json::object{{"totalCount", configs.size()},
                                      {"pageNumber", page},
-                                     {"pagesAvailable", (all.size() + size - 1) / size},
-                                     {"pageItems", summaries_json(all, (page - 1) * size, size)}});
+                                     {"pagesAvailable", (configs.size() + size - 1) / size},
+                                     {"pageItems", summaries_json(configs, (page - 1) * size, size)}});
 }
 
-Task<Result<http::Response>> list_namespace(Exchange& exchange) {
-  CO_TRY(const auto all, co_await find_listed(exchange));
-  if (all.size() > kMaxInOneList) co_return list_too_long();
-  json::array summaries = summaries_json(all, 0, all.size());
-  if (exchange.version == Version::v2) {
-    for (std::size_t i = 0; i < all.size(); ++i) {
+Task<Result<http::Response>> list_namespace(HttpExchange& exchange) {
+  CO_TRY(const auto configs, co_await list_matching_configs(exchange));
+  if (configs.size() > kMaxListSize) co_return list_too_long_error();
+  json::array summaries = summaries_json(configs, 0, configs.size());
+  if (exchange.version == ApiVersion::v2) {
+    for (std::size_t i = 0; i < configs.size(); ++i) {
       json::object& summary = summaries[i].get_object();
       summary["lastModified"] = summary["modifyTime"].as_int64();
-      summary["group"] = all[i].address.group;
-      summary["tenant"] = all[i].address.tenant;
+      summary["group"] = configs[i].address.group;
+      summary["tenant"] = configs[i].address.tenant;
       for (const std::string_view newer : {"modifyTime", "groupName", "namespaceId"})
         summary.erase(newer);
     }
   }
-  co_return data_answer(std::move(summaries));
+  co_return data_response(std::move(summaries));
 }
 
-Task<http::Response> refuse_admin_request(http::Request&) {
-  return ready(unsupported_answer(
+Task<http::Response> reject_admin_request(http::Request&) {
+  return make_ready_response(unsupported_response(
       "This request of the admin API is not supported: only those that read, publish, delete and list configs and "
       "their beta releases are. For the rest, use the command config-center or the API at /v1"));
 }
@@ -161,59 +161,59 @@ Task<http::Response> refuse_admin_request(http::Request&) {
 // --- beta releases ---
 
 // Version 1 has another envelope for them.
-http::Response beta_answer_v1(std::string_view message, json::value data) {
+http::Response beta_response_v1(std::string_view message, json::value data) {
   return http::Response::json(
       200, json::serialize(json::object{{"code", 200}, {"message", message}, {"data", std::move(data)}}));
 }
 
-json::object beta_json(const service::Call& call, Version version, const Address& address, const Release& release,
+json::object beta_json(const service::RequestContext& ctx, ApiVersion version, const ConfigId& address, const Release& release,
                        const GrayRule& rule) {
-  const std::string addresses = fmt::format("{}", fmt::join(rule.addresses, ","));
-  if (version == Version::v1) {
+  const std::string addresses = fmt::format("{}", fmt::join(rule.ip_ranges, ","));
+  if (version == ApiVersion::v1) {
     return {{"dataId", address.data_id}, {"group", address.group},
-            {"tenant", address.tenant},  {"content", service::open_content(call, release)},
-            {"md5", release.md5},        {"type", type_of(release)},
+            {"tenant", address.tenant},  {"content", service::reveal_content(ctx, release)},
+            {"md5", release.md5},        {"type", config_type(release)},
             {"betaIps", addresses}};
   }
-  json::object beta = detail_json(call, address, release);
-  beta["grayName"] = kBeta;
+  json::object beta = detail_json(ctx, address, release);
+  beta["grayName"] = kBetaReleaseName;
   beta["grayRule"] = json::serialize(
-      json::object{{"type", kBeta}, {"version", "1.0.0"}, {"expr", addresses}, {"priority", INT32_MAX}});
+      json::object{{"type", kBetaReleaseName}, {"version", "1.0.0"}, {"expr", addresses}, {"priority", INT32_MAX}});
   return beta;
 }
 
 }  // namespace
 
-Task<Result<http::Response>> get_beta(Exchange& exchange) {
-  auto& [context, names, request, parameters, version, authorization, call] = exchange;
-  CO_TRY(const ConfigKey key, exchange.key());
-  CO_TRYV(service::authorize(context, call, Permission::read_draft, AuditAction::config_read, key));
-  CO_TRY(const auto all, co_await service::list_gray_releases(context, call, key.to_string(), false));
-  const auto beta = std::ranges::find(all, kBeta, &GrayRelease::name);
-  const ReleasePtr published = context.view.find(key.to_string());
-  ReleasePtr release = published && published->gray ? published->gray->find(kBeta) : nullptr;
-  const bool is_v1 = version == Version::v1;
-  if (beta == all.end() || !release)
-    co_return is_v1 ? beta_answer_v1("query beta ok", nullptr) : missing_answer("Config is not in beta.");
-  CO_TRY(release, service::reveal(context, call, service::as_secret_as_now(context, std::move(release))));
-  json::object data = beta_json(call, version, parameters.address(), *release, beta->rule);
-  co_return is_v1 ? beta_answer_v1("query beta ok", std::move(data)) : data_answer(std::move(data));
+Task<Result<http::Response>> get_beta(HttpExchange& exchange) {
+  auto& [services, names, request, parameters, version, authorization, ctx] = exchange;
+  CO_TRY(const ConfigAddress address, exchange.config_address());
+  CO_TRYV(service::authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
+  CO_TRY(const auto gray_releases, co_await service::list_gray_releases(services, ctx, address.to_string(), false));
+  const auto beta = std::ranges::find(gray_releases, kBetaReleaseName, &GrayRelease::name);
+  const ReleasePtr published = services.view.find(address.to_string());
+  ReleasePtr release = published && published->gray_releases ? published->gray_releases->find(kBetaReleaseName) : nullptr;
+  const bool is_v1 = version == ApiVersion::v1;
+  if (beta == gray_releases.end() || !release)
+    co_return is_v1 ? beta_response_v1("query beta ok", nullptr) : not_found_response("Config is not in beta.");
+  CO_TRY(release, service::reveal_or_deny(services, ctx, service::apply_current_secrecy(services, std::move(release))));
+  json::object data = beta_json(ctx, version, parameters.config_id(), *release, beta->rule);
+  co_return is_v1 ? beta_response_v1("query beta ok", std::move(data)) : data_response(std::move(data));
 }
 
-Task<Result<http::Response>> delete_beta(Exchange& exchange) {
-  CO_TRY(const ConfigKey key, exchange.key());
+Task<Result<http::Response>> delete_beta(HttpExchange& exchange) {
+  CO_TRY(const ConfigAddress address, exchange.config_address());
   const auto stopped =
-      co_await service::abandon_gray_release(exchange.context, exchange.call, key, std::string(kBeta), "", {});
+      co_await service::abandon_gray_release(exchange.services, exchange.ctx, address, std::string(kBetaReleaseName), "", {});
   if (!stopped && stopped.error().code != Code::not_found) co_return fail(stopped.error());
-  co_return exchange.version == Version::v1 ? beta_answer_v1("stop beta ok", true) : data_answer(true);
+  co_return exchange.version == ApiVersion::v1 ? beta_response_v1("stop beta ok", true) : data_response(true);
 }
 
-void add_admin_routes(http::Router& router, const RouteContextPtr& shared) {
+void add_admin_routes(http::Router& router, const RouteContextPtr& route_context) {
   using http::Method;
-  const auto add = [&](Method method, const std::string& path, Act act) {
+  const auto add = [&](Method method, const std::string& path, RouteHandler handler) {
     router.add(method, "/nacos/v3/admin/cs/" + path,
-               method == http::Method::get ? handler_of(shared, act, Version::v3)
-                                           : change_handler_of(shared, act, Version::v3));
+               method == http::Method::get ? make_handler(route_context, handler, ApiVersion::v3)
+                                           : make_write_handler(route_context, handler, ApiVersion::v3));
   };
   add(Method::get, "config", get_detail);
   add(Method::post, "config", post_config);
@@ -222,12 +222,12 @@ void add_admin_routes(http::Router& router, const RouteContextPtr& shared) {
   add(Method::delete_, "config/beta", delete_beta);
   add(Method::get, "config/list", list_page);
   add(Method::get, "history/configs", list_namespace);
-  router.add(Method::get, "/nacos/v2/cs/history/configs", handler_of(shared, list_namespace, Version::v2));
+  router.add(Method::get, "/nacos/v2/cs/history/configs", make_handler(route_context, list_namespace, ApiVersion::v2));
   for (const char* path : {"/nacos/v3/admin/{what...}", "/nacos/v1/console/{what...}", "/nacos/v2/console/{what...}",
                            "/nacos/v1/cs/history", "/nacos/v1/cs/history/{what...}", "/nacos/v2/cs/history",
                            "/nacos/v2/cs/history/{what...}"}) {
     for (const Method method : {Method::get, Method::post, Method::put, Method::delete_})
-      router.add(method, path, refuse_admin_request);
+      router.add(method, path, reject_admin_request);
   }
 }
 

@@ -32,11 +32,11 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::string_view kUnary = "/Request/request";
-constexpr std::size_t kLongestClientName = 100;
+constexpr std::string_view kUnaryPath = "/Request/request";
+constexpr std::size_t kMaxClientName = 100;
 // A client sends up to 3000 configs in one message.
-constexpr JsonLimits kMessageLimits{.bytes = 10u << 20, .values = 100'000};
-constexpr std::size_t kListensAtOnce = 16;  // then other clients get their turn
+constexpr JsonLimits kMessageLimits{.max_bytes = 10u << 20, .max_values = 100'000};
+constexpr std::size_t kListenBatchSize = 16;  // then other clients get their turn
 
 constexpr std::string_view kAbilities =
     R"({"headers":{},"requestId":"0","abilityTable":{"fuzzyWatch":true},"module":"internal"})";
@@ -51,59 +51,59 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kDiscover
      {"SubscribeServiceRequest", "SubscribeServiceResponse"}}};
 
 // "" for a member that is missing, null, or not a string.
-std::string text(const json::object& object, std::string_view name) {
+std::string get_string(const json::object& object, std::string_view name) {
   const json::value* value = object.if_contains(name);
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
-Address address_in(const json::object& object) {
-  return {.tenant = text(object, "tenant"), .group = text(object, "group"), .data_id = text(object, "dataId")};
+ConfigId parse_config_id(const json::object& object) {
+  return {.tenant = get_string(object, "tenant"), .group = get_string(object, "group"), .data_id = get_string(object, "dataId")};
 }
 
 // Empty for a member that is missing or not an object.
-const json::object& object_in(const json::object& object, std::string_view name) {
+const json::object& get_object(const json::object& object, std::string_view name) {
   static const json::object kNone;
   const json::value* value = object.if_contains(name);
   return value != nullptr && value->is_object() ? value->get_object() : kNone;
 }
 
-Publication publication_in(const json::object& request) {
-  const json::object& more = object_in(request, "additionMap");
-  return {.data_id = text(request, "dataId"),
-          .content = text(request, "content"),
-          .type = text(more, "type"),
-          .expected = text(request, "casMd5"),
-          .description = text(more, "desc"),
-          .beta_addresses = text(more, "betaIps"),
-          .encrypted_data_key = text(more, "encryptedDataKey")};
+PublishRequest parse_publish_request(const json::object& request) {
+  const json::object& additions = get_object(request, "additionMap");
+  return {.data_id = get_string(request, "dataId"),
+          .content = get_string(request, "content"),
+          .type = get_string(additions, "type"),
+          .expected_md5 = get_string(request, "casMd5"),
+          .description = get_string(additions, "desc"),
+          .beta_ips = get_string(additions, "betaIps"),
+          .encrypted_data_key = get_string(additions, "encryptedDataKey")};
 }
 
-Result<> refuse_unsupported_in(const json::object& request) {
-  TRYV(refuse_unsupported([&](std::string_view name) { return text(request, name); }));
-  const json::object& more = object_in(request, "additionMap");
-  return refuse_unsupported([&](std::string_view name) { return text(more, name); });
+Result<> reject_unsupported_members(const json::object& request) {
+  TRYV(reject_unsupported_parameters([&](std::string_view name) { return get_string(request, name); }));
+  const json::object& additions = get_object(request, "additionMap");
+  return reject_unsupported_parameters([&](std::string_view name) { return get_string(additions, name); });
 }
 
 // From the headers of the message, or else from those in its JSON.
-Credential credential_of(const Payload& payload, const json::object& request) {
-  SentCredentials sent = payload.credentials;
-  if (sent != SentCredentials()) return choose_credential(sent);
-  for (const auto& header : object_in(request, "headers")) {
-    if (header.value().is_string()) sent.take(header.key(), header.value().get_string());
+Credential extract_credential(const Payload& payload, const json::object& request) {
+  RawCredentials sent = payload.credentials;
+  if (sent != RawCredentials()) return choose_credential(sent);
+  for (const auto& header : get_object(request, "headers")) {
+    if (header.value().is_string()) sent.set_from_header(header.key(), header.value().get_string());
   }
   return choose_credential(sent);
 }
 
-FuzzyWatchRequest fuzzy_watch_in(const json::object& request) {
+FuzzyWatchRequest parse_fuzzy_watch(const json::object& request) {
   const auto is_true = [&](std::string_view name) {
     const json::value* const value = request.if_contains(name);
     return value != nullptr && value->is_bool() && value->get_bool();
   };
-  FuzzyWatchRequest watch{.pattern = text(request, "groupKeyPattern"),
-                          .is_first = is_true("initializing") || is_true("isInitializing")};
+  FuzzyWatchRequest watch{.pattern = get_string(request, "groupKeyPattern"),
+                          .is_initializing = is_true("initializing") || is_true("isInitializing")};
   if (const json::value* const known = request.if_contains("receivedGroupKeys"); known && known->is_array()) {
     for (const json::value& name : known->get_array()) {
-      if (name.is_string()) watch.known.emplace_back(name.get_string());
+      if (name.is_string()) watch.known_group_keys.emplace_back(name.get_string());
     }
   }
   return watch;
@@ -111,16 +111,16 @@ FuzzyWatchRequest fuzzy_watch_in(const json::object& request) {
 
 }  // namespace
 
-class Client final : public grpc::Service {
+class GrpcClient final : public grpc::Service {
  public:
-  // `through`: as in service::Call.
-  Client(Clients& all, grpc::Peer& peer, std::string through = "")
-      : all_(all), peer_(peer), through_(std::move(through)) {}
+  // `forwarded_by`: as in service::RequestContext.
+  GrpcClient(GrpcClientRegistry& registry, grpc::Peer& peer, std::string forwarded_by = "")
+      : registry_(registry), peer_(peer), forwarded_by_(std::move(forwarded_by)) {}
 
-  Result<> admit(std::string_view path, std::string_view begun) override;
-  Task<Result<std::string>> answer(std::string path, std::string message) override;
+  Result<> admit(std::string_view path, std::string_view partial_message) override;
+  Task<Result<std::string>> handle_call(std::string path, std::string message) override;
   // At a voter, for the client of an observer.
-  Task<Result<std::string>> answer_change(std::string_view message);
+  Task<Result<std::string>> handle_forwarded_write(std::string_view message);
   void on_message(std::string_view path, std::string message) override;
   void on_stream_closed() override {
     subscriber_.reset();
@@ -128,57 +128,57 @@ class Client final : public grpc::Service {
   }
 
  private:
-  using Act = Task<Result<std::string>> (Client::*)(const service::Call& call, const json::object& request);
+  using Handler = Task<Result<std::string>> (GrpcClient::*)(const service::RequestContext& ctx, const json::object& request);
   struct Action {
     std::string_view request, response;
-    Act act;
-    bool changes = false;
+    Handler handler;
+    bool is_write = false;
   };
   static const Action* find_action(std::string_view request);
 
-  Task<std::string> act(const Action& action, const Payload& payload, std::string_view message);
+  Task<std::string> dispatch(const Action& action, const Payload& payload, std::string_view message);
   Task<Result<std::string>> forward(std::string_view message);
-  Task<Result<std::string>> query(const service::Call& call, const json::object& request);
-  Task<Result<std::string>> publish(const service::Call& call, const json::object& request);
-  Task<Result<std::string>> remove(const service::Call& call, const json::object& request);
-  Task<Result<std::string>> listen(const service::Call& call, const json::object& request);
-  Task<Result<std::string>> fuzzy_watch(const service::Call& call, const json::object& request);
+  Task<Result<std::string>> query(const service::RequestContext& ctx, const json::object& request);
+  Task<Result<std::string>> publish(const service::RequestContext& ctx, const json::object& request);
+  Task<Result<std::string>> remove(const service::RequestContext& ctx, const json::object& request);
+  Task<Result<std::string>> listen(const service::RequestContext& ctx, const json::object& request);
+  Task<Result<std::string>> fuzzy_watch(const service::RequestContext& ctx, const json::object& request);
 
-  Result<service::SessionPtr> session_of(std::string_view authorization, std::string_view request);
-  Task<Result<service::Call>> call_of(Credential credential, std::string_view request);
-  service::Requester requester_of(const service::Call& call, const Address& address) const;
+  Result<service::SessionPtr> open_client_session(std::string_view authorization, std::string_view request);
+  Task<Result<service::RequestContext>> authenticate_client(Credential credential, std::string_view request);
+  service::Requester build_requester(const service::RequestContext& ctx, const ConfigId& config_id) const;
 
-  const std::uint64_t reader_id_ = service::new_reader_id();
-  Clients& all_;
+  const std::uint64_t reader_id_ = service::next_reader_id();
+  GrpcClientRegistry& registry_;
   grpc::Peer& peer_;
-  const std::string through_;
-  bool is_certain_ = false;  // this node has all that the client has seen at other nodes of the site
+  const std::string forwarded_by_;
+  bool is_up_to_date_ = false;  // this node has all that the client has seen at other nodes of the site
   bool has_checked_server_ = false;
-  std::optional<IpAddress> own_address_;         // as sent at registration
+  std::optional<IpAddress> registered_ip_;         // as sent at registration
   std::string name_;                             // name and version of the client
   InstanceIdentity instance_;                    // as sent at registration
   std::string app_name_;                         // likewise
   std::optional<Subscriber> subscriber_;         // set after registration
-  std::shared_ptr<FuzzyWatches> fuzzy_watches_;  // null until the first one
+  std::shared_ptr<FuzzyWatchSet> fuzzy_watches_;  // null until the first one
 };
 
-const Client::Action* Client::find_action(std::string_view request) {
+const GrpcClient::Action* GrpcClient::find_action(std::string_view request) {
   static constexpr std::array<Action, 5> kActions{
-      {{"ConfigQueryRequest", "ConfigQueryResponse", &Client::query},
-       {"ConfigPublishRequest", "ConfigPublishResponse", &Client::publish, true},
-       {"ConfigRemoveRequest", "ConfigRemoveResponse", &Client::remove, true},
-       {"ConfigBatchListenRequest", "ConfigChangeBatchListenResponse", &Client::listen},
-       {"ConfigFuzzyWatchRequest", "ConfigFuzzyWatchResponse", &Client::fuzzy_watch}}};
-  const auto* const at = std::ranges::find(kActions, request, &Action::request);
-  return at == kActions.end() ? nullptr : at;
+      {{"ConfigQueryRequest", "ConfigQueryResponse", &GrpcClient::query},
+       {"ConfigPublishRequest", "ConfigPublishResponse", &GrpcClient::publish, true},
+       {"ConfigRemoveRequest", "ConfigRemoveResponse", &GrpcClient::remove, true},
+       {"ConfigBatchListenRequest", "ConfigChangeBatchListenResponse", &GrpcClient::listen},
+       {"ConfigFuzzyWatchRequest", "ConfigFuzzyWatchResponse", &GrpcClient::fuzzy_watch}}};
+  const auto* const it = std::ranges::find(kActions, request, &Action::request);
+  return it == kActions.end() ? nullptr : it;
 }
 
 // --- the connection ---
 
 // Converts {"zone":"a","AppName":"shop"} to "zone=a,AppName=shop".
-std::string labels_in(const json::object& setup) {
+std::string format_labels(const json::object& setup) {
   std::string labels;
-  for (const auto& label : object_in(setup, "labels")) {
+  for (const auto& label : get_object(setup, "labels")) {
     if (label.value().is_string())
       labels += fmt::format("{}{}={}", labels.empty() ? "" : ",", std::string_view(label.key()),
                             std::string_view(label.value().get_string()));
@@ -186,317 +186,317 @@ std::string labels_in(const json::object& setup) {
   return labels;
 }
 
-void Client::on_message(std::string_view, std::string message) {
+void GrpcClient::on_message(std::string_view, std::string message) {
   const auto payload = parse_payload(message);
   if (!payload) return peer_.close();
   // a response to a push; other requests show whether the client has fetched the change
-  if (subscriber_) return subscriber_->message_received();
+  if (subscriber_) return subscriber_->on_message();
   if (payload->type != "ConnectionSetupRequest") return;
   std::string labels;
   bool negotiates = false;
   if (const auto setup = parse_json(payload->json, kMessageLimits); setup && setup->is_object()) {
-    name_ = text(setup->get_object(), "clientVersion").substr(0, kLongestClientName);
-    labels = labels_in(setup->get_object());
-    app_name_ = text(object_in(setup->get_object(), "labels"), "AppName").substr(0, kLongestClientName);
+    name_ = get_string(setup->get_object(), "clientVersion").substr(0, kMaxClientName);
+    labels = format_labels(setup->get_object());
+    app_name_ = get_string(get_object(setup->get_object(), "labels"), "AppName").substr(0, kMaxClientName);
     const json::value* const abilities = setup->get_object().if_contains("abilityTable");
     negotiates = abilities != nullptr && abilities->is_object();
   }
-  if (!has_checked_server_) peer_.warn_of_proxy("a client registers on another connection than that of its first call");
-  own_address_ = parse_ip(payload->client_ip);
-  instance_ = identify("", labels, own_address_ ? payload->client_ip : peer_.address());
-  subscriber_.emplace(all_.subscriptions_, peer_, instance_);
+  if (!has_checked_server_) peer_.log_proxy_warning("a client registers on another connection than that of its first call");
+  registered_ip_ = parse_ip(payload->client_ip);
+  instance_ = make_instance_identity("", labels, registered_ip_ ? payload->client_ip : peer_.address());
+  subscriber_.emplace(registry_.subscriptions_, peer_, instance_);
   // As in Nacos, only clients that send their abilities get those of the server. They wait for them.
-  if (negotiates) peer_.send(make_payload("SetupAckRequest", kAbilities));
+  if (negotiates) peer_.send(encode_payload("SetupAckRequest", kAbilities));
 }
 
-Task<Result<std::string>> Client::answer(std::string path, std::string message) {
-  if (path != kUnary)
-    co_return fail(Code::invalid_argument, fmt::format("there is no {}; Nacos' clients call {}", path, kUnary));
-  if (all_.context_.cluster_id.empty()) co_return fail(Code::unavailable, "the node is not ready yet");
+Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string message) {
+  if (path != kUnaryPath)
+    co_return fail(Code::invalid_argument, fmt::format("there is no {}; Nacos' clients call {}", path, kUnaryPath));
+  if (registry_.services_.cluster_id.empty()) co_return fail(Code::unavailable, "the node is not ready yet");
   CO_TRY(const Payload payload, parse_payload(message));
   if (payload.type == "ServerCheckRequest") {
     has_checked_server_ = true;
-    co_return done_reply("ServerCheckResponse", "",
+    co_return success_reply("ServerCheckResponse", "",
                          fmt::format(R"(,"connectionId":"{}","supportAbilityNegotiation":true)", random_id()));
   }
   if (!subscriber_) {
     co_return error_reply("ErrorResponse", "", ErrorCode::unregistered, "Connection is unregistered.");
   }
   // It would get the gray releases of the client that has registered.
-  if (const auto sender = parse_ip(payload.client_ip); sender && own_address_ && *sender != *own_address_) {
-    peer_.warn_of_proxy("a call is from another client than the registered one, and was refused");
-    co_return fail(Code::invalid_argument, std::string(grpc::kForwardAsTcp));
+  if (const auto sender = parse_ip(payload.client_ip); sender && registered_ip_ && *sender != *registered_ip_) {
+    peer_.log_proxy_warning("a call is from another client than the registered one, and was refused");
+    co_return fail(Code::invalid_argument, std::string(grpc::kL7ProxyErrorMessage));
   }
-  subscriber_->message_received();
-  if (payload.type == "HealthCheckRequest") co_return done_reply("HealthCheckResponse", "");
-  if (const Action* action = find_action(payload.type)) co_return co_await act(*action, payload, message);
+  subscriber_->on_message();
+  if (payload.type == "HealthCheckRequest") co_return success_reply("HealthCheckResponse", "");
+  if (const Action* action = find_action(payload.type)) co_return co_await dispatch(*action, payload, message);
   const auto* const discovery =
       std::ranges::find(kDiscovery, payload.type, &std::pair<std::string_view, std::string_view>::first);
-  if (discovery != kDiscovery.end()) co_return error_reply(discovery->second, "", ErrorCode::not_served, kNotServed);
+  if (discovery != kDiscovery.end()) co_return error_reply(discovery->second, "", ErrorCode::not_implemented, kDiscoveryUnsupportedMessage);
   co_return error_reply("ErrorResponse", "", ErrorCode::no_handler,
-                        fmt::format("{} is not served", payload.type.substr(0, kLongestClientName)));
+                        fmt::format("{} is not served", payload.type.substr(0, kMaxClientName)));
 }
 
 // --- requests ---
 
 // Large messages are only accepted from clients that are logged in, or may read without a login.
-Result<> Client::admit(std::string_view, std::string_view begun) {
-  const Credential credential = choose_credential(credentials_in(begun));
+Result<> GrpcClient::admit(std::string_view, std::string_view partial_message) {
+  const Credential credential = choose_credential(peek_credentials(partial_message));
   // There is no time to verify a password. As for HTTP, a user must have logged in from this network before.
-  if (credential.needs_login() && all_.context_.lockout.is_known_network(peer_.address())) return {};
-  const auto session = session_of(credential.authorization, "large message");
-  if (!session) return fail(service::refusal_of_change(all_.context_, session.error()));
-  TRY(const auto caller, (*session)->caller(all_.context_.directory, all_.context_.clock.wall()));
-  if (caller->kind != identity::Caller::Kind::anonymous || caller->may_somewhere(Permission::read)) return {};
+  if (credential.needs_login() && registry_.services_.lockout.is_known_network(peer_.address())) return {};
+  const auto session = open_client_session(credential.authorization, "large message");
+  if (!session) return fail(service::mask_stale_auth_error(registry_.services_, session.error()));
+  TRY(const auto caller, (*session)->caller(registry_.services_.user_directory, registry_.services_.clock.wall_time()));
+  if (caller->kind != identity::Caller::Kind::anonymous || caller->has_permission_anywhere(Permission::read)) return {};
   return fail(Code::unauthenticated, "Login required for a message of this size");
 }
 
-Result<service::SessionPtr> Client::session_of(std::string_view authorization, std::string_view request) {
-  service::Context& context = all_.context_;
-  auto session = context.sessions.open(context.directory, authorization, peer_.address(), context.clock.wall());
+Result<service::SessionPtr> GrpcClient::open_client_session(std::string_view authorization, std::string_view request) {
+  service::ServiceContext& services = registry_.services_;
+  auto session = services.sessions.open(services.user_directory, authorization, peer_.address(), services.clock.wall_time());
   if (session) return session;
-  context.audit.record({.time = context.clock.wall(),
+  services.audit.record({.time = services.clock.wall_time(),
                         .actor = "anonymous",
-                        .address = peer_.address(),
+                        .client_ip = peer_.address(),
                         .request_id = random_id(),
                         .action = std::string(to_string(AuditAction::authenticate)),
                         .target = fmt::format("gRPC {}", request),
                         .outcome = std::string(to_string(session.error().code)),
                         .message = session.error().message},
-                       "", through_);
-  TRYV(context.sessions.admit_unauthenticated(peer_.address(), context.clock.now()));
+                       "", forwarded_by_);
+  TRYV(services.sessions.check_anonymous_rate_limit(peer_.address(), services.clock.now()));
   return session;
 }
 
-Task<Result<service::Call>> Client::call_of(Credential credential, std::string_view request) {
-  service::Context& context = all_.context_;
-  service::Call call{.caller = nullptr,
-                     .address = peer_.address(),
+Task<Result<service::RequestContext>> GrpcClient::authenticate_client(Credential credential, std::string_view request) {
+  service::ServiceContext& services = registry_.services_;
+  service::RequestContext ctx{.caller = nullptr,
+                     .client_ip = peer_.address(),
                      .request_id = random_id(),
-                     .deadline = context.clock.now() + context.timeout,
+                     .deadline = services.clock.now() + services.request_timeout,
                      .session = nullptr,
                      .idempotency_key = {},
                      .instance = instance_,
-                     .through = through_};
+                     .forwarded_by = forwarded_by_};
   std::string authorization = std::move(credential.authorization);
   if (credential.needs_login()) {
-    CO_TRY(authorization, co_await all_.logins_.log_in(call, std::move(credential)));
+    CO_TRY(authorization, co_await registry_.logins_.log_in(ctx, std::move(credential)));
   }
-  CO_TRY(call.session, session_of(authorization, request));
-  CO_TRYV(call.session->admit(context.clock));
-  CO_TRY(call.caller, call.session->caller(context.directory, context.clock.wall()));
+  CO_TRY(ctx.session, open_client_session(authorization, request));
+  CO_TRYV(ctx.session->check_rate_limit(services.clock));
+  CO_TRY(ctx.caller, ctx.session->caller(services.user_directory, services.clock.wall_time()));
   // A label for the application is more exact than AppName, which clients guess from their folder.
-  service::set_application(call.instance, *call.caller,
-                           instance_.application.empty() ? application_in(app_name_) : std::string_view());
-  co_return call;
+  service::assign_application(ctx.instance, *ctx.caller,
+                           instance_.application.empty() ? normalize_app_name(app_name_) : std::string_view());
+  co_return ctx;
 }
 
-Task<Result<std::string>> Client::forward(std::string_view message) {
+Task<Result<std::string>> GrpcClient::forward(std::string_view message) {
   http::Request request;
-  request.target = kForwardedGrpc;
+  request.target = kForwardedGrpcTarget;
   request.body = message;
   request.remote_address = peer_.address();
-  CO_TRY(const http::Response response, co_await forward_to_voter(all_.context_, request));
+  CO_TRY(const http::Response response, co_await forward_to_voter(registry_.services_, request));
   if (response.status == 200) co_return std::string(response.bytes());
-  co_return fail(error_from_json(cc::object_in(response.bytes())["error"]).value_or(errors::VoterDidNotAnswer{}));
+  co_return fail(error_from_json(cc::parse_object_or_empty(response.bytes())["error"]).value_or(errors::VoterDidNotAnswer{}));
 }
 
-Task<Result<std::string>> Client::answer_change(std::string_view message) {
+Task<Result<std::string>> GrpcClient::handle_forwarded_write(std::string_view message) {
   CO_TRY(const Payload payload, parse_payload(message));
   const Action* const action = find_action(payload.type);
-  if (action == nullptr || !action->changes) co_return fail(errors::NotThroughObserver{});
-  co_return co_await act(*action, payload, message);
+  if (action == nullptr || !action->is_write) co_return fail(errors::NotThroughObserver{});
+  co_return co_await dispatch(*action, payload, message);
 }
 
-Task<std::string> Client::act(const Action& action, const Payload& payload, std::string_view message) {
+Task<std::string> GrpcClient::dispatch(const Action& action, const Payload& payload, std::string_view message) {
   std::string request_id;
   // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): `run` exists until its task has ended
   const auto run = [&]() -> Task<Result<std::string>> {
     const auto parse = [&] { return parse_json(payload.json, kMessageLimits); };
-    const bool is_large = payload.json.size() > grpc::Server::kSmallMessage;
+    const bool is_large = payload.json.size() > grpc::Server::kSmallMessageBytes;
     Result<json::value> parsed = is_large ? json::value() : parse();
     if (is_large) {
       // The credential is in the message, so the caller is not known yet.
-      co_await all_.context_.workers.run(service::Work::read, identity::Owner::of_address(peer_.address()),
+      co_await registry_.services_.workers.run(service::WorkKind::read, identity::Owner::from_ip(peer_.address()),
                                          [&] { parsed = parse(); });
     }
     if (!parsed) co_return fail(std::move(parsed).error());
     if (!parsed->is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
     const json::object& request = parsed->get_object();
-    request_id = text(request, "requestId");
-    if (action.changes && through_.empty() && all_.context_.log.observes()) co_return co_await forward(message);
-    Credential credential = credential_of(payload, request);
-    std::optional<service::Current> current;
-    if (action.changes) {
-      CO_TRY(current, co_await service::await_current(
-                          all_.context_, {.authorization = credential.authorization, .address = peer_.address()}));
+    request_id = get_string(request, "requestId");
+    if (action.is_write && forwarded_by_.empty() && registry_.services_.log.is_observer()) co_return co_await forward(message);
+    Credential credential = extract_credential(payload, request);
+    std::optional<service::FreshnessProof> current;
+    if (action.is_write) {
+      CO_TRY(current, co_await service::ensure_fresh(
+                          registry_.services_, {.authorization = credential.authorization, .client_ip = peer_.address()}));
     }
-    CO_TRY(service::Call call, co_await call_of(std::move(credential), payload.type));
-    if (current) current->give_to(call);
-    CO_TRYV(refuse_unsupported_in(request));
-    is_certain_ = is_certain_ || !all_.context_.group->stale();
-    std::any note;
-    call.note = &note;
-    Result<std::string> reply = co_await (this->*action.act)(call, request);
+    CO_TRY(service::RequestContext ctx, co_await authenticate_client(std::move(credential), payload.type));
+    if (current) current->attach_to(ctx);
+    CO_TRYV(reject_unsupported_members(request));
+    is_up_to_date_ = is_up_to_date_ || !registry_.services_.cluster->is_stale();
+    std::any secret_access;
+    ctx.secret_accesses = &secret_access;
+    Result<std::string> reply = co_await (this->*action.handler)(ctx, request);
     const bool is_invalid = !reply && reply.error().code == Code::invalid_argument;
-    if (note.has_value()) CO_TRYV(co_await service::close_note(all_.context_, call, nullptr, is_invalid));
+    if (secret_access.has_value()) CO_TRYV(co_await service::finish_secret_audit(registry_.services_, ctx, nullptr, is_invalid));
     co_return reply;
   };
-  const auto done = co_await run();
-  if (!done) co_return error_reply(action.response, request_id, error_code_of(done.error()), done.error().message);
-  co_return *done;
+  const auto result = co_await run();
+  if (!result) co_return error_reply(action.response, request_id, to_error_code(result.error()), result.error().message);
+  co_return *result;
 }
 
-Task<Result<std::string>> Client::query(const service::Call& call, const json::object& request) {
-  const Address address = address_in(request);
-  CO_TRY(const ConfigKey key, all_.names_->key_of(address));
-  const Result<ReleasePtr> release = read(all_.context_, call, key);
+Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, const json::object& request) {
+  const ConfigId config_id = parse_config_id(request);
+  CO_TRY(const ConfigAddress address, registry_.names_->resolve(config_id));
+  const Result<ReleasePtr> release = read_nacos_config(registry_.services_, ctx, address);
   // Also after a refusal: if the push were repeated, so would be the refused request.
-  if (subscriber_ && is_certain_) subscriber_->fetched(address);
+  if (subscriber_ && is_up_to_date_) subscriber_->mark_fetched(config_id);
   if (!release) co_return fail(release.error());
-  if (*release && service::is_read_due(all_.context_, reader_id_, 0, (*release)->key_text, (*release)->revision,
-                                       all_.context_.clock.wall()))
-    service::note_read(all_.context_, requester_of(call, address), **release, true);
-  if (*release && subscriber_ && subscriber_->lacks_wait(address))
-    subscriber_->note_wait(requester_of(call, address), address, service::ChangeQuestion::kOutdated);
+  if (*release && service::should_record_read(registry_.services_, reader_id_, 0, (*release)->address_text, (*release)->revision,
+                                       registry_.services_.clock.wall_time()))
+    service::record_read(registry_.services_, build_requester(ctx, config_id), **release, true);
+  if (*release && subscriber_ && subscriber_->needs_wait_record(config_id))
+    subscriber_->record_wait(build_requester(ctx, config_id), config_id, service::PollRequest::kOutdatedRevision);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
-  if (!service::is_all_settled(all_.context_)) co_await service::await_settled_config(all_.context_, key);
-  const std::string request_id = text(request, "requestId");
-  if (!*release) co_return no_config_reply(request_id);
+  if (!service::is_fully_propagated(registry_.services_)) co_await service::await_config_propagated(registry_.services_, address);
+  const std::string request_id = get_string(request, "requestId");
+  if (!*release) co_return config_not_found_reply(request_id);
   const Release& config = **release;
-  if (config.content.size() <= service::kLargestUnshared)
-    co_return config_reply(request_id, config_members(call, config));
-  service::AnswerKey answer_key("nacos query");
-  answer_key.add_source(&config);
-  service::AnswerPtr members = service::find_answer(all_.context_, answer_key);
+  if (config.content.size() <= service::kMaxUncachedBytes)
+    co_return config_reply(request_id, render_config_members(ctx, config));
+  service::ResponseKey cache_key("nacos query");
+  cache_key.add_source(&config);
+  service::CachedResponsePtr members = service::find_cached_response(registry_.services_, cache_key);
   if (!members) {
-    CO_TRY(members, co_await service::shared_answer(all_.context_, call.owner(), answer_key, config.content.size(),
-                                                    [&] { return service::MadeAnswer{config_members(call, config)}; }));
+    CO_TRY(members, co_await service::get_or_build_response(registry_.services_, ctx.owner(), cache_key, config.content.size(),
+                                                    [&] { return service::CachedResponse{render_config_members(ctx, config)}; }));
   }
   co_return config_reply(request_id, members->bytes);
 }
 
-Task<Result<std::string>> Client::publish(const service::Call& call, const json::object& request) {
-  CO_TRY(const ConfigKey key, all_.names_->key_of(address_in(request)));
-  CO_TRYV(co_await nacos::publish(all_.context_, call, key, publication_in(request)));
-  co_return done_reply("ConfigPublishResponse", text(request, "requestId"));
+Task<Result<std::string>> GrpcClient::publish(const service::RequestContext& ctx, const json::object& request) {
+  CO_TRY(const ConfigAddress address, registry_.names_->resolve(parse_config_id(request)));
+  CO_TRYV(co_await nacos::publish_config(registry_.services_, ctx, address, parse_publish_request(request)));
+  co_return success_reply("ConfigPublishResponse", get_string(request, "requestId"));
 }
 
-Task<Result<std::string>> Client::remove(const service::Call& call, const json::object& request) {
-  CO_TRY(const ConfigKey key, all_.names_->key_of(address_in(request)));
-  CO_TRYV(co_await nacos::remove(all_.context_, call, key));
-  co_return done_reply("ConfigRemoveResponse", text(request, "requestId"));
+Task<Result<std::string>> GrpcClient::remove(const service::RequestContext& ctx, const json::object& request) {
+  CO_TRY(const ConfigAddress address, registry_.names_->resolve(parse_config_id(request)));
+  CO_TRYV(co_await nacos::remove_config(registry_.services_, ctx, address));
+  co_return success_reply("ConfigRemoveResponse", get_string(request, "requestId"));
 }
 
 // Registers the client for each config, and returns the configs whose current version it does not have. Configs that it
 // may not read are skipped, so that the others still work; permission_denied when none is left.
-Task<Result<std::string>> Client::listen(const service::Call& call, const json::object& request) {
-  const json::value* const wanted = request.if_contains("listen");
-  const bool begins = wanted == nullptr || !wanted->is_bool() || wanted->get_bool();
+Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx, const json::object& request) {
+  const json::value* const listen_flag = request.if_contains("listen");
+  const bool is_subscribe = listen_flag == nullptr || !listen_flag->is_bool() || listen_flag->get_bool();
   const json::value* const contexts = request.if_contains("configListenContexts");
   std::string changed;
-  Result<> refused;
+  Result<> status;
   bool any = false;
   if (contexts != nullptr && contexts->is_array()) {
     std::size_t handled = 0;
     for (const json::value& value : contexts->get_array()) {
-      if (++handled % kListensAtOnce == 0) co_await asio::post(all_.context_.io, asio::use_awaitable);
+      if (++handled % kListenBatchSize == 0) co_await asio::post(registry_.services_.io, asio::use_awaitable);
       if (!value.is_object() || !subscriber_) continue;
-      const json::object& one = value.get_object();
-      const Address address = address_in(one);
-      if (!begins) {
-        subscriber_->stop_listening(address);
+      const json::object& entry = value.get_object();
+      const ConfigId config_id = parse_config_id(entry);
+      if (!is_subscribe) {
+        subscriber_->stop_listening(config_id);
         continue;
       }
-      const auto found = all_.names_->key_of(address);
+      const auto found = registry_.names_->resolve(config_id);
       if (!found) {
-        if (refused) refused = fail(found.error());
+        if (status) status = fail(found.error());
         continue;
       }
-      const ConfigKey& key = *found;
-      if (!call.caller->may(Permission::read, key.environment, key.application)) {
-        subscriber_->fetched(address);
-        subscriber_->depend_on_mappings();
+      const ConfigAddress& address = *found;
+      if (!ctx.caller->has_permission(Permission::read, address.environment, address.application)) {
+        subscriber_->mark_fetched(config_id);
+        subscriber_->mark_mapping_dependent();
         // Only the first refusal of a request is audited.
-        if (refused || refused.error().code == Code::invalid_argument)
-          refused = service::authorize(all_.context_, call, Permission::read, AuditAction::config_watch, key);
+        if (status || status.error().code == Code::invalid_argument)
+          status = service::authorize(registry_.services_, ctx, Permission::read, AuditAction::config_watch, address);
         continue;
       }
       any = true;
-      const auto md5 = md5_for(all_.context_, call, key, call.instance);
+      const auto md5 = find_content_md5(registry_.services_, ctx, address, ctx.instance);
       if (!md5) {  // a secret config; the client learns this from its query
-        subscriber_->depend_on_mappings();
-        subscriber_->fetched(address);
+        subscriber_->mark_mapping_dependent();
+        subscriber_->mark_fetched(config_id);
         continue;
       }
-      CO_TRYV(subscriber_->listen(call.session, address, key));
-      subscriber_->set_instance(call.instance);
-      const std::string theirs = text(one, "md5");
-      subscriber_->note_wait(requester_of(call, address), address, revision_of_md5(all_.context_, *md5, theirs));
-      if (*md5 == theirs) {
-        subscriber_->fetched(address);
+      CO_TRYV(subscriber_->listen(ctx.session, config_id, address));
+      subscriber_->set_instance(ctx.instance);
+      const std::string client_md5 = get_string(entry, "md5");
+      subscriber_->record_wait(build_requester(ctx, config_id), config_id, infer_client_revision(registry_.services_, *md5, client_md5));
+      if (*md5 == client_md5) {
+        subscriber_->mark_fetched(config_id);
         continue;
       }
       // Also if the response names the config: the Rust client ignores the response to its first request.
-      subscriber_->push_again(address);
+      subscriber_->schedule_push(config_id);
       // This node may be behind: it must not return the client to an older version.
-      if (is_certain_ || theirs.empty()) {
+      if (is_up_to_date_ || client_md5.empty()) {
         changed += fmt::format(R"({}{{"dataId":{},"group":{},"tenant":{}}})", changed.empty() ? "" : ",",
-                               json_text(address.data_id), json_text(address.group), json_text(address.tenant));
+                               quote_json(config_id.data_id), quote_json(config_id.group), quote_json(config_id.tenant));
       }
     }
   }
-  if (!any && !refused) co_return fail(std::move(refused).error());
-  if (!changed.empty()) co_await service::await_settled(all_.context_, all_.context_.view.revision());
-  co_return done_reply("ConfigChangeBatchListenResponse", text(request, "requestId"),
+  if (!any && !status) co_return fail(std::move(status).error());
+  if (!changed.empty()) co_await service::await_propagation(registry_.services_, registry_.services_.view.revision());
+  co_return success_reply("ConfigChangeBatchListenResponse", get_string(request, "requestId"),
                        fmt::format(R"(,"changedConfigs":[{}])", changed));
 }
 
-Task<Result<std::string>> Client::fuzzy_watch(const service::Call& call, const json::object& request) {
+Task<Result<std::string>> GrpcClient::fuzzy_watch(const service::RequestContext& ctx, const json::object& request) {
   constexpr std::string_view kResponse = "ConfigFuzzyWatchResponse";
   if (!subscriber_) co_return fail(Code::unavailable, "the stream of the client is closed");
-  subscriber_->depend_on_mappings();
-  if (!fuzzy_watches_) fuzzy_watches_ = std::make_shared<FuzzyWatches>(all_.context_, peer_);
+  subscriber_->mark_mapping_dependent();
+  if (!fuzzy_watches_) fuzzy_watches_ = std::make_shared<FuzzyWatchSet>(registry_.services_, peer_);
   const auto watches = fuzzy_watches_;  // the stream may be closed meanwhile
-  const std::string type = text(request, "watchType"), request_id = text(request, "requestId");
+  const std::string type = get_string(request, "watchType"), request_id = get_string(request, "requestId");
   if (type == "CANCEL_WATCH") {
-    watches->cancel(text(request, "groupKeyPattern"));
-    co_return done_reply(kResponse, request_id);
+    watches->cancel(get_string(request, "groupKeyPattern"));
+    co_return success_reply(kResponse, request_id);
   }
   if (type != "WATCH") co_return fail(Code::invalid_argument, "watchType must be WATCH or CANCEL_WATCH");
-  CO_TRY(const auto exceeded, co_await watches->watch(call, fuzzy_watch_in(request), is_certain_));
+  CO_TRY(const auto exceeded, co_await watches->watch(ctx, parse_fuzzy_watch(request), is_up_to_date_));
   if (exceeded) co_return error_reply(kResponse, request_id, exceeded->code, exceeded->message);
-  co_return done_reply(kResponse, request_id);
+  co_return success_reply(kResponse, request_id);
 }
 
-service::Requester Client::requester_of(const service::Call& call, const Address& address) const {
-  return {.caller = *call.caller,
+service::Requester GrpcClient::build_requester(const service::RequestContext& ctx, const ConfigId& config_id) const {
+  return {.caller = *ctx.caller,
           .protocol = kProtocol.name,
-          .address = call.address,
+          .client_ip = ctx.client_ip,
           .user_agent = name_,
-          .who = call.instance,
-          .names = address.names()};
+          .instance = ctx.instance,
+          .requested_names = config_id.to_requested_names()};
 }
 
 // --- all of them ---
 
-Clients::Clients(service::Context& context, NameMappingPtr names)
-    : context_(context), names_(std::move(names)), subscriptions_(context) {}
+GrpcClientRegistry::GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr names)
+    : services_(services), names_(std::move(names)), subscriptions_(services) {}
 
-std::unique_ptr<grpc::Service> Clients::connect(grpc::Peer& peer) {
-  return std::make_unique<Client>(*this, peer);
+std::unique_ptr<grpc::Service> GrpcClientRegistry::connect(grpc::Peer& peer) {
+  return std::make_unique<GrpcClient>(*this, peer);
 }
 
-Task<http::Response> Clients::answer_forwarded(http::Request& request) {
-  struct PeerOfObserver final : grpc::Peer {
-    explicit PeerOfObserver(const std::string& address) : client(address) {}
+Task<http::Response> GrpcClientRegistry::handle_forwarded(http::Request& request) {
+  struct ForwardedPeer final : grpc::Peer {
+    explicit ForwardedPeer(const std::string& ip) : client(ip) {}
     const std::string& address() const override { return client; }
     bool send(std::string) override { return false; }
     void close() override {}
     const std::string& client;
   } peer(request.remote_address);
-  Client client(*this, peer, request.forwarded->server);
-  Result<std::string> reply = co_await client.answer_change(request.body);
+  GrpcClient client(*this, peer, request.forwarded->server);
+  Result<std::string> reply = co_await client.handle_forwarded_write(request.body);
   if (!reply) co_return http::Response::error(reply.error(), request.request_id);
   co_return http::Response(200).body(*std::move(reply));
 }

@@ -13,29 +13,29 @@
 
 namespace cc::api::nacos {
 
-class Clients {
+class GrpcClientRegistry {
  public:
-  // `context` must outlive it.
-  Clients(service::Context& context, NameMappingPtr names);
+  // `services` must outlive it.
+  GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr names);
 
   // The service for one connection. This and `peer` must outlive it.
   std::unique_ptr<grpc::Service> connect(grpc::Peer& peer);
-  // For a change that an observer has forwarded: kForwardedGrpc.
-  Task<http::Response> answer_forwarded(http::Request& request);
-  // See Subscriptions::redirect_clients().
+  // For a change that an observer has forwarded: kForwardedGrpcTarget.
+  Task<http::Response> handle_forwarded(http::Request& request);
+  // See SubscriptionRegistry::redirect_clients().
   void redirect_clients() { subscriptions_.redirect_clients(); }
   // Call it when the mappings of names have changed.
-  void follow_mappings() { subscriptions_.follow_mappings(*names_); }
-  std::size_t size() const { return subscriptions_.clients(); }
+  void on_mappings_changed() { subscriptions_.on_mappings_changed(*names_); }
+  std::size_t size() const { return subscriptions_.client_count(); }
   // The number of entries in the view for all clients: one for each config.
-  std::size_t waiters() const { return subscriptions_.topics(); }
+  std::size_t waiter_count() const { return subscriptions_.topic_count(); }
 
  private:
-  friend class Client;
-  service::Context& context_;
+  friend class GrpcClient;
+  service::ServiceContext& services_;
   const NameMappingPtr names_;
-  Subscriptions subscriptions_;
-  LoginCache logins_{context_};
+  SubscriptionRegistry subscriptions_;
+  LoginCache logins_{services_};
 };
 
 }  // namespace cc::api::nacos

@@ -48,8 +48,8 @@ struct FakePeer final : grpc::Peer {
   // The data IDs of all pushes since the last call.
   std::vector<std::string> pushed() {
     std::vector<std::string> names;
-    for (const Message& one : std::exchange(sent, {}))
-      if (one.type == "ConfigChangeNotifyRequest") names.emplace_back(one.body.at("dataId").as_string());
+    for (const Message& message : std::exchange(sent, {}))
+      if (message.type == "ConfigChangeNotifyRequest") names.emplace_back(message.body.at("dataId").as_string());
     return names;
   }
 
@@ -65,7 +65,7 @@ class NacosClients : public testing::Test {
   NacosClients() { map({{MappingKind::nacos_namespace, "public", "dev"}}); }
   void map(const std::vector<Mapping>& mappings) {
     service::replace_mappings(node.context(), std::make_shared<const NameMappings>(mappings));
-    clients.follow_mappings();
+    clients.on_mappings_changed();
   }
 
   struct Connection {
@@ -78,16 +78,16 @@ class NacosClients : public testing::Test {
     if (registers)
       connection.service->on_message(
           "/BiRequestStream/requestBiStream",
-          make_payload("ConnectionSetupRequest", R"({"clientVersion":"test 1","tenant":null})"));
+          encode_payload("ConnectionSetupRequest", R"({"clientVersion":"test 1","tenant":null})"));
     return connection;
   }
 
   // Sends a request with the token of the administrator.
-  Message ask(Connection& connection, std::string_view type, const json::object& body, std::string token = "admin") {
-    if (token == "admin") token = node.token("admin").substr(std::string_view("Bearer ").size());
-    std::string message = make_payload(type, json::serialize(body));
+  Message send_request(Connection& connection, std::string_view type, const json::object& body, std::string token = "admin") {
+    if (token == "admin") token = node.make_bearer_token("admin").substr(std::string_view("Bearer ").size());
+    std::string message = encode_payload(type, json::serialize(body));
     if (!token.empty()) message += header("accessToken", token);
-    return read(node.run(connection.service->answer("/Request/request", std::move(message))).value());
+    return read(node.run(connection.service->handle_call("/Request/request", std::move(message))).value());
   }
   // A second Metadata: protobuf allows a message to be continued.
   static std::string header(std::string_view name, std::string_view value) {
@@ -109,39 +109,39 @@ class NacosClients : public testing::Test {
     request["content"] = content;
     request["casMd5"] = expected;
     request["additionMap"] = {{"type", "text"}, {"betaIps", ""}};
-    return ask(by, "ConfigPublishRequest", request);
+    return send_request(by, "ConfigPublishRequest", request);
   }
   // The configs that the response lists as changed.
   json::array listen(Connection& by, std::string_view data_id, std::string_view md5, std::string_view tenant = "") {
-    json::object one = config(data_id, tenant);
-    one["md5"] = md5;
-    const Message answer = ask(by, "ConfigBatchListenRequest", {{"listen", true}, {"configListenContexts", {one}}});
-    EXPECT_EQ(answer.type, "ConfigChangeBatchListenResponse");
-    return answer.body.at("changedConfigs").as_array();
+    json::object entry = config(data_id, tenant);
+    entry["md5"] = md5;
+    const Message response = send_request(by, "ConfigBatchListenRequest", {{"listen", true}, {"configListenContexts", {entry}}});
+    EXPECT_EQ(response.type, "ConfigChangeBatchListenResponse");
+    return response.body.at("changedConfigs").as_array();
   }
   // Advances the clock while the clients are silent.
   void pass(std::chrono::milliseconds time) {
     node.clock().advance(time);
     // the timer that checks the clients uses the real clock
-    const auto until = std::chrono::steady_clock::now() + 250ms;
-    node.until([&] { return std::chrono::steady_clock::now() >= until; });
-    node.settle();  // the timer may have expired while this thread waited for a processor
+    const auto deadline = std::chrono::steady_clock::now() + 250ms;
+    node.run_until([&] { return std::chrono::steady_clock::now() >= deadline; });
+    node.run_until_idle();  // the timer may have expired while this thread waited for a processor
   }
 
   service::TestNode node;
-  Clients clients{node.context(), std::make_shared<const NameMapping>(node.context())};
+  GrpcClientRegistry clients{node.context(), std::make_shared<const NameMapping>(node.context())};
 };
 
 TEST_F(NacosClients, MustRegisterFirst) {
   Connection stranger = connect(false);
-  EXPECT_EQ(ask(stranger, "ServerCheckRequest", {}).body.at("supportAbilityNegotiation"), true);
-  const Message refused = ask(stranger, "ConfigQueryRequest", config("a"));
-  EXPECT_EQ(refused.type, "ErrorResponse");
-  EXPECT_EQ(refused.body.at("errorCode"), 301);
+  EXPECT_EQ(send_request(stranger, "ServerCheckRequest", {}).body.at("supportAbilityNegotiation"), true);
+  const Message rejection = send_request(stranger, "ConfigQueryRequest", config("a"));
+  EXPECT_EQ(rejection.type, "ErrorResponse");
+  EXPECT_EQ(rejection.body.at("errorCode"), 301);
   EXPECT_EQ(clients.size(), 0U);
   {
     Connection client = connect();
-    EXPECT_EQ(ask(client, "HealthCheckRequest", {}, "").body.at("resultCode"), 200);
+    EXPECT_EQ(send_request(client, "HealthCheckRequest", {}, "").body.at("resultCode"), 200);
     EXPECT_EQ(clients.size(), 1U);
   }
   EXPECT_EQ(clients.size(), 0U);
@@ -149,73 +149,73 @@ TEST_F(NacosClients, MustRegisterFirst) {
 
 TEST_F(NacosClients, ReadPublishAndDeleteConfigs) {
   Connection client = connect();
-  Message missing = ask(client, "ConfigQueryRequest", config("a"));
+  Message missing = send_request(client, "ConfigQueryRequest", config("a"));
   EXPECT_EQ(missing.type, "ConfigQueryResponse");
   EXPECT_EQ(missing.body.at("resultCode"), 500);
   EXPECT_EQ(missing.body.at("errorCode"), 300);
 
   EXPECT_EQ(publish(client, "a", "名称: 😀\r\n").body.at("success"), true);
-  const Message found = ask(client, "ConfigQueryRequest", config("a", "public"));
+  const Message found = send_request(client, "ConfigQueryRequest", config("a", "public"));
   EXPECT_EQ(found.body.at("content"), "名称: 😀\r\n");
   EXPECT_EQ(found.body.at("md5"), json::string(md5_hex("名称: 😀\r\n")));
   EXPECT_EQ(found.body.at("contentType"), "text");
 
   EXPECT_EQ(publish(client, "a", "2", md5_hex("no")).body.at("errorCode"), 500);
   EXPECT_EQ(publish(client, "a", "", "").body.at("errorCode"), 400);
-  EXPECT_EQ(ask(client, "ConfigRemoveRequest", config("a")).body.at("success"), true);
-  EXPECT_EQ(ask(client, "ConfigRemoveRequest", config("a")).body.at("success"), true);
-  EXPECT_EQ(ask(client, "ConfigQueryRequest", config("a")).body.at("errorCode"), 300);
+  EXPECT_EQ(send_request(client, "ConfigRemoveRequest", config("a")).body.at("success"), true);
+  EXPECT_EQ(send_request(client, "ConfigRemoveRequest", config("a")).body.at("success"), true);
+  EXPECT_EQ(send_request(client, "ConfigQueryRequest", config("a")).body.at("errorCode"), 300);
 }
 
 TEST_F(NacosClients, NeedPermissions) {
   Connection client = connect();
   publish(client, "a", "1");
   for (const char* token : {"", "wrong"}) {
-    const Message refused = ask(client, "ConfigQueryRequest", config("a"), token);
-    EXPECT_EQ(refused.type, "ConfigQueryResponse");
-    EXPECT_EQ(refused.body.at("errorCode"), 403);
+    const Message rejection = send_request(client, "ConfigQueryRequest", config("a"), token);
+    EXPECT_EQ(rejection.type, "ConfigQueryResponse");
+    EXPECT_EQ(rejection.body.at("errorCode"), 403);
     EXPECT_EQ(
-        ask(client, "ConfigBatchListenRequest", {{"configListenContexts", {config("a")}}}, token).body.at("errorCode"),
+        send_request(client, "ConfigBatchListenRequest", {{"configListenContexts", {config("a")}}}, token).body.at("errorCode"),
         403);
   }
 }
 
 TEST_F(NacosClients, GetAnErrorForServiceDiscovery) {
   Connection client = connect();
-  const Message refused = ask(client, "InstanceRequest", {});
-  EXPECT_EQ(refused.type, "InstanceResponse");
-  EXPECT_EQ(refused.body.at("errorCode"), 501);
-  EXPECT_EQ(ask(client, "SomethingRequest", {}).body.at("errorCode"), 302);
+  const Message rejection = send_request(client, "InstanceRequest", {});
+  EXPECT_EQ(rejection.type, "InstanceResponse");
+  EXPECT_EQ(rejection.body.at("errorCode"), 501);
+  EXPECT_EQ(send_request(client, "SomethingRequest", {}).body.at("errorCode"), 302);
 }
 
 // The labels and the address that the client sent when it connected select the gray release.
 TEST_F(NacosClients, AreNotifiedOfTheirGrayReleases) {
   Connection writer = connect(), other = connect(), labelled = connect(false);
   labelled.service->on_message("/BiRequestStream/requestBiStream",
-                               make_payload("ConnectionSetupRequest", R"({"labels":{"zone":"a"}})"));
+                               encode_payload("ConnectionSetupRequest", R"({"labels":{"zone":"a"}})"));
   publish(writer, "a", "1");
   EXPECT_THAT(listen(labelled, "a", md5_hex("1")), IsEmpty());
   EXPECT_THAT(listen(other, "a", md5_hex("1")), IsEmpty());
-  const ConfigKey key = ConfigKey::parse("dev/shop/default/a").value();
+  const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a").value();
   const auto started = node.run(service::put_gray_release(
-      node.context(), node.admin(),
-      {.key = key, .name = "canary", .content = "2", .rule = GrayRule{.labels = {"zone=a"}}}));
+      node.context(), node.admin_context(),
+      {.address = address, .name = "canary", .content = "2", .rule = GrayRule{.labels = {"zone=a"}}}));
   ASSERT_TRUE(started) << started.error().message;
-  node.settle();
+  node.run_until_idle();
   EXPECT_THAT(labelled.peer->pushed(), ElementsAre("a"));
   EXPECT_THAT(other.peer->pushed(), IsEmpty());
-  EXPECT_EQ(ask(labelled, "ConfigQueryRequest", config("a")).body.at("content"), "2");
-  EXPECT_EQ(ask(other, "ConfigQueryRequest", config("a")).body.at("content"), "1");
+  EXPECT_EQ(send_request(labelled, "ConfigQueryRequest", config("a")).body.at("content"), "2");
+  EXPECT_EQ(send_request(other, "ConfigQueryRequest", config("a")).body.at("content"), "1");
   EXPECT_THAT(listen(labelled, "a", md5_hex("2")), IsEmpty());
-  ASSERT_TRUE(node.run(service::abandon_gray_release(node.context(), node.admin(), key, "canary", "", {})));
-  node.settle();
+  ASSERT_TRUE(node.run(service::abandon_gray_release(node.context(), node.admin_context(), address, "canary", "", {})));
+  node.run_until_idle();
   EXPECT_THAT(labelled.peer->pushed(), ElementsAre("a"));
   EXPECT_THAT(other.peer->pushed(), IsEmpty());
   EXPECT_EQ(listen(labelled, "a", md5_hex("2")).size(), 1U);
 }
 
 TEST_F(NacosClients, AreListedWithTheAddressThatTheySend) {
-  service::Instances instances;
+  service::InstanceRegistry instances;
   node.context().instances = &instances;
   Connection writer = connect(), client = connect(false);
   publish(writer, "a", "1");
@@ -223,34 +223,34 @@ TEST_F(NacosClients, AreListedWithTheAddressThatTheySend) {
       "\x42\x09"
       "192.0.2.2";  // clientIp
   client.service->on_message("/BiRequestStream/requestBiStream",
-                             make_payload("ConnectionSetupRequest", "{}") + "\x12\x0b" + metadata);
-  ask(client, "ConfigQueryRequest", config("a"));
-  const auto listed = service::instances_in(instances, "dev/shop/default/a", node.clock().wall());
+                             encode_payload("ConnectionSetupRequest", "{}") + "\x12\x0b" + metadata);
+  send_request(client, "ConfigQueryRequest", config("a"));
+  const auto listed = service::list_local_instances(instances, "dev/shop/default/a", node.clock().wall_time());
   ASSERT_EQ(listed.size(), 1U);
-  EXPECT_EQ(listed[0].address, "192.0.2.2");
+  EXPECT_EQ(listed[0].ip, "192.0.2.2");
 }
 
 TEST_F(NacosClients, AreNotifiedOfChanges) {
-  Connection writer = connect(), one = connect(), other = connect();
-  EXPECT_THAT(listen(one, "a", ""), IsEmpty());
+  Connection writer = connect(), first = connect(), other = connect();
+  EXPECT_THAT(listen(first, "a", ""), IsEmpty());
   EXPECT_THAT(listen(other, "a", "", "public"), IsEmpty());
   publish(writer, "a", "1");
-  node.settle();
-  ASSERT_EQ(one.peer->sent.size(), 1U);
-  EXPECT_FALSE(one.peer->sent.front().body.contains("tenant")) << "as the client named it";
+  node.run_until_idle();
+  ASSERT_EQ(first.peer->sent.size(), 1U);
+  EXPECT_FALSE(first.peer->sent.front().body.contains("tenant")) << "as the client named it";
   ASSERT_EQ(other.peer->sent.size(), 1U);
   EXPECT_EQ(other.peer->sent.front().body.at("tenant"), "public");
   EXPECT_THAT(writer.peer->sent, IsEmpty());
 
-  EXPECT_EQ(listen(one, "a", "").size(), 1U);
-  EXPECT_THAT(listen(one, "a", md5_hex("1")), IsEmpty());
-  one.peer->sent.clear();
+  EXPECT_EQ(listen(first, "a", "").size(), 1U);
+  EXPECT_THAT(listen(first, "a", md5_hex("1")), IsEmpty());
+  first.peer->sent.clear();
   publish(writer, "a", "1");
-  node.settle();
-  EXPECT_THAT(one.peer->pushed(), IsEmpty()) << "the text is the same";
-  ask(writer, "ConfigRemoveRequest", config("a"));
-  node.settle();
-  EXPECT_THAT(one.peer->pushed(), ElementsAre("a"));
+  node.run_until_idle();
+  EXPECT_THAT(first.peer->pushed(), IsEmpty()) << "the text is the same";
+  send_request(writer, "ConfigRemoveRequest", config("a"));
+  node.run_until_idle();
+  EXPECT_THAT(first.peer->pushed(), ElementsAre("a"));
 }
 
 TEST_F(NacosClients, AreNotifiedAgainUntilTheyFetchTheConfig) {
@@ -259,9 +259,9 @@ TEST_F(NacosClients, AreNotifiedAgainUntilTheyFetchTheConfig) {
   listen(client, "b", "");
   publish(writer, "a", "1");
   publish(writer, "b", "1");
-  node.settle();
+  node.run_until_idle();
   EXPECT_THAT(client.peer->pushed(), ElementsAre("a", "b"));
-  ask(client, "ConfigQueryRequest", config("a"));
+  send_request(client, "ConfigQueryRequest", config("a"));
   pass(400ms);
   EXPECT_THAT(client.peer->pushed(), ElementsAre("b"));
   EXPECT_THAT(listen(client, "b", md5_hex("1")), IsEmpty());
@@ -270,21 +270,21 @@ TEST_F(NacosClients, AreNotifiedAgainUntilTheyFetchTheConfig) {
 }
 
 TEST_F(NacosClients, AreNotNotifiedAgainOfAConfigThatTheyMayNotRead) {
-  node.user("li", {{.role = Role::viewer, .scope = {}}});
-  const std::string li = node.token("li").substr(std::string_view("Bearer ").size());
+  node.create_user("li", {{.role = Role::viewer, .scope = {}}});
+  const std::string li = node.make_bearer_token("li").substr(std::string_view("Bearer ").size());
   Connection writer = connect(), client = connect();
   publish(writer, "a", "1");
   json::object known = config("a");
   known["md5"] = md5_hex("1");
   const json::object listening{{"listen", true}, {"configListenContexts", {known}}};
-  EXPECT_EQ(ask(client, "ConfigBatchListenRequest", listening, li).body.at("resultCode"), 200);
-  const ConfigKey key = ConfigKey::parse("dev/shop/default/a").value();
-  const service::NewRelease secret{
-      .key = key, .content = "2", .format = {}, .secret = true, .comment = {}, .expected = {}};
-  ASSERT_TRUE(node.run(service::publish(node.context(), node.admin(), secret)));
-  node.settle();
+  EXPECT_EQ(send_request(client, "ConfigBatchListenRequest", listening, li).body.at("resultCode"), 200);
+  const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a").value();
+  const service::PublishRequest secret{
+      .address = address, .content = "2", .format = {}, .secret = true, .comment = {}, .expected = {}};
+  ASSERT_TRUE(node.run(service::publish(node.context(), node.admin_context(), secret)));
+  node.run_until_idle();
   EXPECT_THAT(client.peer->pushed(), ElementsAre("a"));
-  EXPECT_EQ(ask(client, "ConfigQueryRequest", config("a"), li).body.at("errorCode"), 403);
+  EXPECT_EQ(send_request(client, "ConfigQueryRequest", config("a"), li).body.at("errorCode"), 403);
   pass(400ms);
   EXPECT_THAT(client.peer->pushed(), IsEmpty());
 }
@@ -292,24 +292,24 @@ TEST_F(NacosClients, AreNotNotifiedAgainOfAConfigThatTheyMayNotRead) {
 TEST_F(NacosClients, AreDisconnectedWithoutAPushWhenTheirPermissionEnds) {
   const Grant viewer{.role = Role::viewer, .scope = {}};
   const auto listener = [&](const std::string& user, std::chrono::milliseconds lives) {
-    node.user(user, {viewer});
-    const std::string token = node.token(user, lives).substr(std::string_view("Bearer ").size());
+    node.create_user(user, {viewer});
+    const std::string token = node.make_bearer_token(user, lives).substr(std::string_view("Bearer ").size());
     Connection client = connect();
     json::object known = config("a");
     known["md5"] = md5_hex("1");
     const json::object listening{{"listen", true}, {"configListenContexts", {known}}};
-    EXPECT_EQ(ask(client, "ConfigBatchListenRequest", listening, token).body.at("resultCode"), 200);
+    EXPECT_EQ(send_request(client, "ConfigBatchListenRequest", listening, token).body.at("resultCode"), 200);
     return client;
   };
   Connection writer = connect();
   publish(writer, "a", "1");
   Connection stays = listener("li", 1h), deleted = listener("wu", 1h), without_role = listener("mei", 1h),
              expired = listener("tom", 1s);
-  ASSERT_TRUE(node.run(service::delete_user(node.context(), node.admin(), "wu")));
-  node.grant("mei", viewer, true);
+  ASSERT_TRUE(node.run(service::delete_user(node.context(), node.admin_context(), "wu")));
+  node.change_grant("mei", viewer, true);
   node.clock().advance(1s);
   publish(writer, "a", "2");
-  node.until([&] { return deleted.peer->is_closed && without_role.peer->is_closed && expired.peer->is_closed; });
+  node.run_until([&] { return deleted.peer->is_closed && without_role.peer->is_closed && expired.peer->is_closed; });
   for (const Connection* ended : {&deleted, &without_role, &expired})
     EXPECT_THAT(ended->peer->pushed(), IsEmpty());
   EXPECT_THAT(stays.peer->pushed(), testing::Contains("a"));
@@ -317,16 +317,16 @@ TEST_F(NacosClients, AreDisconnectedWithoutAPushWhenTheirPermissionEnds) {
 }
 
 TEST_F(NacosClients, AreDisconnectedWhenAMappingChangesWhatTheyMayRead) {
-  node.user("li", {{.role = Role::viewer, .scope = {.environment = "dev"}}});
-  const std::string li = node.token("li").substr(std::string_view("Bearer ").size());
+  node.create_user("li", {{.role = Role::viewer, .scope = {.environment = "dev"}}});
+  const std::string li = node.make_bearer_token("li").substr(std::string_view("Bearer ").size());
   const auto listener = [&](std::string_view tenant) {
     Connection client = connect();
-    ask(client, "ConfigBatchListenRequest", {{"configListenContexts", json::array{config("a", tenant)}}}, li);
+    send_request(client, "ConfigBatchListenRequest", {{"configListenContexts", json::array{config("a", tenant)}}}, li);
     return client;
   };
   Connection loses = listener("public"), gains = listener("7f"), stays = listener("dev");
   map({{MappingKind::nacos_namespace, "public", "prod"}, {MappingKind::nacos_namespace, "7f", "dev"}});
-  node.until([&] { return loses.peer->is_closed && gains.peer->is_closed; });
+  node.run_until([&] { return loses.peer->is_closed && gains.peer->is_closed; });
   EXPECT_THAT(loses.peer->pushed(), IsEmpty());
   EXPECT_FALSE(stays.peer->is_closed);
 }
@@ -336,7 +336,7 @@ TEST_F(NacosClients, AreNotifiedLaterIfTheyReadSlowly) {
   listen(client, "a", "");
   client.peer->takes = false;
   publish(writer, "a", "1");
-  node.settle();
+  node.run_until_idle();
   client.peer->takes = true;
   pass(400ms);
   EXPECT_THAT(client.peer->pushed(), ElementsAre("a"));
@@ -346,28 +346,28 @@ TEST_F(NacosClients, AreNotNotifiedAfterUnsubscribing) {
   Connection writer = connect(), client = connect();
   listen(client, "a", "");
   listen(client, "b", "");
-  ask(client, "ConfigBatchListenRequest", {{"listen", false}, {"configListenContexts", {config("a")}}});
-  client.service->on_message("", make_payload("ConfigChangeNotifyResponse", "{}"));
+  send_request(client, "ConfigBatchListenRequest", {{"listen", false}, {"configListenContexts", {config("a")}}});
+  client.service->on_message("", encode_payload("ConfigChangeNotifyResponse", "{}"));
   publish(writer, "a", "1");
-  node.settle();
+  node.run_until_idle();
   EXPECT_THAT(client.peer->pushed(), IsEmpty());
   client.service->on_stream_closed();
   publish(writer, "b", "1");
-  node.settle();
+  node.run_until_idle();
   EXPECT_THAT(client.peer->pushed(), IsEmpty());
-  EXPECT_EQ(ask(client, "ConfigQueryRequest", config("a")).body.at("errorCode"), 301);
+  EXPECT_EQ(send_request(client, "ConfigQueryRequest", config("a")).body.at("errorCode"), 301);
 }
 
 TEST_F(NacosClients, KeepNewerContentThanTheNode) {
   Connection before = connect();
   publish(before, "a", "1");
-  node.group().of_several = true;
-  node.group().without_leader = true;
+  node.cluster().multi_node = true;
+  node.cluster().leaderless = true;
   node.clock().advance(1ms);
   Connection client = connect();
   EXPECT_THAT(listen(client, "a", md5_hex("newer")), IsEmpty());
   EXPECT_EQ(listen(client, "a", "").size(), 1U) << "anything is newer than nothing";
-  node.group().without_leader = false;
+  node.cluster().leaderless = false;
   pass(2s);
   EXPECT_THAT(client.peer->pushed(), ElementsAre("a")) << "it is asked once more";
   EXPECT_EQ(listen(client, "a", md5_hex("older")).size(), 1U);
@@ -377,15 +377,15 @@ TEST_F(NacosClients, ChangeNothingAtANodeThatIsBehind) {
   Connection client = connect();
   publish(client, "a", "1");
   const Revision before = node.view().revision();
-  node.group().of_several = node.group().without_leader = true;
-  for (const Message& refused : {publish(client, "a", "2"), ask(client, "ConfigRemoveRequest", config("a"), "new")})
-    EXPECT_TRUE(HasReason("nothing_was_changed").matches(std::string_view(refused.body.at("message").as_string())));
+  node.cluster().multi_node = node.cluster().leaderless = true;
+  for (const Message& rejection : {publish(client, "a", "2"), send_request(client, "ConfigRemoveRequest", config("a"), "new")})
+    EXPECT_TRUE(HasReason("nothing_was_changed").matches(std::string_view(rejection.body.at("message").as_string())));
   EXPECT_EQ(node.view().revision(), before);
 }
 
 TEST_F(NacosClients, AreSentToOtherNodesBeforeShutdown) {
   Connection client = connect();
-  node.group().of_several = true;
+  node.cluster().multi_node = true;
   clients.redirect_clients();
   pass(1s);
   ASSERT_EQ(client.peer->sent.size(), 1U);
@@ -396,16 +396,16 @@ TEST_F(NacosClients, AreSentAwayFromANodeThatGetsNoChanges) {
   Connection client = connect();
   listen(client, "a", "");
   publish(client, "a", "1");  // while a push is due, the clients are checked often
-  node.group().of_several = true;
-  node.group().pretend = [](consensus::Status& status) { status.left_behind = true; };
+  node.cluster().multi_node = true;
+  node.cluster().status_hook = [](consensus::Status& status) { status.left_behind = true; };
   pass(1s);
   pass(6s);
   EXPECT_TRUE(
-      std::ranges::any_of(client.peer->sent, [](const auto& each) { return each.type == "ConnectResetRequest"; }));
+      std::ranges::any_of(client.peer->sent, [](const auto& message) { return message.type == "ConnectResetRequest"; }));
 }
 
 TEST(NacosPayload, IgnoresUnknownFields) {
-  const std::string message = make_payload("A", R"({"b":1})");
+  const std::string message = encode_payload("A", R"({"b":1})");
   const Payload payload = parse_payload(message).value();
   EXPECT_EQ(payload.type, "A");
   EXPECT_EQ(payload.json, R"({"b":1})");

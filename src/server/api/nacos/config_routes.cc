@@ -14,122 +14,122 @@ namespace cc::api::nacos {
 namespace {
 
 // With beta=true, a request of version 1 is about the beta release.
-Result<bool> is_for_beta(const Exchange& exchange) {
+Result<bool> is_beta_request(const HttpExchange& exchange) {
   const std::string beta = exchange.parameters.get("beta");
   if (beta.empty() || beta == "false") return false;
-  if (beta == "true" && exchange.version == Version::v1 && exchange.request.method != http::Method::post) return true;
+  if (beta == "true" && exchange.version == ApiVersion::v1 && exchange.request.method != http::Method::post) return true;
   return fail(Code::invalid_argument,
               "The parameter beta is not supported in this request. Publish a beta release with betaIps; read and stop "
               "it at /nacos/v3/admin/cs/config/beta");
 }
 
-Task<Result<http::Response>> get_config(Exchange& exchange) {
-  auto& [context, names, request, parameters, version, authorization, call] = exchange;
-  CO_TRY(const bool beta, is_for_beta(exchange));
+Task<Result<http::Response>> get_config(HttpExchange& exchange) {
+  auto& [services, names, request, parameters, version, authorization, ctx] = exchange;
+  CO_TRY(const bool beta, is_beta_request(exchange));
   if (!parameters.get("search").empty()) {
     co_return fail(Code::invalid_argument,
                    "The parameter search is not supported here. Use GET /nacos/v3/admin/cs/config/list");
   }
-  if (beta && request.defer()) co_return http::Response();
+  if (beta && request.try_defer()) co_return http::Response();
   if (beta) co_return co_await get_beta(exchange);
-  CO_TRY(const ConfigKey key, exchange.key());
+  CO_TRY(const ConfigAddress address, exchange.config_address());
   // Applications log in as users.
-  call.instance = instance_of_http_client(request, *call.caller);
-  CO_TRY(ReleasePtr release, read(context, call, key));
+  ctx.instance = identify_http_instance(request, *ctx.caller);
+  CO_TRY(ReleasePtr release, read_nacos_config(services, ctx, address));
   if (release)
-    record_client(context, request, call, *release, kProtocol.name, ReadKind::by_header, parameters.address().names());
+    record_instance_read(services, request, ctx, *release, kProtocol.name, ReadKind::infer_from_header, parameters.config_id().to_requested_names());
   http::Response response;
-  if (release && version != Version::v1 && release->content.size() > service::kLargestUnshared) {
-    SharedBody body{
-        .key = service::AnswerKey(version == Version::v2 ? "nacos v2" : "nacos v3"),
-        .maker = call.owner(),
-        .work = release->content.size(),
-        .make = [&] { return std::string(config_answer(exchange.call, exchange.version, release).bytes()); }};
-    body.key.add_source(release.get());
-    CO_TRY(response, co_await shared_response(context, request, http::Response::json(200, {}), std::move(body)));
+  if (release && version != ApiVersion::v1 && release->content.size() > service::kMaxUncachedBytes) {
+    CachedBodySpec body{
+        .cache_key = service::ResponseKey(version == ApiVersion::v2 ? "nacos v2" : "nacos v3"),
+        .owner = ctx.owner(),
+        .estimated_bytes = release->content.size(),
+        .build = [&] { return std::string(config_response(exchange.ctx, exchange.version, release).bytes()); }};
+    body.cache_key.add_source(release.get());
+    CO_TRY(response, co_await make_cached_response(services, request, http::Response::json(200, {}), std::move(body)));
   } else {
-    response = config_answer(call, version, std::move(release));
+    response = config_response(ctx, version, std::move(release));
   }
-  mark_stale(context, response);
+  mark_if_stale(services, response);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
-  if (!service::is_all_settled(context)) co_await service::await_settled_config(context, key);
+  if (!service::is_fully_propagated(services)) co_await service::await_config_propagated(services, address);
   co_return response;
 }
 
-Task<http::Response> refuse_discovery(http::Request&) {
-  return ready(http::Response::text(501, std::string(kNotServed)));
+Task<http::Response> reject_discovery(http::Request&) {
+  return make_ready_response(http::Response::text(501, std::string(kDiscoveryUnsupportedMessage)));
 }
 
 }  // namespace
 
-Task<Result<http::Response>> post_config(Exchange& exchange) {
-  const Parameters& parameters = exchange.parameters;
-  CO_TRYV(is_for_beta(exchange));
-  CO_TRY(const ConfigKey key, exchange.key());
+Task<Result<http::Response>> post_config(HttpExchange& exchange) {
+  const RequestParameters& parameters = exchange.parameters;
+  CO_TRYV(is_beta_request(exchange));
+  CO_TRY(const ConfigAddress address, exchange.config_address());
   const std::string expected = parameters.header_or_parameter("casMd5");
-  const auto published = co_await publish(exchange.context, exchange.call, key,
+  const auto published = co_await publish_config(exchange.services, exchange.ctx, address,
                                           {.data_id = parameters.get("dataId"),
                                            .content = parameters.get("content"),
                                            .type = parameters.get("type"),
-                                           .expected = expected,
+                                           .expected_md5 = expected,
                                            .description = parameters.get("desc"),
-                                           .beta_addresses = parameters.header_or_parameter("betaIps"),
+                                           .beta_ips = parameters.header_or_parameter("betaIps"),
                                            .encrypted_data_key = parameters.get("encryptedDataKey")});
   if (published) {
-    http::Response response = done_answer(exchange.version);
-    name_gray_releases(response, *published);
+    http::Response response = success_response(exchange.version);
+    add_gray_releases_header(response, *published);
     co_return response;
   }
-  if (exchange.version == Version::v1 && published.error().code == Code::conflict && !expected.empty())
+  if (exchange.version == ApiVersion::v1 && published.error().code == Code::conflict && !expected.empty())
     co_return http::Response::text(500, "false");
   co_return fail(published.error());
 }
 
-Task<Result<http::Response>> delete_config(Exchange& exchange) {
-  CO_TRY(const bool beta, is_for_beta(exchange));
+Task<Result<http::Response>> delete_config(HttpExchange& exchange) {
+  CO_TRY(const bool beta, is_beta_request(exchange));
   if (beta) co_return co_await delete_beta(exchange);
-  CO_TRY(const ConfigKey key, exchange.key());
-  CO_TRYV(co_await remove(exchange.context, exchange.call, key));
-  co_return done_answer(exchange.version);
+  CO_TRY(const ConfigAddress address, exchange.config_address());
+  CO_TRYV(co_await remove_config(exchange.services, exchange.ctx, address));
+  co_return success_response(exchange.version);
 }
 
-void add_config_routes(http::Router& router, const RouteContextPtr& shared) {
+void add_config_routes(http::Router& router, const RouteContextPtr& route_context) {
   using http::Method;
   for (const auto& [path, version] :
-       {std::pair("/nacos/v1/cs/configs", Version::v1), std::pair("/nacos/v2/cs/config", Version::v2)}) {
-    router.add(Method::get, path, handler_of(shared, get_config, version), http::Cost::bounded);
-    router.add(Method::post, path, change_handler_of(shared, post_config, version), http::Cost::bounded);
-    router.add(Method::delete_, path, change_handler_of(shared, delete_config, version));
+       {std::pair("/nacos/v1/cs/configs", ApiVersion::v1), std::pair("/nacos/v2/cs/config", ApiVersion::v2)}) {
+    router.add(Method::get, path, make_handler(route_context, get_config, version), http::HandlerCost::bounded);
+    router.add(Method::post, path, make_write_handler(route_context, post_config, version), http::HandlerCost::bounded);
+    router.add(Method::delete_, path, make_write_handler(route_context, delete_config, version));
   }
-  router.add(Method::get, "/nacos/v3/client/cs/config", handler_of(shared, get_config, Version::v3),
-             http::Cost::bounded);
+  router.add(Method::get, "/nacos/v3/client/cs/config", make_handler(route_context, get_config, ApiVersion::v3),
+             http::HandlerCost::bounded);
 }
 
-void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names) {
-  const auto shared = std::make_shared<RouteContext>(context, names);
-  add_config_routes(router, shared);
-  add_listener_route(router, shared);
-  add_login_routes(router, context);
+void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& names) {
+  const auto route_context = std::make_shared<RouteContext>(services, names);
+  add_config_routes(router, route_context);
+  add_listener_route(router, route_context);
+  add_login_routes(router, services);
   for (const char* discovery : {"/nacos/v1/ns/{what...}", "/nacos/v2/ns/{what...}", "/nacos/v3/client/ns/{what...}"}) {
     for (const auto method : {http::Method::get, http::Method::post, http::Method::put, http::Method::delete_})
-      router.add(method, discovery, refuse_discovery);
+      router.add(method, discovery, reject_discovery);
   }
-  add_health_routes(router, context);
-  add_admin_routes(router, shared);
+  add_health_routes(router, services);
+  add_admin_routes(router, route_context);
 }
 
 constexpr Protocol kProtocol{
     .name = "nacos",
     .add_routes =
-        [](http::Router& router, service::Context& context, const ProtocolOptions&) {
-          add_routes(router, context, std::make_shared<const NameMapping>(context));
+        [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
+          add_routes(router, services, std::make_shared<const NameMapping>(services));
         },
-    .has_own_credential = is_nacos_path,
-    .credential = [](service::Context& context, const http::Request& request) -> std::optional<std::string> {
+    .uses_custom_auth = is_nacos_path,
+    .extract_credential = [](service::ServiceContext& services, const http::Request& request) -> std::optional<std::string> {
       // Clients of Nacos 1 send the token after the content. Until it arrives, the request counts for the last user who
       // logged in from that address.
-      std::string authorization = authorization_in_head(request);
-      if (authorization.empty() && context.lockout.is_known_network(request.remote_address)) return std::nullopt;
+      std::string authorization = peek_authorization(request);
+      if (authorization.empty() && services.lockout.is_known_network(request.remote_address)) return std::nullopt;
       return authorization;
     }};
 

@@ -16,11 +16,11 @@
 namespace cc::api::nacos {
 
 // The values that a client has sent under the names of Nacos; "" for those that are absent.
-struct SentCredentials {
+struct RawCredentials {
   std::string_view authorization = "", access_token = "", user = "", password = "";
   // Takes a header of gRPC, if it is one of them.
-  void take(std::string_view name, std::string_view value);
-  bool operator==(const SentCredentials&) const = default;
+  void set_from_header(std::string_view name, std::string_view value);
+  bool operator==(const RawCredentials&) const = default;
 };
 
 struct Credential {
@@ -30,7 +30,7 @@ struct Credential {
 };
 // In the order of Nacos: "Authorization: Bearer", accessToken, password. A password that is an access key needs no
 // login.
-Credential choose_credential(const SentCredentials& sent);
+Credential choose_credential(const RawCredentials& raw);
 
 bool is_access_key(std::string_view password);
 
@@ -39,26 +39,26 @@ bool is_access_key(std::string_view password);
 // password. Belongs to one I/O thread.
 class LoginCache {
  public:
-  // `context` must outlive it.
-  explicit LoginCache(service::Context& context);
+  // `services` must outlive it.
+  explicit LoginCache(service::ServiceContext& services);
 
   // "Bearer …", or the errors of service::log_in(). Requests of one user and address take turns, and share a login.
-  // `call` has no caller. requires: credential.needs_login()
-  Task<Result<std::string>> log_in(service::Call call, Credential credential);
+  // `ctx` has no caller. requires: credential.needs_login()
+  Task<Result<std::string>> log_in(service::RequestContext ctx, Credential credential);
 
  private:
   struct Login {
     std::string password_digest, authorization;
-    Wall reused_until{};
+    Timestamp expires_at{};
   };
-  const Login* find_valid(const std::string& client, std::string_view address);
-  void remember(const std::string& client, Login login);
+  const Login* find_valid(const std::string& client_digest, std::string_view address);
+  void insert(const std::string& client_digest, Login login);
 
-  service::Context& context_;
+  service::ServiceContext& services_;
   const std::string digest_key_;
   // Both by the digest of address and user.
   std::map<std::string, Login> logins_;
-  std::map<std::string, asio::steady_timer> running_;  // the timer is destroyed when the login ends
+  std::map<std::string, asio::steady_timer> in_flight_;  // the timer is destroyed when the login ends
 };
 
 }  // namespace cc::api::nacos

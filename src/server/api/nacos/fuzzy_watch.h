@@ -22,32 +22,32 @@ namespace cc::api::nacos {
 
 struct FuzzyWatchRequest {
   std::string pattern;               // "namespace>>group>>dataId"
-  std::vector<std::string> known{};  // the configs that the client knows, as "dataId+group+namespace"
-  bool is_first = false;             // the client waits for the end of the first list
+  std::vector<std::string> known_group_keys{};  // the configs that the client knows, as "dataId+group+namespace"
+  bool is_initializing = false;             // the client waits for the end of the first list
 };
 
 // The fuzzy watches of one client.
-class FuzzyWatches {
+class FuzzyWatchSet {
  public:
   static constexpr std::size_t kMaxPatterns = 100, kMaxMatches = 10'000;
 
   // Both must outlive it.
-  FuzzyWatches(service::Context& context, grpc::Peer& peer) : context_(context), peer_(peer) {}
+  FuzzyWatchSet(service::ServiceContext& services, grpc::Peer& peer) : services_(services), peer_(peer) {}
 
-  struct ExceededLimit {
+  struct LimitError {
     ErrorCode code;
     std::string message;
   };
   // Starts or replaces the watch of the pattern, and pushes the difference to the configs that the client knows. After
-  // an error or an exceeded limit the pattern is not watched. `is_certain` is false if this node may be behind.
-  Task<Result<std::optional<ExceededLimit>>> watch(const service::Call& call, FuzzyWatchRequest request,
-                                                   bool is_certain);
+  // an error or an exceeded limit the pattern is not watched. `is_up_to_date` is false if this node may be behind.
+  Task<Result<std::optional<LimitError>>> watch(const service::RequestContext& ctx, FuzzyWatchRequest request,
+                                                   bool is_up_to_date);
   void cancel(const std::string& pattern) { watches_.erase(pattern); }
 
  private:
   class Watch;
 
-  service::Context& context_;
+  service::ServiceContext& services_;
   grpc::Peer& peer_;
   std::map<std::string, std::shared_ptr<Watch>> watches_;  // by pattern; posted handlers hold a weak reference
 };

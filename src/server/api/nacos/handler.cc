@@ -10,55 +10,55 @@
 namespace cc::api::nacos {
 namespace {
 
-Task<Result<http::Response>> authenticate_and_act(RouteContext& shared, Act act, Version version,
+Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_context, RouteHandler handler, ApiVersion version,
                                                   http::Request& request) {
-  service::Context& context = shared.context;
-  const Parameters parameters(request);
+  service::ServiceContext& services = route_context.services;
+  const RequestParameters parameters(request);
   if (!parameters.is_valid())
     co_return fail(Code::invalid_argument,
                    "The multipart form is invalid or incomplete: send it as curl -F does, or send "
                    "application/x-www-form-urlencoded");
   Credential credential = parameters.credential();
   std::string authorization = std::move(credential.authorization);
-  std::optional<service::Current> current;
-  if (!is_read(request)) {
-    CO_TRY(current, co_await service::await_current(
-                        context, {.authorization = authorization, .address = request.remote_address}));
+  std::optional<service::FreshnessProof> current;
+  if (!is_read_request(request)) {
+    CO_TRY(current, co_await service::ensure_fresh(
+                        services, {.authorization = authorization, .client_ip = request.remote_address}));
   }
   if (credential.needs_login()) {
-    CO_TRY(authorization, co_await shared.logins.log_in(call_without_caller(context, request), std::move(credential)));
+    CO_TRY(authorization, co_await route_context.logins.log_in(make_unauthenticated_context(services, request), std::move(credential)));
   }
-  CO_TRY(service::Call call, call_of(context, request, authorization));
-  if (current) current->give_to(call);
-  CO_TRYV(refuse_unsupported([&](std::string_view name) { return parameters.get(name); }));
-  Exchange exchange{.context = context,
-                    .names = *shared.names,
+  CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
+  if (current) current->attach_to(ctx);
+  CO_TRYV(reject_unsupported_parameters([&](std::string_view name) { return parameters.get(name); }));
+  HttpExchange exchange{.services = services,
+                    .name_mapping = *route_context.name_mapping,
                     .request = request,
                     .parameters = parameters,
                     .version = version,
                     .authorization = std::move(authorization),
-                    .call = std::move(call)};
-  co_return co_await act(exchange);
+                    .ctx = std::move(ctx)};
+  co_return co_await handler(exchange);
 }
 
-Task<http::Response> respond(RouteContext& shared, Act act, Version version, http::Request& request) {
-  auto response = co_await authenticate_and_act(shared, act, version, request);
+Task<http::Response> respond(RouteContext& route_context, RouteHandler handler, ApiVersion version, http::Request& request) {
+  auto response = co_await authenticate_and_dispatch(route_context, handler, version, request);
   if (response) co_return *std::move(response);
   // For a client 404 means a deleted config; here the environment is missing.
   if (response.error().code == Code::not_found) response.error().code = Code::invalid_argument;
-  co_return error_answer(version, response.error());
+  co_return error_response(version, response.error());
 }
 
 }  // namespace
 
-http::Handler change_handler_of(const RouteContextPtr& shared, Act act, Version version) {
-  return at_voter(shared->context, handler_of(shared, act, version),
-                  [version](const Error& error, const http::Request&) { return error_answer(version, error); });
+http::Handler make_write_handler(const RouteContextPtr& route_context, RouteHandler handler, ApiVersion version) {
+  return with_voter_forwarding(route_context->services, make_handler(route_context, handler, version),
+                  [version](const Error& error, const http::Request&) { return error_response(version, error); });
 }
 
-http::Handler handler_of(RouteContextPtr shared, Act act, Version version) {
-  return [shared = std::move(shared), act, version](http::Request& request) {
-    return respond(*shared, act, version, request);
+http::Handler make_handler(RouteContextPtr route_context, RouteHandler handler, ApiVersion version) {
+  return [route_context = std::move(route_context), handler, version](http::Request& request) {
+    return respond(*route_context, handler, version, request);
   };
 }
 

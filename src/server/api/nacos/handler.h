@@ -16,40 +16,40 @@ namespace cc::api::nacos {
 
 // Shared by the routes of one I/O thread.
 struct RouteContext {
-  service::Context& context;
-  NameMappingPtr names;
-  LoginCache logins{context};
+  service::ServiceContext& services;
+  NameMappingPtr name_mapping;
+  LoginCache logins{services};
 };
 using RouteContextPtr = std::shared_ptr<RouteContext>;
 
 // A request whose caller is known.
-struct Exchange {
-  service::Context& context;
-  const NameMapping& names;
+struct HttpExchange {
+  service::ServiceContext& services;
+  const NameMapping& name_mapping;
   http::Request& request;
-  const Parameters& parameters;
-  Version version;
+  const RequestParameters& parameters;
+  ApiVersion version;
   std::string authorization;
-  service::Call call;
+  service::RequestContext ctx;
 
-  Result<ConfigKey> key() const { return names.key_of(parameters.address()); }
+  Result<ConfigAddress> config_address() const { return name_mapping.resolve(parameters.config_id()); }
 };
 
-using Act = Task<Result<http::Response>> (*)(Exchange& exchange);
-http::Handler handler_of(RouteContextPtr shared, Act act, Version version);
+using RouteHandler = Task<Result<http::Response>> (*)(HttpExchange& exchange);
+http::Handler make_handler(RouteContextPtr route_context, RouteHandler handler, ApiVersion version);
 // The same for a change, which an observer forwards.
-http::Handler change_handler_of(const RouteContextPtr& shared, Act act, Version version);
+http::Handler make_write_handler(const RouteContextPtr& route_context, RouteHandler handler, ApiVersion version);
 
 // For the routes of all versions.
-Task<Result<http::Response>> post_config(Exchange& exchange);
-Task<Result<http::Response>> delete_config(Exchange& exchange);
-Task<Result<http::Response>> get_beta(Exchange& exchange);
-Task<Result<http::Response>> delete_beta(Exchange& exchange);
+Task<Result<http::Response>> post_config(HttpExchange& exchange);
+Task<Result<http::Response>> delete_config(HttpExchange& exchange);
+Task<Result<http::Response>> get_beta(HttpExchange& exchange);
+Task<Result<http::Response>> delete_beta(HttpExchange& exchange);
 
-void add_config_routes(http::Router& router, const RouteContextPtr& shared);
-void add_admin_routes(http::Router& router, const RouteContextPtr& shared);
-void add_listener_route(http::Router& router, const RouteContextPtr& shared);
-void add_health_routes(http::Router& router, service::Context& context);
-void add_login_routes(http::Router& router, service::Context& context);
+void add_config_routes(http::Router& router, const RouteContextPtr& route_context);
+void add_admin_routes(http::Router& router, const RouteContextPtr& route_context);
+void add_listener_route(http::Router& router, const RouteContextPtr& route_context);
+void add_health_routes(http::Router& router, service::ServiceContext& services);
+void add_login_routes(http::Router& router, service::ServiceContext& services);
 
 }  // namespace cc::api::nacos

@@ -9,23 +9,23 @@
 
 namespace cc::api::nacos {
 
-void add_health_routes(http::Router& router, service::Context& context) {
-  const auto add = [&](std::string path, auto answer) {
+void add_health_routes(http::Router& router, service::ServiceContext& services) {
+  const auto add = [&](std::string path, auto respond) {
     router.add(
-        http::Method::get, std::move(path), [answer](http::Request&) { return ready(answer()); }, http::Cost::bounded);
+        http::Method::get, std::move(path), [respond](http::Request&) { return make_ready_response(respond()); }, http::HandlerCost::bounded);
   };
-  for (const auto& [folder, version] :
-       {std::pair("/nacos/v1/console/health/", Version::v1), std::pair("/nacos/v2/console/health/", Version::v2),
-        std::pair("/nacos/v3/admin/core/state/", Version::v3)}) {
-    const auto ok = [version] { return version == Version::v1 ? http::Response::text(200, "OK") : data_answer("ok"); };
-    add(std::string(folder) + "liveness", ok);
-    add(std::string(folder) + "readiness", [&context, version, ok] {
-      if (!service::why_not_ready(context, false)) return ok();
-      return error_answer(version, {Code::unavailable, "This node is not ready: see /readyz"});
+  for (const auto& [prefix, version] :
+       {std::pair("/nacos/v1/console/health/", ApiVersion::v1), std::pair("/nacos/v2/console/health/", ApiVersion::v2),
+        std::pair("/nacos/v3/admin/core/state/", ApiVersion::v3)}) {
+    const auto ok = [version] { return version == ApiVersion::v1 ? http::Response::text(200, "OK") : data_response("ok"); };
+    add(std::string(prefix) + "liveness", ok);
+    add(std::string(prefix) + "readiness", [&services, version, ok] {
+      if (!service::not_ready_reason(services, false)) return ok();
+      return error_response(version, {Code::unavailable, "This node is not ready: see /readyz"});
     });
   }
-  add("/nacos/actuator/health", [&context] {
-    return service::why_not_ready(context, false) ? http::Response::json(503, R"({"status":"DOWN"})")
+  add("/nacos/actuator/health", [&services] {
+    return service::not_ready_reason(services, false) ? http::Response::json(503, R"({"status":"DOWN"})")
                                                   : http::Response::json(200, R"({"status":"UP"})");
   });
 }

@@ -16,10 +16,10 @@ namespace {
 using http::Method;
 using testing::HasSubstr;
 
-void add_test_routes(http::Router& router, service::Context& context) {
-  context.mappings = std::make_shared<const NameMappings>(
+void add_test_routes(http::Router& router, service::ServiceContext& services) {
+  services.mappings = std::make_shared<const NameMappings>(
       std::vector<Mapping>{{MappingKind::nacos_namespace, "public", "dev"}, {MappingKind::nacos_group, "OLD", "shop"}});
-  add_routes(router, context, std::make_shared<const NameMapping>(context));
+  add_routes(router, services, std::make_shared<const NameMapping>(services));
 }
 
 class NacosHttp : public testing::Test {
@@ -35,7 +35,7 @@ class NacosHttp : public testing::Test {
                     "dataId=" + data_id + "&group=shop&type=text&content=" + percent_encode(content), headers);
   }
   // The response to a poll that sends `md5` for each config and waits.
-  native::TestApi::Running poll(std::string_view listened, const native::TestApi::Headers& more = {}) {
+  native::TestApi::PendingResponse poll(std::string_view listened, const native::TestApi::Headers& more = {}) {
     native::TestApi::Headers headers{{"Long-Pulling-Timeout", "30000"}};
     headers.insert(headers.end(), more.begin(), more.end());
     return api.start(Method::post, "/nacos/v1/cs/configs/listener",
@@ -78,11 +78,11 @@ TEST_F(NacosHttp, MapsNamespacesToEnvironments) {
 TEST_F(NacosHttp, LetsAdministratorsCreateANamespaceByPublishing) {
   EXPECT_EQ(text(api.post("/nacos/v1/cs/configs?tenant=new", "dataId=a&group=shop&content=1")), "true");
   EXPECT_EQ(text(api.get(at("a", "&tenant=new"))), "1");
-  api.node.user("li", {{.role = Role::publisher, .scope = {}}});
-  const auto refused = api.send(Method::post, "/nacos/v1/cs/configs?tenant=other", "dataId=a&group=shop&content=1", {},
-                                api.node.token("li"));
-  EXPECT_EQ(refused.status, 400u);
-  EXPECT_THAT(text(refused), HasSubstr("other"));
+  api.node.create_user("li", {{.role = Role::publisher, .scope = {}}});
+  const auto rejection = api.send(Method::post, "/nacos/v1/cs/configs?tenant=other", "dataId=a&group=shop&content=1", {},
+                                api.node.make_bearer_token("li"));
+  EXPECT_EQ(rejection.status, 400u);
+  EXPECT_THAT(text(rejection), HasSubstr("other"));
 }
 
 TEST_F(NacosHttp, Returns404ForMissingConfigsAndAcceptsTheirDeletion) {
@@ -97,9 +97,9 @@ TEST_F(NacosHttp, Returns404ForMissingConfigsAndAcceptsTheirDeletion) {
 
 TEST_F(NacosHttp, SupportsCompareAndSet) {
   EXPECT_EQ(text(publish("a", "1", {{"casMd5", md5_hex("nothing")}})), "true") << "there was no config";
-  const auto refused = publish("a", "2", {{"casMd5", md5_hex("0")}});
-  EXPECT_EQ(refused.status, 500u);
-  EXPECT_EQ(text(refused), "false");
+  const auto rejection = publish("a", "2", {{"casMd5", md5_hex("0")}});
+  EXPECT_EQ(rejection.status, 500u);
+  EXPECT_EQ(text(rejection), "false");
   EXPECT_EQ(text(publish("a", "2", {{"casMd5", md5_hex("1")}})), "true");
   EXPECT_EQ(text(api.get(at("a"))), "2");
 }
@@ -126,7 +126,7 @@ TEST_F(NacosHttp, StoresContentThatDoesNotMatchItsTypeAsText) {
 }
 
 TEST_F(NacosHttp, AcceptsATokenInTheQueryOrTheForm) {
-  const std::string token = api.node.token("admin").substr(std::string_view("Bearer ").size());
+  const std::string token = api.node.make_bearer_token("admin").substr(std::string_view("Bearer ").size());
   const auto anonymous = [&](Method method, const std::string& target, const std::string& body = "") {
     return api.send(method, target, body, {}, "");
   };
@@ -142,17 +142,17 @@ TEST_F(NacosHttp, HidesSecretConfigsWithoutPermission) {
   api.node.context().instances = nullptr;
   ASSERT_TRUE(publish("a", "hunter2").status == 200u);
   log::Command command;
-  auto& one = *command.mutable_publish_configs()->add_configs();
-  one.mutable_key()->set_environment("dev");
-  one.mutable_key()->set_application("shop");
-  one.mutable_key()->set_cluster("default");
-  one.mutable_key()->set_name("s");
-  one.set_format("text");
-  one.set_content("hunter2");
-  one.set_secret(true);
-  api.node.must(std::move(command));
-  api.node.user("li", {{.role = Role::publisher, .scope = {}}});
-  const std::string li = api.node.token("li");
+  auto& config = *command.mutable_publish_configs()->add_configs();
+  config.mutable_address()->set_environment("dev");
+  config.mutable_address()->set_application("shop");
+  config.mutable_address()->set_cluster("default");
+  config.mutable_address()->set_name("s");
+  config.set_format("text");
+  config.set_content("hunter2");
+  config.set_secret(true);
+  api.node.must_propose(std::move(command));
+  api.node.create_user("li", {{.role = Role::publisher, .scope = {}}});
+  const std::string li = api.node.make_bearer_token("li");
   EXPECT_EQ(api.get(at("s"), {}, li).status, 403u);
   EXPECT_EQ(text(api.get(at("s"))), "hunter2");
   // The response must not confirm a guess of the content.
@@ -167,15 +167,15 @@ TEST_F(NacosHttp, HidesSecretConfigsWithoutPermission) {
 TEST_F(NacosHttp, AnswersAPollWithAnOldChecksumImmediately) {
   publish("a", "1");
   publish("b", "1");
-  const std::string newest = md5_hex("1");
+  const std::string latest = md5_hex("1");
   EXPECT_EQ(text(poll("a\x02shop\x02old\x01"
                       "b\x02shop\x02" +
-                      newest + "\x01")
+                      latest + "\x01")
                      ->value()),
             "a%02shop%01\n");
   EXPECT_EQ(text(poll("a\x02shop\x02\x02public\x01")->value()), "a%02shop%02public%01\n");
   EXPECT_EQ(text(poll("a\x02shop\x02\x02\x01")->value()), "a%02shop%01\n") << "as Python writes no namespace";
-  EXPECT_EQ(text(poll("a\x02shop\x02" + newest + "\x01", {{"Long-Pulling-Timeout-No-Hangup", "true"}})->value()), "");
+  EXPECT_EQ(text(poll("a\x02shop\x02" + latest + "\x01", {{"Long-Pulling-Timeout-No-Hangup", "true"}})->value()), "");
   EXPECT_EQ(api.post("/nacos/v1/cs/configs/listener", "x=1").status, 400u);
 }
 
@@ -183,13 +183,13 @@ TEST_F(NacosHttp, AnswersAPollAfterAChange) {
   const auto waiting = poll(
       "none\x02shop\x02\x01"
       "a\x02shop\x02\x01");
-  api.node.settle();
+  api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   publish("a", "1");
   EXPECT_EQ(text(waiting->value()), "a%02shop%01\n");
 
   const auto removed = poll("a\x02shop\x02" + md5_hex("1") + "\x01");
-  api.node.settle();
+  api.node.run_until_idle();
   EXPECT_FALSE(removed->done());
   api.send(Method::delete_, at("a"));
   EXPECT_EQ(text(removed->value()), "a%02shop%01\n");
@@ -197,26 +197,26 @@ TEST_F(NacosHttp, AnswersAPollAfterAChange) {
 
 TEST_F(NacosHttp, DoesNotSendOlderContentThanTheClientHas) {
   publish("a", "1");
-  api.node.group().of_several = true;
-  api.node.group().without_leader = true;
+  api.node.cluster().multi_node = true;
+  api.node.cluster().leaderless = true;
   const auto waiting = poll("a\x02shop\x02" + md5_hex("newer") + "\x01");
-  api.node.settle();
+  api.node.run_until_idle();
   EXPECT_FALSE(waiting->done()) << "perhaps the client has something newer";
   EXPECT_EQ(text(poll("a\x02shop\x02\x01")->value()), "a%02shop%01\n") << "anything is newer than nothing";
-  api.node.group().without_leader = false;
+  api.node.cluster().leaderless = false;
   publish("a", "2");
   EXPECT_EQ(text(waiting->value()), "a%02shop%01\n");
 }
 
 TEST_F(NacosHttp, ReportsNoOlderContentAtTheEndOfAWait) {
   publish("a", "1");
-  api.node.group().of_several = true;
-  api.node.group().without_leader = true;
+  api.node.cluster().multi_node = true;
+  api.node.cluster().leaderless = true;
   const auto waiting = poll("a\x02shop\x02" + md5_hex("newer") + "\x01");
-  api.node.settle();
+  api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   api.node.clock().advance(std::chrono::minutes(1));
-  api.node.grant("admin", {.role = Role::viewer, .scope = {}});  // wakes the request
+  api.node.change_grant("admin", {.role = Role::viewer, .scope = {}});  // wakes the request
   EXPECT_EQ(text(waiting->value()), "");
 }
 
@@ -224,17 +224,17 @@ TEST_F(NacosHttp, WrapsResponsesOfLaterApiVersions) {
   EXPECT_EQ(text(api.post("/nacos/v2/cs/config", "namespaceId=dev&group=shop&dataId=a&content=1")),
             R"({"code":0,"message":"success","data":true})");
   EXPECT_EQ(text(api.get("/nacos/v2/cs/config?group=shop&dataId=a")), R"({"code":0,"message":"success","data":"1"})");
-  const auto newest = native::json_of(api.get("/nacos/v3/client/cs/config?groupName=shop&dataId=a"));
-  EXPECT_EQ(newest.at("data").at("content"), "1");
-  EXPECT_EQ(newest.at("data").at("md5"), boost::json::string(md5_hex("1")));
-  EXPECT_EQ(native::json_of(api.get("/nacos/v2/cs/config?group=shop&dataId=none")).at("code"), 20004);
+  const auto latest = native::json_body(api.get("/nacos/v3/client/cs/config?groupName=shop&dataId=a"));
+  EXPECT_EQ(latest.at("data").at("content"), "1");
+  EXPECT_EQ(latest.at("data").at("md5"), boost::json::string(md5_hex("1")));
+  EXPECT_EQ(native::json_body(api.get("/nacos/v2/cs/config?group=shop&dataId=none")).at("code"), 20004);
 }
 
 TEST_F(NacosHttp, RejectsServiceDiscovery) {
   for (const auto method : {Method::get, Method::post, Method::put}) {
-    const auto refused = api.send(method, "/nacos/v1/ns/instance");
-    EXPECT_EQ(refused.status, 501u);
-    EXPECT_THAT(text(refused), HasSubstr("keeps configuration only"));
+    const auto rejection = api.send(method, "/nacos/v1/ns/instance");
+    EXPECT_EQ(rejection.status, 501u);
+    EXPECT_THAT(text(rejection), HasSubstr("keeps configuration only"));
   }
 }
 

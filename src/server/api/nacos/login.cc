@@ -18,17 +18,17 @@
 namespace cc::api::nacos {
 namespace {
 
-constexpr std::chrono::hours kKeyIsShownAgain{5};  // a client "logs in" again before this time is over
+constexpr std::chrono::hours kAccessKeyTokenTtl{5};  // a client "logs in" again before this time is over
 
-http::Response token_answer(const service::Context& context, std::string_view token, const std::string& user,
-                            Wall expires) {
-  const User* known = context.directory->find_user(user);
+http::Response token_response(const service::ServiceContext& services, std::string_view token, const std::string& user,
+                            Timestamp expires) {
+  const User* known = services.user_directory->find_user(user);
   const bool is_admin = known != nullptr && std::ranges::find(known->grants, Grant{.role = Role::admin, .scope = {}}) !=
                                                 known->grants.end();
-  const auto lives = std::chrono::duration_cast<std::chrono::seconds>(expires - context.clock.wall());
+  const auto ttl = std::chrono::duration_cast<std::chrono::seconds>(expires - services.clock.wall_time());
   http::Response response = http::Response::json(
       200, boost::json::serialize(boost::json::object{{"accessToken", token},
-                                                      {"tokenTtl", std::max<std::int64_t>(lives.count(), 1)},
+                                                      {"tokenTtl", std::max<std::int64_t>(ttl.count(), 1)},
                                                       {"globalAdmin", is_admin},
                                                       {"username", user}}));
   response.header("Cache-Control", "no-store");
@@ -36,41 +36,41 @@ http::Response token_answer(const service::Context& context, std::string_view to
 }
 
 // An access key is returned as the token. Like a login with a password, this does not count for the rate limits.
-Result<http::Response> show_key(service::Context& context, const http::Request& request, const std::string& key,
+Result<http::Response> log_in_with_access_key(service::ServiceContext& services, const http::Request& request, const std::string& key,
                                 const std::string& user) {
-  const Wall now = context.clock.wall();
-  const auto session = open_session(context, request, "Bearer " + key, now);
+  const Timestamp now = services.clock.wall_time();
+  const auto session = open_session(services, request, "Bearer " + key, now);
   if (!session) {
-    record_refusal(context, request, session.error());
-    TRYV(context.sessions.admit_unauthenticated(request.remote_address, context.clock.now()));
+    audit_auth_failure(services, request, session.error());
+    TRYV(services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now()));
     return fail(session.error());
   }
-  TRY(const auto caller, (*session)->caller(context.directory, now));
-  Wall expires = now + kKeyIsShownAgain;
-  if (caller->expires != Wall{}) expires = std::min(expires, caller->expires);
-  return token_answer(context, key, user, expires);
+  TRY(const auto caller, (*session)->caller(services.user_directory, now));
+  Timestamp expires = now + kAccessKeyTokenTtl;
+  if (caller->expires_at != Timestamp{}) expires = std::min(expires, caller->expires_at);
+  return token_response(services, key, user, expires);
 }
 
-Task<http::Response> log_in(service::Context& context, http::Request& request) {
-  const Parameters parameters(request);
+Task<http::Response> log_in(service::ServiceContext& services, http::Request& request) {
+  const RequestParameters parameters(request);
   std::string user = parameters.get("username"), password = parameters.get("password");
   if (is_access_key(password)) {
-    auto shown = show_key(context, request, password, user);
-    co_return shown ? *std::move(shown) : error_answer(Version::v1, shown.error());
+    auto response = log_in_with_access_key(services, request, password, user);
+    co_return response ? *std::move(response) : error_response(ApiVersion::v1, response.error());
   }
-  const service::Call call = call_without_caller(context, request);
-  const auto login = co_await log_in_at_voter(context, call, std::move(user), std::move(password));
-  if (!login) co_return error_answer(Version::v1, login.error());
-  co_return token_answer(context, login->token, login->user, login->expires);
+  const service::RequestContext ctx = make_unauthenticated_context(services, request);
+  const auto login = co_await log_in_via_voter(services, ctx, std::move(user), std::move(password));
+  if (!login) co_return error_response(ApiVersion::v1, login.error());
+  co_return token_response(services, login->token, login->user, login->expires_at);
 }
 
 }  // namespace
 
-void add_login_routes(http::Router& router, service::Context& context) {
+void add_login_routes(http::Router& router, service::ServiceContext& services) {
   for (const char* path : {"/nacos/v1/auth/login", "/nacos/v1/auth/users/login", "/nacos/v3/auth/user/login"}) {
     router.add(
-        http::Method::post, path, [&context](http::Request& request) { return log_in(context, request); },
-        http::Cost::bounded);
+        http::Method::post, path, [&services](http::Request& request) { return log_in(services, request); },
+        http::HandlerCost::bounded);
   }
 }
 

@@ -4,13 +4,13 @@
 
 namespace cc::api::nacos {
 
-Result<ConfigKey> NameMapping::key_of(const Address& address) const {
-  TRYV(check_mapped_name(MappingKind::nacos_data_id, address.data_id));
-  TRYV(check_mapped_name(MappingKind::nacos_group, address.group));
-  if (!address.tenant.empty()) TRYV(check_mapped_name(MappingKind::nacos_namespace, address.tenant));
-  ConfigKey key = context_.mappings->key_of_nacos(address.tenant, address.group, address.data_id);
-  TRYV(check(key));
-  return key;
+Result<ConfigAddress> NameMapping::resolve(const ConfigId& config_id) const {
+  TRYV(validate_external_name(MappingKind::nacos_data_id, config_id.data_id));
+  TRYV(validate_external_name(MappingKind::nacos_group, config_id.group));
+  if (!config_id.tenant.empty()) TRYV(validate_external_name(MappingKind::nacos_namespace, config_id.tenant));
+  ConfigAddress address = services_.mappings->resolve_nacos_address(config_id.tenant, config_id.group, config_id.data_id);
+  TRYV(validate(address));
+  return address;
 }
 
 }  // namespace cc::api::nacos

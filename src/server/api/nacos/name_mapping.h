@@ -12,25 +12,25 @@ namespace cc::api::nacos {
 
 // The address as sent by a client. Responses repeat each part unchanged: "" and "public" are the same namespace, but
 // clients compare texts.
-struct Address {
+struct ConfigId {
   std::string tenant;  // the namespace
   std::string group, data_id;
-  auto operator<=>(const Address&) const = default;
+  auto operator<=>(const ConfigId&) const = default;
 
-  service::SentNames names() const { return {.tenant = tenant, .group = group, .data_id = data_id}; }
+  service::RequestedNames to_requested_names() const { return {.tenant = tenant, .group = group, .data_id = data_id}; }
 };
 
 // Applies the current mappings of an I/O thread (model/name_mappings.h), which may change while a request waits.
 class NameMapping {
  public:
-  // `context` must outlive it.
-  explicit NameMapping(const service::Context& context) : context_(context) {}
+  // `services` must outlive it.
+  explicit NameMapping(const service::ServiceContext& services) : services_(services) {}
 
   // invalid_argument for a missing name, or one with characters that Nacos forbids.
-  Result<ConfigKey> key_of(const Address& address) const;
+  Result<ConfigAddress> resolve(const ConfigId& config_id) const;
 
  private:
-  const service::Context& context_;
+  const service::ServiceContext& services_;
 };
 
 }  // namespace cc::api::nacos

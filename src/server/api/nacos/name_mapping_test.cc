@@ -10,11 +10,11 @@ namespace {
 TEST(NacosNames, RejectsNamesThatNacosRejects) {
   service::TestNode node;
   const NameMapping names(node.context());
-  for (const Address& invalid : {Address{.tenant = "", .group = "", .data_id = "a"}, Address{"", "g", ""},
-                                 Address{"", "g", "a/b"}, Address{"a b", "g", "a"}, Address{"", "g", ".."}}) {
-    const auto key = names.key_of(invalid);
-    ASSERT_FALSE(key) << invalid.data_id;
-    EXPECT_EQ(key.error().code, Code::invalid_argument);
+  for (const ConfigId& invalid : {ConfigId{.tenant = "", .group = "", .data_id = "a"}, ConfigId{"", "g", ""},
+                                 ConfigId{"", "g", "a/b"}, ConfigId{"a b", "g", "a"}, ConfigId{"", "g", ".."}}) {
+    const auto address = names.resolve(invalid);
+    ASSERT_FALSE(address) << invalid.data_id;
+    EXPECT_EQ(address.error().code, Code::invalid_argument);
   }
 }
 

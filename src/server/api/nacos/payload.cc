@@ -14,16 +14,16 @@ using google::protobuf::io::CodedInputStream;
 using google::protobuf::io::CodedOutputStream;
 
 enum : std::uint32_t { kVarint = 0, kFixed64 = 1, kBytes = 2, kFixed32 = 5 };  // wire types of fields
-constexpr std::uint32_t tag_of(std::uint32_t field) {
+constexpr std::uint32_t bytes_tag(std::uint32_t field) {
   return field << 3 | kBytes;
 }
-constexpr std::uint32_t kMetadata = tag_of(2), kBody = tag_of(3), kType = tag_of(3), kHeaders = tag_of(7),
-                        kClientIp = tag_of(8), kKey = tag_of(1), kValue = tag_of(2);
+constexpr std::uint32_t kMetadata = bytes_tag(2), kBody = bytes_tag(3), kType = bytes_tag(3), kHeaders = bytes_tag(7),
+                        kClientIp = bytes_tag(8), kKey = bytes_tag(1), kValue = bytes_tag(2);
 
 // Calls `visit(tag, bytes)` for each field that is a string or a message; others are skipped. False when the message is
 // malformed.
 template <class Visit>
-bool each_field(std::string_view message, Visit visit) {
+bool for_each_field(std::string_view message, Visit visit) {
   if (message.size() > std::size_t(std::numeric_limits<int>::max())) return false;
   CodedInputStream in(reinterpret_cast<const std::uint8_t*>(message.data()), static_cast<int>(message.size()));
   while (const std::uint32_t tag = in.ReadTag()) {
@@ -55,17 +55,17 @@ bool each_field(std::string_view message, Visit visit) {
 
 bool read_header(std::string_view entry, Payload& payload) {
   std::string_view key, value;
-  const bool whole = each_field(entry, [&](std::uint32_t tag, std::string_view bytes) {
+  const bool is_complete = for_each_field(entry, [&](std::uint32_t tag, std::string_view bytes) {
     if (tag == kKey) key = bytes;
     if (tag == kValue) value = bytes;
     return true;
   });
-  payload.credentials.take(key, value);
-  return whole;
+  payload.credentials.set_from_header(key, value);
+  return is_complete;
 }
 
 bool read_metadata(std::string_view metadata, Payload& payload) {
-  return each_field(metadata, [&](std::uint32_t tag, std::string_view bytes) {
+  return for_each_field(metadata, [&](std::uint32_t tag, std::string_view bytes) {
     if (tag == kType) payload.type = bytes;
     if (tag == kClientIp) payload.client_ip = bytes;
     return tag != kHeaders || read_header(bytes, payload);
@@ -73,25 +73,25 @@ bool read_metadata(std::string_view metadata, Payload& payload) {
 }
 
 bool read_message(std::string_view message, Payload& payload) {
-  return each_field(message, [&](std::uint32_t tag, std::string_view bytes) {
+  return for_each_field(message, [&](std::uint32_t tag, std::string_view bytes) {
     if (tag == kMetadata) return read_metadata(bytes, payload);
     if (tag != kBody) return true;
-    return each_field(bytes, [&](std::uint32_t inner, std::string_view value) {
+    return for_each_field(bytes, [&](std::uint32_t inner, std::string_view value) {
       if (inner == kValue) payload.json = value;
       return true;
     });
   });
 }
 
-std::size_t size_of(std::size_t bytes) {  // size of a field with this many bytes, including its tag
+std::size_t field_size(std::size_t bytes) {  // size of a field with this many bytes, including its tag
   return 1 + CodedOutputStream::VarintSize32(static_cast<std::uint32_t>(bytes)) + bytes;
 }
 
 }  // namespace
 
-SentCredentials credentials_in(std::string_view begun) {
+RawCredentials peek_credentials(std::string_view partial_message) {
   Payload payload;
-  read_message(begun, payload);
+  read_message(partial_message, payload);
   return payload.credentials;
 }
 
@@ -102,10 +102,10 @@ Result<Payload> parse_payload(std::string_view message) {
   return payload;
 }
 
-std::string make_payload(std::string_view type, std::string_view json) {
-  const std::size_t metadata = size_of(type.size()), body = size_of(json.size());
+std::string encode_payload(std::string_view type, std::string_view json) {
+  const std::size_t metadata = field_size(type.size()), body = field_size(json.size());
   std::string message;
-  message.reserve(size_of(metadata) + size_of(body));
+  message.reserve(field_size(metadata) + field_size(body));
   google::protobuf::io::StringOutputStream to(&message);
   CodedOutputStream out(&to);
   const auto write = [&out](std::uint32_t tag, std::string_view bytes) {

@@ -16,7 +16,7 @@ namespace cc::api::nacos {
 // Views into the parsed message.
 struct Payload {
   std::string_view type = "";       // "ConfigQueryRequest"
-  SentCredentials credentials{};    // from the headers
+  RawCredentials credentials{};    // from the headers
   std::string_view client_ip = "";  // as sent by the client; "" if it is missing
   std::string_view json = "";
 };
@@ -24,8 +24,8 @@ struct Payload {
 Result<Payload> parse_payload(std::string_view message);
 
 // Finds the credentials in an incomplete message, as far as it was received; clients write the headers first.
-SentCredentials credentials_in(std::string_view begun);
+RawCredentials peek_credentials(std::string_view partial_message);
 
-std::string make_payload(std::string_view type, std::string_view json);
+std::string encode_payload(std::string_view type, std::string_view json);
 
 }  // namespace cc::api::nacos

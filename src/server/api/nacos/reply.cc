@@ -9,7 +9,7 @@
 
 namespace cc::api::nacos {
 
-ErrorCode error_code_of(const Error& error) {
+ErrorCode to_error_code(const Error& error) {
   switch (error.code) {
     case Code::unauthenticated:
     case Code::permission_denied:
@@ -21,36 +21,36 @@ ErrorCode error_code_of(const Error& error) {
   }
 }
 
-std::string json_text(std::string_view text) {
+std::string quote_json(std::string_view text) {
   return boost::json::serialize(boost::json::string_view(text));
 }
 
-std::string done_reply(std::string_view type, std::string_view request_id, std::string_view members) {
-  return make_payload(type,
+std::string success_reply(std::string_view type, std::string_view request_id, std::string_view json_members) {
+  return encode_payload(type,
                       fmt::format(FMT_COMPILE(R"({{"resultCode":200,"errorCode":0,"success":true,"requestId":{}{}}})"),
-                                  json_text(request_id), members));
+                                  quote_json(request_id), json_members));
 }
 
 std::string error_reply(std::string_view type, std::string_view request_id, ErrorCode code, std::string_view message,
-                        std::string_view members) {
-  return make_payload(
+                        std::string_view json_members) {
+  return encode_payload(
       type, fmt::format(R"({{"resultCode":500,"errorCode":{},"message":{},"success":false,"requestId":{}{}}})",
-                        static_cast<int>(code), json_text(message), json_text(request_id), members));
+                        static_cast<int>(code), quote_json(message), quote_json(request_id), json_members));
 }
 
-std::string config_members(const service::Call& call, const Release& release) {
+std::string render_config_members(const service::RequestContext& ctx, const Release& release) {
   return fmt::format(
       R"(,"content":{},"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"{}","beta":{})",
-      json_text(service::open_content(call, release)), release.md5, type_of(release),
-      release.time.time_since_epoch().count(), release.encrypted_data_key, release.gray_name == kBeta);
+      quote_json(service::reveal_content(ctx, release)), release.md5, config_type(release),
+      release.time.time_since_epoch().count(), release.encrypted_data_key, release.gray_name == kBetaReleaseName);
 }
 
-std::string config_reply(std::string_view request_id, std::string_view members) {
-  return done_reply("ConfigQueryResponse", request_id, members);
+std::string config_reply(std::string_view request_id, std::string_view json_members) {
+  return success_reply("ConfigQueryResponse", request_id, json_members);
 }
 
-std::string no_config_reply(std::string_view request_id) {
-  return error_reply("ConfigQueryResponse", request_id, ErrorCode::not_found, kNotThere,
+std::string config_not_found_reply(std::string_view request_id) {
+  return error_reply("ConfigQueryResponse", request_id, ErrorCode::not_found, kConfigNotFoundMessage,
                      R"(,"lastModified":0,"beta":false)");
 }
 

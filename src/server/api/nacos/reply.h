@@ -18,23 +18,23 @@ enum class ErrorCode : int {
   invalid = 400,
   denied = 403,  // the client logs in again
   failed = 500,
-  not_served = 501,
+  not_implemented = 501,
   too_many_patterns = 50310,  // for a fuzzy watch: the client tells its application
   too_many_matches = 50311,
 };
-ErrorCode error_code_of(const Error& error);
+ErrorCode to_error_code(const Error& error);
 
 // "quoted, with \n", as JSON.
-std::string json_text(std::string_view text);
+std::string quote_json(std::string_view text);
 
-// A message of the type. `members` begins with a comma unless it is empty: ,"changedConfigs":[]
-std::string done_reply(std::string_view type, std::string_view request_id, std::string_view members = "");
+// A message of the type. `json_members` begins with a comma unless it is empty: ,"changedConfigs":[]
+std::string success_reply(std::string_view type, std::string_view request_id, std::string_view json_members = "");
 std::string error_reply(std::string_view type, std::string_view request_id, ErrorCode code, std::string_view message,
-                        std::string_view members = "");
+                        std::string_view json_members = "");
 
-// The responses to a ConfigQueryRequest. `members`: config_members().
-std::string config_members(const service::Call& call, const Release& release);
-std::string config_reply(std::string_view request_id, std::string_view members);
-std::string no_config_reply(std::string_view request_id);
+// The responses to a ConfigQueryRequest. `json_members`: render_config_members().
+std::string render_config_members(const service::RequestContext& ctx, const Release& release);
+std::string config_reply(std::string_view request_id, std::string_view json_members);
+std::string config_not_found_reply(std::string_view request_id);
 
 }  // namespace cc::api::nacos

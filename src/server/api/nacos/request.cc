@@ -15,31 +15,31 @@ namespace cc::api::nacos {
 namespace {
 
 constexpr char kEndOfField = '\x02', kEndOfEntry = '\x01';
-constexpr std::size_t kLongestMd5 = 32;
+constexpr std::size_t kMaxMd5 = 32;
 
-// As in Nacos: the response is sent kAnsweredBefore earlier than the client's timeout, and a poll waits for at least
-// kShortestPoll.
-constexpr std::chrono::milliseconds kShortestPoll{10'000}, kAnsweredBefore{500};
+// As in Nacos: the response is sent kResponseMargin earlier than the client's timeout, and a poll waits for at least
+// kMinPoll.
+constexpr std::chrono::milliseconds kMinPoll{10'000}, kResponseMargin{500};
 
-std::unexpected<Error> invalid_list(std::string_view why) {
-  return fail(Code::invalid_argument, fmt::format("Listening-Configs is invalid: {}", why));
+std::unexpected<Error> invalid_list_error(std::string_view reason) {
+  return fail(Code::invalid_argument, fmt::format("Listening-Configs is invalid: {}", reason));
 }
 
 // The first parameter with this name in upper or lower case, as Nacos finds credentials; "" if there is none.
-std::string parameter_in_any_case(const http::Request& request, std::string_view name) {
+std::string find_parameter_ignoring_case(const http::Request& request, std::string_view name) {
   const std::string_view target = request.target;
   for (std::size_t at = target.find('?'); at != std::string_view::npos; at = target.find('&', at + 1)) {
     const std::string_view sent = target.substr(at + 1, name.size());
-    if (equal_ignoring_case(sent, name) && target.substr(at + 1 + sent.size()).starts_with('='))
+    if (equals_ignore_case(sent, name) && target.substr(at + 1 + sent.size()).starts_with('='))
       return request.query(sent).value_or("");
   }
   return "";
 }
 
-Credential credential_in(const http::Request& request, const http::Request& form) {
+Credential find_credential(const http::Request& request, const http::Request& form) {
   const auto find = [&](std::string_view name) {
-    std::string value = parameter_in_any_case(request, name);
-    if (value.empty()) value = parameter_in_any_case(form, name);
+    std::string value = find_parameter_ignoring_case(request, name);
+    if (value.empty()) value = find_parameter_ignoring_case(form, name);
     return value.empty() ? std::string(request.header(name)) : value;
   };
   return choose_credential({.authorization = find("Authorization"),
@@ -50,19 +50,19 @@ Credential credential_in(const http::Request& request, const http::Request& form
 
 // `b` of the header value `form-data; name="b"`; "" if it has no such attribute.
 std::string_view header_attribute(std::string_view value, std::string_view name) {
-  for (const std::string_view each : split(value, ';')) {
-    const std::size_t equals = each.find('=');
-    if (equals == std::string_view::npos || !equal_ignoring_case(trim(each.substr(0, equals)), name)) continue;
-    const std::string_view text = trim(each.substr(equals + 1));
+  for (const std::string_view attribute : split(value, ';')) {
+    const std::size_t equals = attribute.find('=');
+    if (equals == std::string_view::npos || !equals_ignore_case(trim(attribute.substr(0, equals)), name)) continue;
+    const std::string_view text = trim(attribute.substr(equals + 1));
     return text.size() >= 2 && text.front() == '"' && text.back() == '"' ? text.substr(1, text.size() - 2) : text;
   }
   return {};
 }
 
-std::string_view name_of_form_part(std::string_view headers) {
+std::string_view form_part_name(std::string_view headers) {
   constexpr std::string_view kHeader = "Content-Disposition:";
   for (const std::string_view line : split(headers, '\n')) {
-    if (equal_ignoring_case(line.substr(0, kHeader.size()), kHeader))
+    if (equals_ignore_case(line.substr(0, kHeader.size()), kHeader))
       return header_attribute(line.substr(0, line.find('\r')), "name");
   }
   return {};
@@ -70,11 +70,11 @@ std::string_view name_of_form_part(std::string_view headers) {
 
 }  // namespace
 
-std::optional<std::string> multipart_as_query(std::string_view content_type, std::string_view body) {
-  constexpr std::size_t kLongestBoundary = 70, kMaxParts = 64, kLongestHeaders = 2048;
+std::optional<std::string> multipart_to_query(std::string_view content_type, std::string_view body) {
+  constexpr std::size_t kMaxBoundary = 70, kMaxParts = 64, kMaxHeaders = 2048;
   constexpr std::string_view kEndOfLine = "\r\n", kEndOfHeaders = "\r\n\r\n";
   const std::string_view boundary = header_attribute(content_type, "boundary");
-  if (boundary.empty() || boundary.size() > kLongestBoundary) return std::nullopt;
+  if (boundary.empty() || boundary.size() > kMaxBoundary) return std::nullopt;
   const std::string first = fmt::format("--{}", boundary), delimiter = std::string(kEndOfLine) + first;
   if (body.starts_with(kEndOfLine)) body.remove_prefix(kEndOfLine.size());
   if (!body.starts_with(first)) return std::nullopt;
@@ -84,9 +84,9 @@ std::optional<std::string> multipart_as_query(std::string_view content_type, std
     const std::size_t end = body.find(delimiter);
     if (count == kMaxParts || end == std::string_view::npos || !body.starts_with(kEndOfLine)) return std::nullopt;
     const std::string_view part = body.substr(0, end);
-    const std::size_t headers = part.substr(0, kLongestHeaders).find(kEndOfHeaders);
+    const std::size_t headers = part.substr(0, kMaxHeaders).find(kEndOfHeaders);
     if (headers == std::string_view::npos) return std::nullopt;
-    const std::string_view name = name_of_form_part(part.substr(0, headers));
+    const std::string_view name = form_part_name(part.substr(0, headers));
     if (name.empty()) return std::nullopt;
     if (count != 0) query += '&';
     query += percent_encode(name) + '=';
@@ -96,10 +96,10 @@ std::optional<std::string> multipart_as_query(std::string_view content_type, std
   return query;
 }
 
-Parameters::Parameters(http::Request& request) : request_(request) {
+RequestParameters::RequestParameters(http::Request& request) : request_(request) {
   if (request.body.empty()) return;
   if (const std::string_view type = request.header("Content-Type"); type.starts_with("multipart/")) {
-    const auto query = multipart_as_query(type, request.body);
+    const auto query = multipart_to_query(type, request.body);
     is_valid_ = query.has_value();
     if (query) form_.target = '?' + *query;
     return;
@@ -110,81 +110,81 @@ Parameters::Parameters(http::Request& request) : request_(request) {
   form_.target.insert(form_.target.begin(), '?');
 }
 
-std::string Parameters::get(std::string_view name) const {
+std::string RequestParameters::get(std::string_view name) const {
   if (auto value = request_.query(name); value && !value->empty()) return *std::move(value);
   return form_.query(name).value_or("");
 }
 
-std::string Parameters::get(std::string_view name, std::string_view other) const {
+std::string RequestParameters::get(std::string_view name, std::string_view fallback_name) const {
   std::string value = get(name);
-  return value.empty() ? get(other) : value;
+  return value.empty() ? get(fallback_name) : value;
 }
 
-Address Parameters::address() const {
+ConfigId RequestParameters::config_id() const {
   return {.tenant = get("tenant", "namespaceId"), .group = get("group", "groupName"), .data_id = get("dataId")};
 }
 
-std::string Parameters::header_or_parameter(std::string_view name) const {
+std::string RequestParameters::header_or_parameter(std::string_view name) const {
   const std::string_view header = request_.header(name);
   return header.empty() ? get(name) : std::string(header);
 }
 
-Credential Parameters::credential() const {
-  return credential_in(request_, form_);
+Credential RequestParameters::credential() const {
+  return find_credential(request_, form_);
 }
 
-std::string authorization_in_head(const http::Request& request) {
-  return credential_in(request, http::Request()).authorization;
+std::string peek_authorization(const http::Request& request) {
+  return find_credential(request, http::Request()).authorization;
 }
 
-InstanceIdentity instance_of_http_client(const http::Request& request, const identity::Caller& caller) {
-  InstanceIdentity who = instance_of_program(request, caller, application_in(request.header("Client-AppName")));
+InstanceIdentity identify_http_instance(const http::Request& request, const identity::Caller& caller) {
+  InstanceIdentity instance = identify_client_instance(request, caller, normalize_app_name(request.header("Client-AppName")));
   if (const std::string_view tag = request.header("Vipserver-Tag"); !tag.empty())
-    who.labels.push_back(hash64(fmt::format("Vipserver-Tag={}", tag)));
-  return who;
+    instance.labels.push_back(hash64(fmt::format("Vipserver-Tag={}", tag)));
+  return instance;
 }
 
 bool is_nacos_path(std::string_view path) {
   return path.starts_with("/nacos/");
 }
 
-Result<std::vector<ListenedConfig>> parse_listened(std::string_view text) {
-  std::vector<ListenedConfig> listened;
+Result<std::vector<ListeningConfig>> parse_listening_configs(std::string_view text) {
+  std::vector<ListeningConfig> listened;
   while (!text.empty()) {
     const std::size_t end = text.find(kEndOfEntry);
-    if (end == std::string_view::npos) return invalid_list("an entry does not end with byte 1");
+    if (end == std::string_view::npos) return invalid_list_error("an entry does not end with byte 1");
     const auto fields = split(text.substr(0, end), kEndOfField);
     text.remove_prefix(end + 1);
-    if (fields.size() < 3 || fields.size() > 4) return invalid_list("an entry must have dataId, group, MD5 and tenant");
-    if (fields[2].size() > kLongestMd5) return invalid_list("an MD5 has at most 32 digits");
-    if (listened.size() == service::kMaxInterests)
-      return invalid_list(fmt::format("it has more than {} entries", service::kMaxInterests));
+    if (fields.size() < 3 || fields.size() > 4) return invalid_list_error("an entry must have dataId, group, MD5 and tenant");
+    if (fields[2].size() > kMaxMd5) return invalid_list_error("an MD5 has at most 32 digits");
+    if (listened.size() == service::kMaxWatchKeys)
+      return invalid_list_error(fmt::format("it has more than {} entries", service::kMaxWatchKeys));
     const std::string_view tenant = fields.size() == 4 ? fields[3] : std::string_view();
     listened.push_back(
-        {.address = {.tenant = std::string(tenant), .group = std::string(fields[1]), .data_id = std::string(fields[0])},
+        {.config_id = {.tenant = std::string(tenant), .group = std::string(fields[1]), .data_id = std::string(fields[0])},
          .has_tenant = !tenant.empty(),
          .md5 = std::string(fields[2])});
   }
-  if (listened.empty()) return invalid_list("it is missing or empty");
+  if (listened.empty()) return invalid_list_error("it is missing or empty");
   return listened;
 }
 
-std::string encode_changed(const ListenedConfig& one) {
-  std::string line = percent_encode(one.address.data_id) + "%02" + percent_encode(one.address.group);
-  if (one.has_tenant) line += "%02" + percent_encode(one.address.tenant);
+std::string encode_changed_config(const ListeningConfig& config) {
+  std::string line = percent_encode(config.config_id.data_id) + "%02" + percent_encode(config.config_id.group);
+  if (config.has_tenant) line += "%02" + percent_encode(config.config_id.tenant);
   return line + "%01";
 }
 
-std::optional<std::chrono::milliseconds> wait_of(const http::Request& request) {
-  const std::string_view given = request.header("Long-Pulling-Timeout");
-  if (given.empty() || request.header("Long-Pulling-Timeout-No-Hangup") == "true") return std::nullopt;
-  const auto number = parse_uint(given, "Long-Pulling-Timeout");
+std::optional<std::chrono::milliseconds> parse_poll_timeout(const http::Request& request) {
+  const std::string_view header = request.header("Long-Pulling-Timeout");
+  if (header.empty() || request.header("Long-Pulling-Timeout-No-Hangup") == "true") return std::nullopt;
+  const auto number = parse_uint(header, "Long-Pulling-Timeout");
   if (!number) return std::nullopt;
-  constexpr std::chrono::milliseconds longest = service::kLongestWait;
-  const auto asked = number.value() >= std::uint64_t(longest.count())
-                         ? longest
+  constexpr std::chrono::milliseconds max_wait = service::kMaxWait;
+  const auto requested = number.value() >= std::uint64_t(max_wait.count())
+                         ? max_wait
                          : std::chrono::milliseconds(static_cast<std::int64_t>(number.value()));
-  return std::max(kShortestPoll, asked - kAnsweredBefore);
+  return std::max(kMinPoll, requested - kResponseMargin);
 }
 
 }  // namespace cc::api::nacos

@@ -18,9 +18,9 @@ namespace cc::api::nacos {
 
 // Parameters from the query and from a form, which one request may combine. Takes the body of a POST; the request
 // must outlive it.
-class Parameters {
+class RequestParameters {
  public:
-  explicit Parameters(http::Request& request);
+  explicit RequestParameters(http::Request& request);
 
   // False for a multipart form that cannot be read. None of its parts count then.
   bool is_valid() const { return is_valid_; }
@@ -28,11 +28,11 @@ class Parameters {
   // "" when it is absent.
   std::string get(std::string_view name) const;
   // The first of the names that is present and not empty: later versions of the API renamed some parameters.
-  std::string get(std::string_view name, std::string_view other) const;
+  std::string get(std::string_view name, std::string_view fallback_name) const;
   // For what Nacos expects in a header, and some clients send as a parameter.
   std::string header_or_parameter(std::string_view name) const;
 
-  Address address() const;
+  ConfigId config_id() const;
   // From the query, the form and the headers.
   Credential credential() const;
 
@@ -43,32 +43,32 @@ class Parameters {
 };
 
 // Converts multipart/form-data (RFC 7578) to "a=1&b=2". nullopt if it is invalid, or has more than 64 parts.
-std::optional<std::string> multipart_as_query(std::string_view content_type, std::string_view body);
+std::optional<std::string> multipart_to_query(std::string_view content_type, std::string_view body);
 
 // Credential::authorization from the query and the headers alone, before the body is received.
-std::string authorization_in_head(const http::Request& request);
+std::string peek_authorization(const http::Request& request);
 
 bool is_nacos_path(std::string_view path);
 
 // One config of a long poll.
-struct ListenedConfig {
-  Address address;
+struct ListeningConfig {
+  ConfigId config_id;
   bool has_tenant = false;  // then the response includes the tenant, too
   std::string md5;          // the client's MD5; "" when it does not have the config
 };
 // Parses Listening-Configs: fields end with byte 2, entries with byte 1.
-Result<std::vector<ListenedConfig>> parse_listened(std::string_view text);
+Result<std::vector<ListeningConfig>> parse_listening_configs(std::string_view text);
 // The line that reports a change to the client; URL-encoded twice, as clients expect it.
-std::string encode_changed(const ListenedConfig& one);
+std::string encode_changed_config(const ListeningConfig& config);
 
 // The maximum wait of a poll; nullopt when it must not wait.
-std::optional<std::chrono::milliseconds> wait_of(const http::Request& request);
+std::optional<std::chrono::milliseconds> parse_poll_timeout(const http::Request& request);
 
 // Its header Vipserver-Tag becomes the label Vipserver-Tag=VALUE, which clients of gRPC send themselves.
-InstanceIdentity instance_of_http_client(const http::Request& request, const identity::Caller& caller);
+InstanceIdentity identify_http_instance(const http::Request& request, const identity::Caller& caller);
 
 // The application in a client's label AppName or header Client-AppName. Clients that know none send "unknown".
-inline std::string_view application_in(std::string_view app_name) {
+inline std::string_view normalize_app_name(std::string_view app_name) {
   return app_name == "unknown" ? std::string_view() : app_name;
 }
 

@@ -14,9 +14,9 @@ namespace {
 namespace json = boost::json;
 
 // The error codes of Nacos since version 2 of its API.
-enum : int { kDone = 0, kDenied = 10001, kInvalid = 20002, kMissing = 20004, kConflict = 20005, kServerError = 30000 };
+enum : int { kSuccess = 0, kDenied = 10001, kInvalid = 20002, kMissing = 20004, kConflict = 20005, kServerError = 30000 };
 
-int number_of(Code code) {
+int to_nacos_code(Code code) {
   switch (code) {
     case Code::unauthenticated:
     case Code::permission_denied:
@@ -32,65 +32,65 @@ int number_of(Code code) {
   }
 }
 
-http::Response wrapped(unsigned status, int code, std::string_view message, json::value data) {
+http::Response envelope_response(unsigned status, int code, std::string_view message, json::value data) {
   return http::Response::json(
       status, json::serialize(json::object{{"code", code}, {"message", message}, {"data", std::move(data)}}));
 }
 
-json::object with_details(const service::Call& call, const Release& release) {
+json::object config_details_json(const service::RequestContext& ctx, const Release& release) {
   return {{"resultCode", 200},
           {"errorCode", 0},
           {"success", true},
-          {"content", service::open_content(call, release)},
-          {"contentType", type_of(release)},
+          {"content", service::reveal_content(ctx, release)},
+          {"contentType", config_type(release)},
           {"md5", release.md5},
           {"lastModified", release.time.time_since_epoch().count()},
           {"encryptedDataKey", release.encrypted_data_key},
-          {"beta", release.gray_name == kBeta}};
+          {"beta", release.gray_name == kBetaReleaseName}};
 }
 
 }  // namespace
 
-http::Response config_answer(const service::Call& call, Version version, ReleasePtr release) {
+http::Response config_response(const service::RequestContext& ctx, ApiVersion version, ReleasePtr release) {
   if (!release) {
-    return version == Version::v1 ? http::Response::text(404, std::string(kNotThere) + "\n")
-                                  : wrapped(version == Version::v2 ? 404 : 200, kMissing, kNotThere, nullptr);
+    return version == ApiVersion::v1 ? http::Response::text(404, std::string(kConfigNotFoundMessage) + "\n")
+                                  : envelope_response(version == ApiVersion::v2 ? 404 : 200, kMissing, kConfigNotFoundMessage, nullptr);
   }
-  if (version == Version::v2) return data_answer(json::string(service::open_content(call, *release)));
-  if (version == Version::v3) return data_answer(with_details(call, *release));
+  if (version == ApiVersion::v2) return data_response(json::string(service::reveal_content(ctx, *release)));
+  if (version == ApiVersion::v3) return data_response(config_details_json(ctx, *release));
   http::Response response(200);
-  mark_user_content(response, "text/plain;charset=UTF-8");
-  response.header("Config-Type", type_of(*release))
+  mark_untrusted_content(response, "text/plain;charset=UTF-8");
+  response.header("Config-Type", config_type(*release))
       .header("Content-MD5", release->md5)
       .header("Encrypted-Data-Key", release->encrypted_data_key)
       .header("Cache-Control", "no-cache,no-store");
-  if (release->gray_name == kBeta) response.header("isBeta", "true");
+  if (release->gray_name == kBetaReleaseName) response.header("isBeta", "true");
   response.content(std::move(release));
   return response;
 }
 
-http::Response done_answer(Version version) {
-  return version == Version::v1 ? http::Response::text(200, "true") : data_answer(true);
+http::Response success_response(ApiVersion version) {
+  return version == ApiVersion::v1 ? http::Response::text(200, "true") : data_response(true);
 }
 
-http::Response data_answer(json::value data) {
-  return wrapped(200, kDone, "success", std::move(data));
+http::Response data_response(json::value data) {
+  return envelope_response(200, kSuccess, "success", std::move(data));
 }
 
-http::Response missing_answer(std::string_view message) {
-  return wrapped(404, kMissing, message, nullptr);
+http::Response not_found_response(std::string_view message) {
+  return envelope_response(404, kMissing, message, nullptr);
 }
 
-http::Response unsupported_answer(std::string_view message) {
-  return wrapped(501, kServerError, message, nullptr);
+http::Response unsupported_response(std::string_view message) {
+  return envelope_response(501, kServerError, message, nullptr);
 }
 
-http::Response error_answer(Version version, const Error& error) {
-  const http::Response ours = http::Response::error(error, "");  // has the status and Retry-After
-  const unsigned status = error.code == Code::unauthenticated ? 403 : ours.status;
-  http::Response response = version == Version::v1 ? http::Response::text(status, error.message)
-                                                   : wrapped(status, number_of(error.code), error.message, nullptr);
-  if (const std::string_view after = ours.header("Retry-After"); !after.empty()) response.header("Retry-After", after);
+http::Response error_response(ApiVersion version, const Error& error) {
+  const http::Response native = http::Response::error(error, "");  // has the status and Retry-After
+  const unsigned status = error.code == Code::unauthenticated ? 403 : native.status;
+  http::Response response = version == ApiVersion::v1 ? http::Response::text(status, error.message)
+                                                   : envelope_response(status, to_nacos_code(error.code), error.message, nullptr);
+  if (const std::string_view after = native.header("Retry-After"); !after.empty()) response.header("Retry-After", after);
   return response;
 }
 

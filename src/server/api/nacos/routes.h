@@ -20,8 +20,8 @@ namespace cc::api::nacos {
 
 using NameMappingPtr = std::shared_ptr<const NameMapping>;
 
-// `context` must outlive the router; both belong to one I/O thread.
-void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names);
+// `services` must outlive the router; both belong to one I/O thread.
+void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& names);
 
 extern const Protocol kProtocol;
 

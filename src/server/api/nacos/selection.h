@@ -19,49 +19,49 @@
 namespace cc::api::nacos {
 
 // Whether lists contain the config: it exists, and the caller may know its name.
-bool is_listed_for(const identity::Caller& caller, const view::PackedRelease& release);
+bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release);
 
-class Selection {
+class ConfigSelector {
  public:
   // `patterns`: a namespace, and patterns for group and dataId. invalid_argument for an invalid namespace, or a pattern
   // that no name can match. Keeps the mappings of this moment.
-  static Result<Selection> of(const service::Context& context, const Address& patterns);
+  static Result<ConfigSelector> create(const service::ServiceContext& services, const ConfigId& patterns);
 
   const std::string& environment() const { return environment_; }
   // The only application that it can select; "" if there are several.
   const std::string& application() const { return application_; }
   // The prefix of the keys of all selected configs.
   std::string prefix() const;
-  // The memory of the mappings that it keeps, as WatchMemory counts it.
+  // The memory of the mappings that it keeps, as WatchMemoryBudget counts it.
   std::size_t mapped_bytes() const { return groups_.bytes() + data_ids_.bytes(); }
 
   // The matching addresses by which clients reach the config with this key; empty if it is not selected. Its own group
   // and name count only if no mapped one matches, so that an application sees the names that it had in Nacos.
-  std::vector<Address> addresses_of(std::string_view key) const;
+  std::vector<ConfigId> matching_ids(std::string_view address) const;
 
  private:
   // For groups, or for dataIds.
-  class Part {
+  class NameMatcher {
    public:
-    Part(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings);
-    // `leads_there`: whether a client that sends a name gets the config.
-    std::vector<std::string> names_of(std::string_view ours,
-                                      const std::function<bool(std::string_view)>& leads_there) const;
+    NameMatcher(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings);
+    // `resolves_to_config`: whether a client that sends a name gets the config.
+    std::vector<std::string> matching_names(std::string_view native_name,
+                                      const std::function<bool(std::string_view)>& resolves_to_config) const;
     std::size_t bytes() const { return bytes_; }
 
    private:
     std::string pattern_;
     MappingKind kind_;
     // The entries of the mapping whose name in Nacos matches.
-    std::map<std::string, std::set<std::string>, std::less<>> by_our_name_;
+    std::map<std::string, std::set<std::string>, std::less<>> by_native_name_;
     std::size_t bytes_ = 0;
   };
-  Selection(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& all, const Address& patterns,
-            const ConfigKey& example);
+  ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& entries, const ConfigId& patterns,
+            const ConfigAddress& sample_address);
 
   std::shared_ptr<const NameMappings> mappings_;
   std::string tenant_, environment_, application_;
-  Part groups_, data_ids_;
+  NameMatcher groups_, data_ids_;
 };
 
 }  // namespace cc::api::nacos

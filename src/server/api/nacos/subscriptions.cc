@@ -14,11 +14,11 @@
 namespace cc::api::nacos {
 
 struct Topic {
-  Address address;
-  std::string key;                 // the key of the config
+  ConfigId config_id;
+  std::string address;                 // the key of the config
   std::optional<std::string> md5;  // published_md5() when clients were last told
-  Revision seen = 0;               // revision of the view at that time
-  Revision woken = 0;              // revision of the view when it was added to Subscriptions::changed_
+  Revision seen_revision = 0;               // revision of the view at that time
+  Revision wake_revision = 0;              // revision of the view when it was added to SubscriptionRegistry::changed_
   bool was_gray = false;           // there were gray releases at that time
   view::Waiter waiter;
   boost::intrusive::list<Subscription, boost::intrusive::constant_time_size<false>> subscriptions;
@@ -28,332 +28,332 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A push is repeated after kRepeatAfter, if the client has been quiet for kQuiet.
-constexpr auto kRepeatAfter = 300ms, kQuiet = 200ms;
-constexpr std::uint8_t kQuickRounds = 20;  // then it is repeated
-constexpr auto kRepeatSlowly = 3s;
+// A push is repeated after kRetryDelay, if the client has been quiet for kQuietPeriod.
+constexpr auto kRetryDelay = 300ms, kQuietPeriod = 200ms;
+constexpr std::uint8_t kMaxFastRetries = 20;  // then it is repeated
+constexpr auto kSlowRetryDelay = 3s;
 
-constexpr std::chrono::milliseconds kOftenForDue = 100ms, kOften = 5s;  // interval of the check of all clients
+constexpr std::chrono::milliseconds kFastCheckInterval = 100ms, kCheckInterval = 5s;  // interval of the check of all clients
 
-// Clients send something every 5 s. After kSilent without a message the client is asked; it is disconnected at kGone.
-constexpr auto kSilent = 20s, kGone = 40s;
+// Clients send something every 5 s. After kProbeAfterIdle without a message the client is asked; it is disconnected at kIdleTimeout.
+constexpr auto kProbeAfterIdle = 20s, kIdleTimeout = 40s;
 
 // After this time, plus a random part of the same length, a client is redirected to any other node, so that restarted
 // nodes get their share of clients back. It misses no changes.
-constexpr auto kStays = 1h;
-constexpr auto kLeavesWithin = 1s;  // when the node is stopping
+constexpr auto kMinConnectionAge = 1h;
+constexpr auto kDrainWindow = 1s;  // when the node is stopping
 
 // "" if the config does not exist. Nothing for a secret: a push that is left out would confirm a guess.
-std::optional<std::string> published_md5(const view::View& view, std::string_view key) {
-  const ReleasePtr release = view.find(key);
+std::optional<std::string> published_md5(const view::View& view, std::string_view address) {
+  const ReleasePtr release = view.find(address);
   if (!release || release->deleted) return "";
   return release->secret ? std::nullopt : std::optional(release->md5);
 }
 
 // Whether different clients may get different content.
-bool is_gray(const view::View& view, std::string_view key) {
-  const view::PackedRelease* const release = view.look_up(key);
+bool is_gray(const view::View& view, std::string_view address) {
+  const view::PackedRelease* const release = view.find_packed(address);
   return release != nullptr && release->gray() != nullptr;
 }
 
 // Matches every change, whichever instances get it.
-const InstanceIdentity kSeesAny{.sees = InstanceIdentity::Sees::any};
+const InstanceIdentity kAnyInstance{.visibility = InstanceIdentity::GrayVisibility::any};
 
-// A part of `longest` that differs between clients.
-Mono::duration spread(const void* of, std::chrono::milliseconds longest) {
-  return std::chrono::milliseconds(std::hash<const void*>()(of) / 64 * 2'654'435'761u % std::uint64_t(longest.count()));
+// A part of `max` that differs between clients.
+SteadyTime::duration jitter(const void* seed, std::chrono::milliseconds max) {
+  return std::chrono::milliseconds(std::hash<const void*>()(seed) / 64 * 2'654'435'761u % std::uint64_t(max.count()));
 }
 
-constexpr std::string_view kGoElsewhere = R"({"headers":{},"requestId":"0","module":"internal"})";
+constexpr std::string_view kConnectResetJson = R"({"headers":{},"requestId":"0","module":"internal"})";
 
 }  // namespace
 
 // --- Subscriber ---
 
-Subscriber::Subscriber(Subscriptions& all, grpc::Peer& peer, InstanceIdentity who)
-    : all_(all),
+Subscriber::Subscriber(SubscriptionRegistry& registry, grpc::Peer& peer, InstanceIdentity instance)
+    : registry_(registry),
       peer_(peer),
-      who_(std::move(who)),
-      memory_(all.context_.watch_memory),
-      heard_(all.context_.clock.now()) {
-  leaves_ = heard_ + (all.is_leaving_ ? Mono::duration(kLeavesWithin) : kStays + spread(this, kStays));
-  all_.subscribers_.push_back(*this);
-  if (++all_.clients_ == 1) all_.schedule(kOften);
+      instance_(std::move(instance)),
+      memory_(registry.services_.watch_memory),
+      last_contact_(registry.services_.clock.now()) {
+  redirect_at_ = last_contact_ + (registry.is_draining_ ? SteadyTime::duration(kDrainWindow) : kMinConnectionAge + jitter(this, kMinConnectionAge));
+  registry_.subscribers_.push_back(*this);
+  if (++registry_.client_count_ == 1) registry_.schedule_check(kCheckInterval);
 }
 
 Subscriber::~Subscriber() {
   while (!subscriptions_.empty())
-    forget(subscriptions_.begin());
-  --all_.clients_;
+    unsubscribe(subscriptions_.begin());
+  --registry_.client_count_;
 }
 
-void Subscriber::message_received() {
-  heard_ = all_.context_.clock.now();
-  was_asked_ = false;
+void Subscriber::on_message() {
+  last_contact_ = registry_.services_.clock.now();
+  probe_sent_ = false;
 }
 
 bool Subscriber::send(std::string_view type, std::string_view json) {
-  return peer_.send(make_payload(type, json));
+  return peer_.send(encode_payload(type, json));
 }
 
-Result<> Subscriber::listen(const service::SessionPtr& session, const Address& address, const ConfigKey& key) {
+Result<> Subscriber::listen(const service::SessionPtr& session, const ConfigId& config_id, const ConfigAddress& address) {
   session_ = session;
-  Topic& topic = all_.topic(address, key);
-  const auto [at, is_new] = subscriptions_.try_emplace(&topic);
+  Topic& topic = registry_.get_or_create_topic(config_id, address);
+  const auto [it, is_new] = subscriptions_.try_emplace(&topic);
   if (!is_new) return {};
-  permitted_.reset();  // it may be the caller of another session
-  at->second.subscriber = this;
-  topic.subscriptions.push_back(at->second);
-  const std::size_t bytes = service::WatchMemory::of(topic.key);
+  authorized_caller_.reset();  // it may be the caller of another session
+  it->second.subscriber = this;
+  topic.subscriptions.push_back(it->second);
+  const std::size_t bytes = service::WatchMemoryBudget::estimate_bytes(topic.address);
   const identity::Owner owner = session->owner();
-  auto listens = memory_.check(owner, bytes);
+  auto result = memory_.check_capacity(owner, bytes);
   memory_.add(owner, bytes);
-  if (subscriptions_.size() > service::kMaxInterests)
-    listens = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMaxInterests));
-  if (!listens) forget(at);
-  return listens;
+  if (subscriptions_.size() > service::kMaxWatchKeys)
+    result = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMaxWatchKeys));
+  if (!result) unsubscribe(it);
+  return result;
 }
 
 // The configs are checked only when the session has a new caller: after a change of users, keys or roles.
-bool Subscriber::may_read_all() {
+bool Subscriber::can_read_all() {
   if (subscriptions_.empty()) return true;
-  const auto& caller = session_->caller(all_.context_.directory, all_.context_.clock.wall());
+  const auto& caller = session_->caller(registry_.services_.user_directory, registry_.services_.clock.wall_time());
   if (!caller) return false;
-  if (*caller == permitted_) return true;
-  for (const auto& one : subscriptions_) {
-    const KeyParts place = parts_of(one.first->key);
-    if (!(*caller)->may(Permission::read, place.environment, place.application)) return false;
+  if (*caller == authorized_caller_) return true;
+  for (const auto& subscription : subscriptions_) {
+    const AddressParts scope = split_address(subscription.first->address);
+    if (!(*caller)->has_permission(Permission::read, scope.environment, scope.application)) return false;
   }
-  permitted_ = *caller;
+  authorized_caller_ = *caller;
   return true;
 }
 
-Subscription* Subscriber::find(const Address& address) {
-  const auto topic = all_.topics_.find(address);
-  if (topic == all_.topics_.end()) return nullptr;
-  const auto at = subscriptions_.find(topic->second.get());
-  return at == subscriptions_.end() ? nullptr : &at->second;
+Subscription* Subscriber::find(const ConfigId& config_id) {
+  const auto topic = registry_.topics_.find(config_id);
+  if (topic == registry_.topics_.end()) return nullptr;
+  const auto it = subscriptions_.find(topic->second.get());
+  return it == subscriptions_.end() ? nullptr : &it->second;
 }
 
-void Subscriber::stop_listening(const Address& address) {
-  const auto topic = all_.topics_.find(address);
-  if (topic == all_.topics_.end()) return;
-  const auto at = subscriptions_.find(topic->second.get());
-  if (at == subscriptions_.end()) return;
-  at->second.instance_wait.set_pending(false);
-  forget(at);
+void Subscriber::stop_listening(const ConfigId& config_id) {
+  const auto topic = registry_.topics_.find(config_id);
+  if (topic == registry_.topics_.end()) return;
+  const auto it = subscriptions_.find(topic->second.get());
+  if (it == subscriptions_.end()) return;
+  it->second.instance_wait.set_pending(false);
+  unsubscribe(it);
 }
 
-void Subscriber::note_wait(const service::Requester& requester, const Address& address, Revision after) {
-  Subscription* const subscription = find(address);
+void Subscriber::record_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision) {
+  Subscription* const subscription = find(config_id);
   if (subscription == nullptr) return;
   service::InstanceWait wait;
-  wait.add(all_.context_, requester, all_.topics_.at(address)->key,
-           {.kind = service::ChangeQuestion::Kind::subscription, .after = after});
+  wait.add(registry_.services_, requester, registry_.topics_.at(config_id)->address,
+           {.kind = service::PollRequest::Kind::subscription, .known_revision = client_revision});
   wait.set_pending(true);
   subscription->instance_wait.set_pending(false);
   subscription->instance_wait = std::move(wait);
 }
 
-bool Subscriber::lacks_wait(const Address& address) {
-  const Subscription* const subscription = find(address);
+bool Subscriber::needs_wait_record(const ConfigId& config_id) {
+  const Subscription* const subscription = find(config_id);
   return subscription != nullptr && subscription->instance_wait.empty();
 }
 
-void Subscriber::forget(std::map<Topic*, Subscription>::iterator at) {
-  Topic& topic = *at->first;
-  if (at->second.is_due) --due_;
-  memory_.remove(service::WatchMemory::of(topic.key));
-  subscriptions_.erase(at);  // also removes it from the topic's list
+void Subscriber::unsubscribe(std::map<Topic*, Subscription>::iterator it) {
+  Topic& topic = *it->first;
+  if (it->second.is_pending) --pending_count_;
+  memory_.remove(service::WatchMemoryBudget::estimate_bytes(topic.address));
+  subscriptions_.erase(it);  // also removes it from the topic's list
   if (!topic.subscriptions.empty()) return;
-  std::ranges::replace(all_.changed_, &topic, nullptr);
-  all_.topics_.erase(all_.topics_.find(topic.address));
+  std::ranges::replace(registry_.changed_, &topic, nullptr);
+  registry_.topics_.erase(registry_.topics_.find(topic.config_id));
 }
 
-void Subscriber::fetched(const Address& address) {
-  Subscription* subscription = find(address);
-  if (subscription == nullptr || !subscription->is_due) return;
-  subscription->is_due = false;
-  --due_;
-  rounds_ = 0;
+void Subscriber::mark_fetched(const ConfigId& config_id) {
+  Subscription* subscription = find(config_id);
+  if (subscription == nullptr || !subscription->is_pending) return;
+  subscription->is_pending = false;
+  --pending_count_;
+  push_retries_ = 0;
 }
 
-void Subscriber::mark(Subscription& subscription) {
-  if (due_ == 0) {
-    notified_at_ = all_.context_.clock.now();
-    rounds_ = 0;
+void Subscriber::mark_pending(Subscription& subscription) {
+  if (pending_count_ == 0) {
+    notified_at_ = registry_.services_.clock.now();
+    push_retries_ = 0;
   }
-  if (!std::exchange(subscription.is_due, true)) ++due_;
-  all_.schedule(kOftenForDue);
+  if (!std::exchange(subscription.is_pending, true)) ++pending_count_;
+  registry_.schedule_check(kFastCheckInterval);
 }
 
-void Subscriber::push_again(const Address& address) {
-  if (Subscription* subscription = find(address)) mark(*subscription);
+void Subscriber::schedule_push(const ConfigId& config_id) {
+  if (Subscription* subscription = find(config_id)) mark_pending(*subscription);
 }
 
 // --- Subscriptions ---
 
-Subscriptions::Subscriptions(service::Context& context) : context_(context), timer_(context.io) {}
+SubscriptionRegistry::SubscriptionRegistry(service::ServiceContext& services) : services_(services), timer_(services.io) {}
 
-Subscriptions::~Subscriptions() = default;
+SubscriptionRegistry::~SubscriptionRegistry() = default;
 
-Topic& Subscriptions::topic(const Address& address, const ConfigKey& key) {
-  const auto [at, is_new] = topics_.try_emplace(address);
+Topic& SubscriptionRegistry::get_or_create_topic(const ConfigId& config_id, const ConfigAddress& address) {
+  const auto [it, is_new] = topics_.try_emplace(config_id);
   if (is_new) {
-    at->second = std::make_unique<Topic>();
-    Topic& topic = *at->second;
-    topic.address = address;
-    watch(topic, key.to_string());
+    it->second = std::make_unique<Topic>();
+    Topic& topic = *it->second;
+    topic.config_id = config_id;
+    watch(topic, address.to_string());
   }
-  return *at->second;
+  return *it->second;
 }
 
-void Subscriptions::watch(Topic& topic, std::string key) {
-  topic.key = std::move(key);
-  topic.md5 = published_md5(context_.view, topic.key);
-  topic.seen = context_.view.revision();
-  topic.was_gray = is_gray(context_.view, topic.key);
-  wait(topic);
+void SubscriptionRegistry::watch(Topic& topic, std::string address) {
+  topic.address = std::move(address);
+  topic.md5 = published_md5(services_.view, topic.address);
+  topic.seen_revision = services_.view.revision();
+  topic.was_gray = is_gray(services_.view, topic.address);
+  register_waiter(topic);
 }
 
-void Subscriptions::follow_mappings(const NameMapping& names) {
+void SubscriptionRegistry::on_mappings_changed(const NameMapping& names) {
   std::vector<Topic*> moved;
-  for (const auto& [address, topic] : topics_) {
-    const auto key = names.key_of(address);
+  for (const auto& [config_id, topic] : topics_) {
+    const auto address = names.resolve(config_id);
     // Without its mapping a name may be invalid. No config has the key "", and the client's query gets the error.
-    std::string text = key ? key->to_string() : "";
-    if (text == topic->key) continue;
-    for (Subscription& one : topic->subscriptions) {
-      one.subscriber->memory_.add(one.subscriber->session_->owner(), service::WatchMemory::of(text));
-      one.subscriber->memory_.remove(service::WatchMemory::of(topic->key));
-      one.subscriber->permitted_.reset();
-      one.instance_wait.set_pending(false);
-      one.instance_wait = {};
-      one.subscriber->mark(one);
+    std::string text = address ? address->to_string() : "";
+    if (text == topic->address) continue;
+    for (Subscription& subscription : topic->subscriptions) {
+      subscription.subscriber->memory_.add(subscription.subscriber->session_->owner(), service::WatchMemoryBudget::estimate_bytes(text));
+      subscription.subscriber->memory_.remove(service::WatchMemoryBudget::estimate_bytes(topic->address));
+      subscription.subscriber->authorized_caller_.reset();
+      subscription.instance_wait.set_pending(false);
+      subscription.instance_wait = {};
+      subscription.subscriber->mark_pending(subscription);
     }
-    context_.view.forget(topic->waiter);
+    services_.view.remove_waiter(topic->waiter);
     std::ranges::replace(changed_, topic.get(), nullptr);
     watch(*topic, std::move(text));
     moved.push_back(topic.get());
   }
   for (Topic* topic : moved) {
-    const std::string push = push_of(*topic);
-    for (Subscription& one : topic->subscriptions) {
-      if (one.subscriber->may_read_all()) one.subscriber->peer_.send(push);
+    const std::string push = encode_push(*topic);
+    for (Subscription& subscription : topic->subscriptions) {
+      if (subscription.subscriber->can_read_all()) subscription.subscriber->peer_.send(push);
     }
   }
-  for (auto at = subscribers_.begin(); at != subscribers_.end();) {
-    Subscriber& one = *at++;
-    if (one.depends_on_mappings_) one.peer_.close();
+  for (auto it = subscribers_.begin(); it != subscribers_.end();) {
+    Subscriber& subscriber = *it++;
+    if (subscriber.depends_on_mappings_) subscriber.peer_.close();
   }
 }
 
-void Subscriptions::wait(Topic& topic) {
-  const view::Interest interest{.text = topic.key, .prefix = false, .after = context_.view.revision()};
+void SubscriptionRegistry::register_waiter(Topic& topic) {
+  const view::WatchKey watch_key{.address = topic.address, .is_prefix = false, .after_revision = services_.view.revision()};
   const auto wake = [this, &topic] {
-    topic.woken = context_.view.revision();
+    topic.wake_revision = services_.view.revision();
     changed_.push_back(&topic);
-    if (changed_.size() == 1) push_once_settled(topic.woken);  // otherwise that was done for the first of them
+    if (changed_.size() == 1) push_after_propagation(topic.wake_revision);  // otherwise that was done for the first of them
   };
-  context_.view.wait(topic.waiter, {&interest, 1}, wake, kSeesAny);
+  services_.view.wait_for_change(topic.waiter, {&watch_key, 1}, wake, kAnyInstance);
 }
 
-std::string Subscriptions::push_of(const Topic& topic) {
-  const auto& [tenant, group, data_id] = topic.address;
+std::string SubscriptionRegistry::encode_push(const Topic& topic) {
+  const auto& [tenant, group, data_id] = topic.config_id;
   std::string json = fmt::format(R"({{"headers":{{}},"requestId":"{}","dataId":{},"group":{})", next_id(),
-                                 json_text(data_id), json_text(group));
-  if (!tenant.empty()) json += R"(,"tenant":)" + json_text(tenant);
-  return make_payload("ConfigChangeNotifyRequest", json += R"(,"module":"config"})");
+                                 quote_json(data_id), quote_json(group));
+  if (!tenant.empty()) json += R"(,"tenant":)" + quote_json(tenant);
+  return encode_payload("ConfigChangeNotifyRequest", json += R"(,"module":"config"})");
 }
 
-void Subscriptions::push_once_settled(Revision revision) {
-  service::when_settled(context_, revision, [self = std::weak_ptr(self_)] {
-    if (const auto there = self.lock()) (*there)->push_changes();
+void SubscriptionRegistry::push_after_propagation(Revision revision) {
+  service::on_propagated(services_, revision, [self = std::weak_ptr(self_)] {
+    if (const auto registry = self.lock()) (*registry)->push_changes();
   });
 }
 
-void Subscriptions::push_changes() {
-  const Revision settled = service::settled_revision(context_);
+void SubscriptionRegistry::push_changes() {
+  const Revision propagated = service::propagated_revision(services_);
   for (Topic* topic : std::exchange(changed_, {})) {
     if (topic == nullptr) continue;
-    if (topic->woken > settled) {
+    if (topic->wake_revision > propagated) {
       changed_.push_back(topic);
-      if (changed_.size() == 1) push_once_settled(topic->woken);
+      if (changed_.size() == 1) push_after_propagation(topic->wake_revision);
       continue;
     }
-    wait(*topic);
-    std::optional<std::string> md5 = published_md5(context_.view, topic->key);
-    const Revision seen = std::exchange(topic->seen, context_.view.revision());
-    const bool was_gray = std::exchange(topic->was_gray, is_gray(context_.view, topic->key));
+    register_waiter(*topic);
+    std::optional<std::string> md5 = published_md5(services_.view, topic->address);
+    const Revision seen = std::exchange(topic->seen_revision, services_.view.revision());
+    const bool was_gray = std::exchange(topic->was_gray, is_gray(services_.view, topic->address));
     if (!topic->was_gray && !was_gray && md5 && md5 == topic->md5) {  // the same text was published again
-      for (Subscription& one : topic->subscriptions) {
-        if (!one.is_due) one.instance_wait.note_delivery(topic->key);
+      for (Subscription& subscription : topic->subscriptions) {
+        if (!subscription.is_pending) subscription.instance_wait.record_delivery(topic->address);
       }
       continue;
     }
     topic->md5 = std::move(md5);
-    const std::string push = push_of(*topic);
-    for (Subscription& one : topic->subscriptions) {
-      if (topic->was_gray && view::revision_for(*context_.view.look_up(topic->key), one.subscriber->who_) <= seen)
+    const std::string push = encode_push(*topic);
+    for (Subscription& subscription : topic->subscriptions) {
+      if (topic->was_gray && view::effective_revision(*services_.view.find_packed(topic->address), subscription.subscriber->instance_) <= seen)
         continue;
-      one.subscriber->mark(one);
+      subscription.subscriber->mark_pending(subscription);
       // If it is not sent, check_client() repeats it or disconnects the client.
-      if (one.subscriber->may_read_all()) one.subscriber->peer_.send(push);
+      if (subscription.subscriber->can_read_all()) subscription.subscriber->peer_.send(push);
     }
   }
 }
 
-void Subscriptions::schedule(std::chrono::milliseconds after) {
-  const bool hurries = after < kOften;
-  if (hurries && is_hurried_) return;
-  is_hurried_ = hurries;
-  timer_.expires_after(after);
+void SubscriptionRegistry::schedule_check(std::chrono::milliseconds delay) {
+  const bool is_fast = delay < kCheckInterval;
+  if (is_fast && fast_check_scheduled_) return;
+  fast_check_scheduled_ = is_fast;
+  timer_.expires_after(delay);
   timer_.async_wait([self = std::weak_ptr(self_)](const boost::system::error_code& error) {
-    const auto there = error ? nullptr : self.lock();
-    if (there) (*there)->check_clients();
+    const auto registry = error ? nullptr : self.lock();
+    if (registry) (*registry)->check_clients();
   });
 }
 
-void Subscriptions::check_clients() {
-  const Mono now = context_.clock.now();
+void SubscriptionRegistry::check_clients() {
+  const SteadyTime now = services_.clock.now();
   // Load balancers take such a node out, but keep its connections, on which no change would arrive.
-  const bool misses_changes = service::misses_changes(context_.group->status());
-  bool any_is_due = false;
-  for (auto at = subscribers_.begin(); at != subscribers_.end();) {
-    Subscriber& one = *at++;
-    if (misses_changes) one.leaves_ = std::min(one.leaves_, now + kOften);
-    check_client(one, now);
-    any_is_due = any_is_due || one.due_ != 0;
+  const bool misses_changes = service::is_out_of_sync(services_.cluster->status());
+  bool any_pending = false;
+  for (auto it = subscribers_.begin(); it != subscribers_.end();) {
+    Subscriber& subscriber = *it++;
+    if (misses_changes) subscriber.redirect_at_ = std::min(subscriber.redirect_at_, now + kCheckInterval);
+    check_client(subscriber, now);
+    any_pending = any_pending || subscriber.pending_count_ != 0;
   }
-  is_hurried_ = false;
-  if (!subscribers_.empty()) schedule(any_is_due || is_leaving_ ? kOftenForDue : kOften);
+  fast_check_scheduled_ = false;
+  if (!subscribers_.empty()) schedule_check(any_pending || is_draining_ ? kFastCheckInterval : kCheckInterval);
 }
 
-void Subscriptions::check_client(Subscriber& one, Mono now) {
-  const Mono::duration silent = now - one.heard_;
-  if ((silent >= kGone && one.was_asked_) || !one.may_read_all()) return one.peer_.close();
-  if (silent >= kSilent && !one.was_asked_)
-    one.was_asked_ = one.send("ClientDetectionRequest",
+void SubscriptionRegistry::check_client(Subscriber& subscriber, SteadyTime now) {
+  const SteadyTime::duration idle = now - subscriber.last_contact_;
+  if ((idle >= kIdleTimeout && subscriber.probe_sent_) || !subscriber.can_read_all()) return subscriber.peer_.close();
+  if (idle >= kProbeAfterIdle && !subscriber.probe_sent_)
+    subscriber.probe_sent_ = subscriber.send("ClientDetectionRequest",
                               fmt::format(R"({{"headers":{{}},"requestId":"{}","module":"internal"}})", next_id()));
-  if (now >= one.leaves_) {
-    one.leaves_ = now + kStays;
-    if (!context_.group->alone()) one.send("ConnectResetRequest", kGoElsewhere);
+  if (now >= subscriber.redirect_at_) {
+    subscriber.redirect_at_ = now + kMinConnectionAge;
+    if (!services_.cluster->is_single_node()) subscriber.send("ConnectResetRequest", kConnectResetJson);
   }
-  const auto repeat_after = one.rounds_ < kQuickRounds ? std::chrono::milliseconds(kRepeatAfter) : kRepeatSlowly;
-  if (one.due_ == 0 || silent < kQuiet || now - one.notified_at_ < repeat_after) return;
-  one.notified_at_ = now;
-  if (one.rounds_ < kQuickRounds) ++one.rounds_;
-  for (const auto& [topic, subscription] : one.subscriptions_) {
-    if (subscription.is_due && !one.peer_.send(push_of(*topic))) break;
+  const auto repeat_after = subscriber.push_retries_ < kMaxFastRetries ? std::chrono::milliseconds(kRetryDelay) : kSlowRetryDelay;
+  if (subscriber.pending_count_ == 0 || idle < kQuietPeriod || now - subscriber.notified_at_ < repeat_after) return;
+  subscriber.notified_at_ = now;
+  if (subscriber.push_retries_ < kMaxFastRetries) ++subscriber.push_retries_;
+  for (const auto& [topic, subscription] : subscriber.subscriptions_) {
+    if (subscription.is_pending && !subscriber.peer_.send(encode_push(*topic))) break;
   }
 }
 
-void Subscriptions::redirect_clients() {
-  is_leaving_ = true;
-  const Mono now = context_.clock.now();
-  for (Subscriber& one : subscribers_)
-    one.leaves_ = now + spread(&one, kLeavesWithin);
-  if (!subscribers_.empty()) schedule(kOftenForDue);
+void SubscriptionRegistry::redirect_clients() {
+  is_draining_ = true;
+  const SteadyTime now = services_.clock.now();
+  for (Subscriber& subscriber : subscribers_)
+    subscriber.redirect_at_ = now + jitter(&subscriber, kDrainWindow);
+  if (!subscribers_.empty()) schedule_check(kFastCheckInterval);
 }
 
 }  // namespace cc::api::nacos

@@ -12,20 +12,20 @@
 namespace cc::api::native {
 namespace {
 
-std::string in_small_letters(std::string_view text) {
+std::string trim_and_lowercase(std::string_view text) {
   std::string out(trim(text));
-  std::ranges::transform(out, out.begin(), lower);
+  std::ranges::transform(out, out.begin(), to_ascii_lower);
   return out;
 }
 
-std::string media_type_of(const http::Request& request) {
+std::string request_media_type(const http::Request& request) {
   const std::string_view type = request.header("Content-Type");
-  return in_small_letters(type.substr(0, type.find(';')));
+  return trim_and_lowercase(type.substr(0, type.find(';')));
 }
 
 // "" if there is none.
-std::string charset_of(const http::Request& request) {
-  const std::string type = in_small_letters(request.header("Content-Type"));
+std::string request_charset(const http::Request& request) {
+  const std::string type = trim_and_lowercase(request.header("Content-Type"));
   constexpr std::string_view kCharset = "charset=";
   const std::size_t at = type.find(kCharset);
   if (at == std::string::npos) return {};
@@ -42,33 +42,33 @@ bool is_form(std::string_view body) {
 }
 
 Result<> check_coding(const http::Request& request) {
-  const std::string coding = in_small_letters(request.header("Content-Encoding"));
+  const std::string coding = trim_and_lowercase(request.header("Content-Encoding"));
   if (coding.empty() || coding == "identity") return {};
   return fail(errors::BodyIsCompressed{.coding = coding});
 }
 
 }  // namespace
 
-Result<> check_not_quoted(const http::Request& request) {
-  const std::string type = media_type_of(request);
+Result<> reject_json_string_body(const http::Request& request) {
+  const std::string type = request_media_type(request);
   const std::string_view body = trim(request.body);
   const bool is_json = type == "application/json" || type.ends_with("+json");
   if (!is_json || !body.starts_with('"')) return {};
-  boost::system::error_code is_more_than_a_string;
-  static_cast<void>(boost::json::parse(body, is_more_than_a_string));
-  if (is_more_than_a_string) return {};
+  boost::system::error_code parse_error;
+  static_cast<void>(boost::json::parse(body, parse_error));
+  if (parse_error) return {};
   return fail(errors::BodyIsJsonString{});
 }
 
-Result<> check_document(const http::Request& request) {
-  const std::string type = media_type_of(request);
+Result<> validate_document_body(const http::Request& request) {
+  const std::string type = request_media_type(request);
   const bool form = type == "application/x-www-form-urlencoded" && is_form(request.body);
   const bool patch = type.ends_with("-patch+json") || type.ends_with("-patch+yaml");
   if (form || patch || type.starts_with("multipart/")) return fail(errors::BodyIsNotTheContent{.type = type});
-  TRYV(check_not_quoted(request));
+  TRYV(reject_json_string_body(request));
   TRYV(check_coding(request));
   constexpr std::array<std::string_view, 5> kUtf8 = {"", "utf-8", "utf8", "us-ascii", "ascii"};
-  const std::string charset = charset_of(request);
+  const std::string charset = request_charset(request);
   if (std::ranges::find(kUtf8, charset) != kUtf8.end() ||
       std::ranges::all_of(request.body, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {
     return {};
@@ -76,8 +76,8 @@ Result<> check_document(const http::Request& request) {
   return fail(errors::BodyInOtherCharset{.charset = charset});
 }
 
-Result<> check_zip(const http::Request& request) {
-  const std::string type = media_type_of(request);
+Result<> validate_zip_body(const http::Request& request) {
+  const std::string type = request_media_type(request);
   if (type.starts_with("multipart/")) return fail(errors::BodyIsNotTheContent{.type = type});
   return check_coding(request);
 }

@@ -16,45 +16,45 @@ http::Request request_with(std::string body) {
 }
 
 TEST(JsonBody, IsAnObject) {
-  EXPECT_EQ(json_object_of(request_with(R"({"a":1})"))->at("a").as_int64(), 1);
-  EXPECT_TRUE(json_object_of(request_with(""))->empty());
+  EXPECT_EQ(parse_json_body(request_with(R"({"a":1})"))->at("a").as_int64(), 1);
+  EXPECT_TRUE(parse_json_body(request_with(""))->empty());
   for (const char* body : {"[]", "1", "{", "{\"\xff\":1}"}) {
-    const auto refused = json_object_of(request_with(body));
-    ASSERT_FALSE(refused) << body;
-    EXPECT_EQ(refused.error().code, Code::invalid_argument) << body;
+    const auto rejection = parse_json_body(request_with(body));
+    ASSERT_FALSE(rejection) << body;
+    EXPECT_EQ(rejection.error().code, Code::invalid_argument) << body;
   }
 }
 
 TEST(JsonBody, RejectsLargeBodiesWithoutParsing) {
-  const auto refused = json_object_of(request_with(R"({"a":")" + std::string(100, 'x')), {.bytes = 100});
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(http::Response::error(refused.error(), "").status, 413u);
-  EXPECT_TRUE(json_object_of(request_with(R"({"a":")" + std::string(92, 'x') + R"("})"), {.bytes = 100}));
+  const auto rejection = parse_json_body(request_with(R"({"a":")" + std::string(100, 'x')), {.max_bytes = 100});
+  ASSERT_FALSE(rejection);
+  EXPECT_EQ(http::Response::error(rejection.error(), "").status, 413u);
+  EXPECT_TRUE(parse_json_body(request_with(R"({"a":")" + std::string(92, 'x') + R"("})"), {.max_bytes = 100}));
 }
 
 TEST(JsonBody, RejectsBodiesWithTooManyValuesWithoutParsing) {
   std::string many = R"({"a":[)";
   for (int i = 0; i < 1'000'000; ++i)
     many += "[],";
-  const auto refused = json_object_of(request_with(many), {.bytes = many.size()});
-  ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("1000 values")) << "and not that it is no JSON";
+  const auto rejection = parse_json_body(request_with(many), {.max_bytes = many.size()});
+  ASSERT_FALSE(rejection);
+  EXPECT_THAT(rejection.error().message, HasSubstr("1000 values")) << "and not that it is no JSON";
 
-  EXPECT_TRUE(json_object_of(request_with(R"({"a":[1,{"b":2}],"c":3})"), {.values = 6}));
-  EXPECT_FALSE(json_object_of(request_with(R"({"a":[1,{"b":2}],"c":3})"), {.values = 5}));
-  EXPECT_TRUE(json_object_of(request_with(R"({"a":"[{,\",[{\\"})"), {.values = 2}))
+  EXPECT_TRUE(parse_json_body(request_with(R"({"a":[1,{"b":2}],"c":3})"), {.max_values = 6}));
+  EXPECT_FALSE(parse_json_body(request_with(R"({"a":[1,{"b":2}],"c":3})"), {.max_values = 5}));
+  EXPECT_TRUE(parse_json_body(request_with(R"({"a":"[{,\",[{\\"})"), {.max_values = 2}))
       << "what strings say does not count";
 }
 
 TEST(Query, RejectsRepeatedParameters) {
   http::Request request;
   request.target = "/v1/users?limit=1&cursor=x";
-  EXPECT_TRUE(only_query(request, {"limit", "cursor"}));
+  EXPECT_TRUE(validate_query_names(request, {"limit", "cursor"}));
   request.target = "/v1/users?limit=1&limit=2";
-  const auto refused = only_query(request, {"limit", "cursor"});
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Code::invalid_argument);
-  EXPECT_THAT(refused.error().message, HasSubstr("limit"));
+  const auto rejection = validate_query_names(request, {"limit", "cursor"});
+  ASSERT_FALSE(rejection);
+  EXPECT_EQ(rejection.error().code, Code::invalid_argument);
+  EXPECT_THAT(rejection.error().message, HasSubstr("limit"));
 }
 
 http::Request upload() {
@@ -69,14 +69,14 @@ http::Request upload() {
 
 TEST(AdmitLargeBody, AcceptsKnownCallersAndRecordsOthers) {
   TestApi api;
-  service::Context& context = api.node.context();
-  EXPECT_TRUE(admit_large_body(context, upload(), api.node.token("admin")));
+  service::ServiceContext& services = api.node.context();
+  EXPECT_TRUE(admit_large_body(services, upload(), api.node.make_bearer_token("admin")));
   for (const char* invalid : {"", "Bearer nonsense"}) {
-    const auto refused = admit_large_body(context, upload(), invalid);
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().code, Code::unauthenticated);
+    const auto rejection = admit_large_body(services, upload(), invalid);
+    ASSERT_FALSE(rejection);
+    EXPECT_EQ(rejection.error().code, Code::unauthenticated);
   }
-  const auto records = api.node.audited({.action = "authenticate"});
+  const auto records = api.node.audit_records({.action = "authenticate"});
   ASSERT_FALSE(records.empty());
   std::uint64_t refusals = 0;
   for (const AuditRecord& record : records)
@@ -88,11 +88,11 @@ TEST(AdmitLargeBody, AcceptsKnownCallersAndRecordsOthers) {
 
 TEST(AdmitLargeBody, AcceptsAnonymousCallersWithReadAccess) {
   TestApi api;
-  service::Context& context = api.node.context();
-  context.directory = std::make_shared<const identity::UserDirectory>(identity::UserDirectory::Content{},
-                                                                      identity::Policy{.anonymous_may_read = true});
-  EXPECT_TRUE(admit_large_body(context, upload(), ""));
-  EXPECT_FALSE(admit_large_body(context, upload(), "Bearer nonsense"));
+  service::ServiceContext& services = api.node.context();
+  services.user_directory = std::make_shared<const identity::UserDirectory>(identity::UserDirectory::Data{},
+                                                                      identity::AuthPolicy{.allow_anonymous_read = true});
+  EXPECT_TRUE(admit_large_body(services, upload(), ""));
+  EXPECT_FALSE(admit_large_body(services, upload(), "Bearer nonsense"));
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ const std::string kRead = "/v1/configs/dev/shop/default/a";
 class ReadConsistencyTest : public testing::Test {
  protected:
   Revision publish(const std::string& content) {
-    return json_of(api.put(kRead, content)).at("revision").to_number<Revision>();
+    return json_body(api.put(kRead, content)).at("revision").to_number<Revision>();
   }
   static std::string from(const std::string& target, Revision revision) {
     return target + (target.contains('?') ? "&" : "?") + "min_revision=" + std::to_string(revision);
@@ -63,61 +63,61 @@ TEST_F(ReadConsistencyTest, IsSupportedByEveryRead) {
     auto reading = api.start(Method::get, from(target, has + 1));
     EXPECT_FALSE(reading->done()) << target;
     reading->cancel();
-    api.node.until([&] { return reading->done(); });
+    api.node.run_until([&] { return reading->done(); });
   }
 }
 
 TEST_F(ReadConsistencyTest, Returns504WithItsOwnRevisionAfterATimeout) {
   const Revision has = publish("1");
-  api.node.context().timeout = std::chrono::milliseconds(5);
+  api.node.context().request_timeout = std::chrono::milliseconds(5);
   auto reading = api.start(Method::get, from(kRead, has + 1));
   api.node.clock().advance(std::chrono::milliseconds(5));
   const auto late = reading->value();
   EXPECT_EQ(late.status, 504u);
   EXPECT_EQ(late.header("Retry-After"), "1");
-  EXPECT_EQ(json_of(late).at("error").at("details").at("revision").to_number<Revision>(), has);
+  EXPECT_EQ(json_body(late).at("error").at("details").at("revision").to_number<Revision>(), has);
 }
 
 TEST_F(ReadConsistencyTest, WaitsForTheBarrierOnStrongReads) {
   make_them_readable();
   for (const std::string& target : reads()) {
-    api.node.group().hold_barriers = true;
+    api.node.cluster().hold_barriers = true;
     auto reading = api.start(Method::get, target + (target.contains('?') ? "&" : "?") + "consistency=strong");
     EXPECT_FALSE(reading->done()) << target;
-    ASSERT_THAT(api.node.group().barriers, SizeIs(1)) << target;
-    api.node.group().barriers.front()({});
+    ASSERT_THAT(api.node.cluster().barriers, SizeIs(1)) << target;
+    api.node.cluster().barriers.front()({});
     EXPECT_EQ(reading->value().status, 200u) << target;
-    api.node.group().barriers.clear();
+    api.node.cluster().barriers.clear();
   }
 }
 
 TEST_F(ReadConsistencyTest, ReturnsChangesFromBeforeTheBarrier) {
   publish("1");
-  api.node.group().hold_barriers = true;
+  api.node.cluster().hold_barriers = true;
   auto reading = api.start(Method::get, kRead + "?consistency=strong");
   publish("2");
-  api.node.group().barriers.front()({});
+  api.node.cluster().barriers.front()({});
   EXPECT_EQ(reading->value().bytes(), "2");
 }
 
 TEST_F(ReadConsistencyTest, Returns503ForAStrongReadWithoutALeader) {
   publish("1");
-  api.node.group().without_leader = true;
-  const auto refused = api.get(kRead + "?consistency=strong");
-  EXPECT_EQ(refused.status, 503u);
-  EXPECT_EQ(refused.header("Retry-After"), "1");
+  api.node.cluster().leaderless = true;
+  const auto rejection = api.get(kRead + "?consistency=strong");
+  EXPECT_EQ(rejection.status, 503u);
+  EXPECT_EQ(rejection.header("Retry-After"), "1");
   EXPECT_EQ(api.get(kRead).bytes(), "1");
 }
 
 TEST_F(ReadConsistencyTest, UsesPermissionsAsNewAsTheData) {
   publish("1");
-  api.node.user("vera", {{.role = Role::viewer, .scope = {}}});
-  const std::string vera = api.node.token("vera");
-  api.node.group().hold_barriers = true;
+  api.node.create_user("vera", {{.role = Role::viewer, .scope = {}}});
+  const std::string vera = api.node.make_bearer_token("vera");
+  api.node.cluster().hold_barriers = true;
   auto reading = api.start(Method::get, kRead + "?consistency=strong", "", {}, vera);
   auto watching = api.start(Method::get, kRead + "?after=0&consistency=strong", "", {}, vera);
-  api.node.grant("vera", {.role = Role::viewer, .scope = {}}, true);
-  for (auto& barrier : api.node.group().barriers)
+  api.node.change_grant("vera", {.role = Role::viewer, .scope = {}}, true);
+  for (auto& barrier : api.node.cluster().barriers)
     barrier({});
   EXPECT_EQ(reading->value().status, 403u);
   EXPECT_EQ(watching->value().status, 403u);
@@ -130,21 +130,21 @@ TEST_F(ReadConsistencyTest, AppliesToTheFirstReadOfAWatch) {
   publish("2");
   EXPECT_EQ(poll->value().bytes(), "2");
 
-  api.node.group().hold_barriers = true;
+  api.node.cluster().hold_barriers = true;
   auto watch = api.start(Method::post, "/v1/watch?consistency=strong", R"({"items":[{"prefix":"dev/"}]})");
   EXPECT_FALSE(watch->done());
-  api.node.group().barriers.front()({});
-  EXPECT_THAT(json_of(watch->value()).at("changes").as_array(), SizeIs(1));
+  api.node.cluster().barriers.front()({});
+  EXPECT_THAT(json_body(watch->value()).at("changes").as_array(), SizeIs(1));
 }
 
 TEST_F(ReadConsistencyTest, KeepsAWatchWaitingThatIsAheadOfTheNode) {
   const Revision first = publish("1");
   const std::string ahead = std::to_string(first + 7);
-  const auto answer = api.get(kRead + "?after=" + ahead);
-  EXPECT_EQ(answer.status, 304u);
-  EXPECT_EQ(answer.header("X-Config-Revision"), ahead);
+  const auto response = api.get(kRead + "?after=" + ahead);
+  EXPECT_EQ(response.status, 304u);
+  EXPECT_EQ(response.header("X-Config-Revision"), ahead);
   const auto watched = api.post("/v1/watch", R"({"items":[{"key":"dev/shop/default/a","revision":)" + ahead + "}]}");
-  EXPECT_EQ(std::to_string(json_of(watched).at("revision").to_number<Revision>()), ahead);
+  EXPECT_EQ(std::to_string(json_body(watched).at("revision").to_number<Revision>()), ahead);
 }
 
 TEST_F(ReadConsistencyTest, RejectsInvalidValuesWithTheCorrectForm) {
@@ -179,21 +179,21 @@ TEST_F(ReadConsistencyTest, MarksResponsesThatMayBeStale) {
     EXPECT_EQ(api.get("/v1/configs/dev/shop/default/none").header("X-Config-Stale"), stale);
     EXPECT_EQ(api.post("/v1/watch", R"({"items":[{"prefix":"dev/"}]})").header("X-Config-Stale"), stale);
     EXPECT_EQ(api.get(kRead, {{"Accept", "text/event-stream"}}).header("X-Config-Stale"), stale);
-    EXPECT_EQ(json_of(api.get("/v1/cluster")).at("stale").as_bool(), !stale.empty());
+    EXPECT_EQ(json_body(api.get("/v1/cluster")).at("stale").as_bool(), !stale.empty());
   };
   check("");
-  api.node.group().without_leader = true;
+  api.node.cluster().leaderless = true;
   check("true");
   // A lease can end while the log still reports a leader.
-  api.node.group().pretend = [](consensus::Status& status) { status.stale = false; };
+  api.node.cluster().status_hook = [](consensus::Status& status) { status.stale = false; };
   check("true");
 }
 
 TEST_F(ReadConsistencyTest, ReportsReadinessForReadsButNotForWritesWithoutALeader) {
   EXPECT_EQ(api.get("/readyz?for=writes").status, 200u);
   EXPECT_EQ(api.get("/readyz?for=reads").status, 200u);
-  EXPECT_EQ(json_of(api.get("/healthz")).at("status").as_string(), "ok");
-  api.node.group().without_leader = true;
+  EXPECT_EQ(json_body(api.get("/healthz")).at("status").as_string(), "ok");
+  api.node.cluster().leaderless = true;
   EXPECT_EQ(api.get("/readyz").status, 200u);
   EXPECT_EQ(api.get("/readyz?for=reads").status, 200u);
   const auto writes = api.get("/readyz?for=writes");
@@ -201,8 +201,8 @@ TEST_F(ReadConsistencyTest, ReportsReadinessForReadsButNotForWritesWithoutALeade
   EXPECT_EQ(writes.header("Retry-After"), "1");
   const auto health = api.get("/healthz");
   EXPECT_EQ(health.status, 200u);
-  EXPECT_EQ(json_of(health).at("status").as_string(), "degraded");
-  const boost::json::value freshness = json_of(health).at("checks").at(2);
+  EXPECT_EQ(json_body(health).at("status").as_string(), "degraded");
+  const boost::json::value freshness = json_body(health).at("checks").at(2);
   EXPECT_EQ(freshness.at("name").as_string(), "freshness");
   EXPECT_EQ(freshness.at("status").as_string(), "failing");
   EXPECT_EQ(api.get("/readyz?for=cats").status, 400u);
@@ -210,7 +210,7 @@ TEST_F(ReadConsistencyTest, ReportsReadinessForReadsButNotForWritesWithoutALeade
 
 TEST_F(ReadConsistencyTest, IsNotReadyWhileItFetchesWhatItHasMissed) {
   make_them_readable();
-  api.node.group().pretend = [](consensus::Status& status) { status.stale = status.catching_up = true; };
+  api.node.cluster().status_hook = [](consensus::Status& status) { status.stale = status.catching_up = true; };
   for (const char* target : {"/readyz", "/readyz?for=writes", "/healthz"})
     EXPECT_EQ(api.get(target).status, 503u) << target;
   EXPECT_THAT(api.get("/readyz").bytes(), HasSubstr("does not have the latest changes"));
@@ -218,23 +218,23 @@ TEST_F(ReadConsistencyTest, IsNotReadyWhileItFetchesWhatItHasMissed) {
 }
 
 TEST_F(ReadConsistencyTest, IsNotReadyForWritesWhileItOrTheLeaderIsStalled) {
-  api.node.group().pretend = [](consensus::Status& status) {
+  api.node.cluster().status_hook = [](consensus::Status& status) {
     status.stalled = true;
-    status.oldest_work = {.kind = consensus::UnfinishedWork::Kind::write, .age = std::chrono::seconds(3)};
+    status.oldest_pending_work = {.kind = consensus::PendingWork::Kind::write, .age = std::chrono::seconds(3)};
   };
   EXPECT_EQ(api.get("/readyz").status, 200u) << "no other node may be better";
   EXPECT_EQ(api.get("/readyz?for=writes").status, 503u);
   EXPECT_THAT(api.get("/healthz").bytes(), testing::AllOf(HasSubstr("degraded"), HasSubstr("write, for 3s")));
-  api.node.group().pretend = [](consensus::Status& status) {
+  api.node.cluster().status_hook = [](consensus::Status& status) {
     status.leader_id = 2;
-    status.servers.push_back({.id = 2, .address = "b:1", .membership = consensus::Membership::voter, .stalled = true});
+    status.members.push_back({.id = 2, .address = "b:1", .membership = consensus::Membership::voter, .stalled = true});
   };
   EXPECT_EQ(api.get("/readyz?for=writes").status, 503u);
   EXPECT_THAT(api.get("/healthz").bytes(), HasSubstr("the leader is stalled"));
 }
 
 TEST_F(ReadConsistencyTest, IsAliveButNotReadyWhenItIsLeftBehind) {
-  api.node.group().pretend = [](consensus::Status& status) { status.slow = status.left_behind = true; };
+  api.node.cluster().status_hook = [](consensus::Status& status) { status.slow = status.left_behind = true; };
   for (const char* target : {"/readyz", "/readyz?for=writes", "/healthz"})
     EXPECT_EQ(api.get(target).status, 503u) << target;
   EXPECT_THAT(api.get("/readyz").bytes(), HasSubstr("much slower than the others"));
@@ -242,12 +242,12 @@ TEST_F(ReadConsistencyTest, IsAliveButNotReadyWhenItIsLeftBehind) {
 }
 
 TEST_F(ReadConsistencyTest, ShowsWhichClocksAreWrong) {
-  api.node.group().pretend = [](consensus::Status& status) {
-    status.clocks.push_back({.node = status.node_id, .ahead = std::chrono::hours(-2)});
+  api.node.cluster().status_hook = [](consensus::Status& status) {
+    status.clock_skews.push_back({.node = status.node_id, .offset = std::chrono::hours(-2)});
   };
-  const auto member = [&] { return json_of(api.get("/v1/cluster")).at("members").as_array().front().as_object(); };
+  const auto member = [&] { return json_body(api.get("/v1/cluster")).at("members").as_array().front().as_object(); };
   EXPECT_EQ(member().at("clock_ahead_ms").as_int64(), -7'200'000);
-  api.node.group().pretend = nullptr;
+  api.node.cluster().status_hook = nullptr;
   EXPECT_FALSE(member().contains("clock_ahead_ms"));
 }
 

@@ -13,22 +13,22 @@
 namespace cc::api::native {
 
 // The published content, not copied; 304 when the request's If-None-Match matches.
-http::Response content_answer(const http::Request& request, ReleasePtr release);
+http::Response content_response(const http::Request& request, ReleasePtr release);
 // 404; for a tombstone with its revision. `release` may be null.
-http::Response no_content_answer(const http::Request& request, std::string_view key, const ReleasePtr& release);
+http::Response config_not_found_response(const http::Request& request, std::string_view address, const ReleasePtr& release);
 
 // The status and the headers of a change of published configs.
-ReplyHead head_of_change(const service::Change& change);
+ReplyHead make_change_head(const service::PublishResult& change);
 // The only published config of the change; 201 if it is new, 202 if it is rolling out. After a dry run: the gray
 // releases that would hide it.
-Result<Reply<contract::Published>> published_reply(const service::Change& change);
+Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& change);
 // The same for all configs in the commit.
-Reply<contract::Committed> committed_reply(const service::Change& change);
-contract::Change change_record(const Release& release);
+Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& change);
+contract::WatchEvent to_change_record(const Release& release);
 
 // Sets X-Config-Repeated if the result is that of an earlier request.
-void mark_repeated(http::Response& response, bool repeated);
+void set_repeated_header(http::Response& response, bool repeated);
 
-std::uint64_t shown_size(const Release& release);  // size of the content; 0 if it is masked
+std::uint64_t visible_size(const Release& release);  // size of the content; 0 if it is masked
 
 }  // namespace cc::api::native

@@ -7,17 +7,17 @@ namespace cc::api::native {
 namespace {
 
 // All threads have the same routes, so the key needs no more than a name.
-SharedBody description_of(const std::vector<const contract::OperationInfo*>& operations) {
-  return {.key = service::AnswerKey("openapi"),
-          .maker = identity::Owner(),
-          .work = service::kLargeResponse,
-          .make = [&operations] { return json::serialize(contract::openapi_document(operations)); }};
+CachedBodySpec openapi_body(const std::vector<const contract::OperationInfo*>& operations) {
+  return {.cache_key = service::ResponseKey("openapi"),
+          .owner = identity::Owner(),
+          .estimated_bytes = service::kLargeResponseBytes,
+          .build = [&operations] { return json::serialize(contract::build_openapi_document(operations)); }};
 }
 
 }  // namespace
 
-void add_all_routes(http::Router& router, service::Context& context) {
-  Routes routes(router, context);
+void add_all_routes(http::Router& router, service::ServiceContext& services) {
+  RouteRegistry routes(router, services);
   add_config_routes(routes);
   add_transaction_routes(routes);
   add_check_routes(routes);
@@ -41,8 +41,8 @@ void add_all_routes(http::Router& router, service::Context& context) {
   add_session_routes(routes);
   add_user_routes(routes);
   add_team_routes(routes);
-  add_key_routes(routes);
-  add_place_routes(routes);
+  add_access_key_routes(routes);
+  add_scope_routes(routes);
   add_audit_routes(routes);
   add_archive_routes(routes);
   add_edge_routes(routes);
@@ -54,8 +54,8 @@ void add_all_routes(http::Router& router, service::Context& context) {
   std::vector<const contract::OperationInfo*> operations = routes.operations();
   operations.push_back(&contract::kReadOpenApi);
   routes.serve(contract::kReadOpenApi,
-               [operations](service::Context& own, const service::Call&, contract::Nothing, http::Request& request) {
-                 return shared_response(own, request, http::Response::json(200, {}), description_of(operations));
+               [operations](service::ServiceContext& service_context, const service::RequestContext&, contract::Empty, http::Request& request) {
+                 return make_cached_response(service_context, request, http::Response::json(200, {}), openapi_body(operations));
                });
 }
 

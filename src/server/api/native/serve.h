@@ -20,7 +20,7 @@ struct ReplyHead {
   unsigned status = 0;    // 0: the operation's first
   bool repeated = false;  // X-Config-Repeated
   std::vector<std::pair<std::string_view, std::string>> headers{};
-  bool also_after_dry_run = false;  // the status and the body are sent, and not 204
+  bool send_body_on_dry_run = false;  // the status and the body are sent, and not 204
 };
 
 template <class Response>
@@ -29,93 +29,93 @@ struct Reply {
   ReplyHead head{};
 };
 
-// 201 if the change has created something, and whether it was a repetition. `done`: any result with these members.
-template <class Done>
-ReplyHead head_of(const Done& done) {
-  return {.status = done.created ? 201U : 0U, .repeated = done.repeated};
+// 201 if the change has created something, and whether it was a repetition. `result`: any result with these members.
+template <class T>
+ReplyHead make_reply_head(const T& result) {
+  return {.status = result.created ? 201U : 0U, .repeated = result.replayed};
 }
 
-// Fills `into`, a request of this operation, and Call::dry_run. Errors: invalid_argument for unknown, repeated or
+// Fills `out`, a request of this operation, and RequestContext::dry_run. Errors: invalid_argument for unknown, repeated or
 // invalid parameters and members; exhausted for a JSON body above the limits.
-Result<> read_request(const contract::OperationInfo& operation, const http::Request& from, JsonLimits limits,
-                      void* into, service::Call& call);
+Result<> decode_request(const contract::OperationInfo& operation, const http::Request& request, JsonLimits limits,
+                      void* out, service::RequestContext& ctx);
 // `body`: a response of this operation. After a dry run it is ignored, and the status is 204.
-http::Response write_response(const contract::OperationInfo& operation, const service::Call& call, const void* body,
+http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx, const void* body,
                               const ReplyHead& head);
 
 struct RouteOptions {
   JsonLimits limits{};
-  http::Cost cost = http::Cost::unbounded;
-  Fingerprint fingerprint = Fingerprint::of_request;
-  bool at_voter = false;  // an observer forwards it, although it is no change: server/api/forwarding.h
+  http::HandlerCost cost = http::HandlerCost::unbounded;
+  FingerprintSource fingerprint_source = FingerprintSource::request;
+  bool forward_to_voter = false;  // an observer forwards it, although it is no change: server/api/forwarding.h
 };
 
 // The routes of one I/O thread. They are also what openapi.json describes, so no operation is served without being
 // described.
-class Routes {
+class RouteRegistry {
  public:
-  Routes(http::Router& router, service::Context& context) : router_(router), context_(context) {}
+  RouteRegistry(http::Router& router, service::ServiceContext& services) : router_(router), services_(services) {}
 
-  // `handle` is called as handle(context, call, request), or with the http::Request as a fourth argument; all live
+  // `handler` is called as handle(context, call, request), or with the http::Request as a fourth argument; all live
   // until it has ended. It returns a Result, or a Task of one, with the operation's response, a Reply or PutResult of
   // that, or a finished http::Response.
-  template <class Request, class Response, class Handle>
-  void serve(const contract::Operation<Request, Response>& operation, Handle handle, RouteOptions options = {}) {
-    add(operation, options, [&operation, handle, options](auto& context, service::Call call, auto& http) {
-      return run(operation, handle, options.limits, context, std::move(call), http);
+  template <class Request, class Response, class Handler>
+  void serve(const contract::Operation<Request, Response>& operation, Handler handler, RouteOptions options = {}) {
+    add(operation, options, [&operation, handler, options](auto& context, service::RequestContext ctx, auto& http) {
+      return run(operation, handler, options.limits, context, std::move(ctx), http);
     });
   }
 
   // For the read path, whose handlers authenticate and read their requests themselves.
-  void serve_by_hand(const contract::OperationInfo& operation, http::Handler handler,
-                     http::Cost cost = http::Cost::unbounded);
+  void serve_raw(const contract::OperationInfo& operation, http::Handler handler,
+                     http::HandlerCost cost = http::HandlerCost::unbounded);
   // For a HEAD that the handler of GET serves.
-  void describe(const contract::OperationInfo& operation) { operations_.push_back(&operation); }
+  void add_to_openapi(const contract::OperationInfo& operation) { operations_.push_back(&operation); }
 
-  service::Context& context() const { return context_; }
+  service::ServiceContext& context() const { return services_; }
   const std::vector<const contract::OperationInfo*>& operations() const { return operations_; }
 
  private:
-  void add(const contract::OperationInfo& operation, const RouteOptions& options, Action act);
+  void add(const contract::OperationInfo& operation, const RouteOptions& options, Action action);
 
-  template <class Request, class Response, class Handle>
-  static Task<Result<http::Response>> run(const contract::Operation<Request, Response>& operation, Handle handle,
-                                          JsonLimits limits, service::Context& context, service::Call call,
+  template <class Request, class Response, class Handler>
+  static Task<Result<http::Response>> run(const contract::Operation<Request, Response>& operation, Handler handler,
+                                          JsonLimits limits, service::ServiceContext& services, service::RequestContext ctx,
                                           http::Request& http) {
     Request request{};
-    CO_TRYV(read_request(operation, http, limits, &request, call));
+    CO_TRYV(decode_request(operation, http, limits, &request, ctx));
     const auto start = [&] {
-      if constexpr (std::invocable<Handle, service::Context&, service::Call&, Request, http::Request&>) {
-        return handle(context, call, std::move(request), http);
+      if constexpr (std::invocable<Handler, service::ServiceContext&, service::RequestContext&, Request, http::Request&>) {
+        return handler(services, ctx, std::move(request), http);
       } else {
-        return handle(context, call, std::move(request));
+        return handler(services, ctx, std::move(request));
       }
     };
     if constexpr (requires { start().has_value(); }) {
-      co_return respond(operation, call, start());
+      co_return respond(operation, ctx, start());
     } else {
-      co_return respond(operation, call, co_await start());
+      co_return respond(operation, ctx, co_await start());
     }
   }
 
-  template <class Request, class Response, class Done>
+  template <class Request, class Response, class T>
   static Result<http::Response> respond(const contract::Operation<Request, Response>& operation,
-                                        const service::Call& call, Result<Done> done) {
-    if (!done) return fail(std::move(done).error());
-    if constexpr (std::same_as<Done, http::Response>) {
-      return *std::move(done);
-    } else if constexpr (std::same_as<Done, Response>) {
-      return write_response(operation, call, &*done, {});
-    } else if constexpr (std::same_as<Done, Reply<Response>>) {
-      return write_response(operation, call, &done->body, done->head);
+                                        const service::RequestContext& ctx, Result<T> result) {
+    if (!result) return fail(std::move(result).error());
+    if constexpr (std::same_as<T, http::Response>) {
+      return *std::move(result);
+    } else if constexpr (std::same_as<T, Response>) {
+      return encode_response(operation, ctx, &*result, {});
+    } else if constexpr (std::same_as<T, Reply<Response>>) {
+      return encode_response(operation, ctx, &result->body, result->head);
     } else {
-      static_assert(std::same_as<Done, service::PutResult<Response>>, "this is not the response of the operation");
-      return write_response(operation, call, &done->item, head_of(*done));
+      static_assert(std::same_as<T, service::PutResult<Response>>, "this is not the response of the operation");
+      return encode_response(operation, ctx, &result->item, make_reply_head(*result));
     }
   }
 
   http::Router& router_;
-  service::Context& context_;
+  service::ServiceContext& services_;
   std::vector<const contract::OperationInfo*> operations_;
 };
 

@@ -20,14 +20,14 @@ namespace cc::api::native {
 class TestApi {
  public:
   using Headers = std::vector<std::pair<std::string, std::string>>;
-  using Running = std::shared_ptr<service::TestNode::Running<http::Response>>;
+  using PendingResponse = std::shared_ptr<service::TestNode::TaskHandle<http::Response>>;
 
-  explicit TestApi(void (*add_routes)(http::Router&, service::Context&) = add_all_routes) {
+  explicit TestApi(void (*add_routes)(http::Router&, service::ServiceContext&) = add_all_routes) {
     node.context().instances = &instances;
     add_routes(router_, node.context());
   }
 
-  service::Instances instances;  // it outlives the waiting requests of the node
+  service::InstanceRegistry instances;  // it outlives the waiting requests of the node
   service::TestNode node;
 
   // A request with `token`; "admin" is the administrator, "" an anonymous client.
@@ -46,7 +46,7 @@ class TestApi {
   }
 
   // Starts a request that runs while the test continues.
-  Running start(http::Method method, std::string target, std::string body = {}, const Headers& headers = {},
+  PendingResponse start(http::Method method, std::string target, std::string body = {}, const Headers& headers = {},
                 const std::string& token = "admin") {
     auto request = std::make_shared<http::Request>();
     request->method = method;
@@ -54,36 +54,36 @@ class TestApi {
     request->body = std::move(body);
     request->remote_address = "10.0.0.1";
     request->request_id = random_id();
-    if (!token.empty()) request->add_header("Authorization", token == "admin" ? node.token("admin") : token);
+    if (!token.empty()) request->add_header("Authorization", token == "admin" ? node.make_bearer_token("admin") : token);
     for (const auto& [name, value] : headers) {
       if (name == "X-Request-Id") request->request_id = value;
       request->add_header(name, value);
     }
-    return node.start(answer(std::move(request)));
+    return node.start(dispatch(std::move(request)));
   }
   // The same for a request that the test owns.
-  Running start(http::Request& request) { return node.start(answer({std::shared_ptr<void>(), &request})); }
+  PendingResponse start(http::Request& request) { return node.start(dispatch({std::shared_ptr<void>(), &request})); }
 
  private:
-  Task<http::Response> answer(std::shared_ptr<http::Request> request) {
+  Task<http::Response> dispatch(std::shared_ptr<http::Request> request) {
     const auto match = router_.match(*request);
     if (match.handler == nullptr) co_return http::Response(match.status);
     http::Response response = co_await (*match.handler)(*request);
-    if (http::needs_guard(*request, response)) co_await guard_secrets(node.context(), *request, response);
+    if (http::needs_secret_guard(*request, response)) co_await guard_secrets(node.context(), *request, response);
     co_return response;
   }
 
   http::Router router_;
 };
 
-inline boost::json::object json_of(const http::Response& response) {
+inline boost::json::object json_body(const http::Response& response) {
   return boost::json::parse(response.bytes()).as_object();
 }
 inline std::string error_code(const http::Response& response) {
-  return std::string(std::string_view(json_of(response).at("error").at("code").as_string()));
+  return std::string(std::string_view(json_body(response).at("error").at("code").as_string()));
 }
 inline std::string error_message(const http::Response& response) {
-  return std::string(std::string_view(json_of(response).at("error").at("message").as_string()));
+  return std::string(std::string_view(json_body(response).at("error").at("message").as_string()));
 }
 
 }  // namespace cc::api::native

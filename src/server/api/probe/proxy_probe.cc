@@ -20,63 +20,63 @@
 namespace cc::api::probe {
 namespace {
 
-constexpr std::chrono::minutes kChecksKept{10};
+constexpr std::chrono::minutes kCheckRetention{10};
 constexpr std::size_t kMaxCheckers = 64;
 constexpr std::chrono::seconds kStreamTime{4};
 constexpr long kMaxWaitingProbes = 16;  // of one thread: a waiting request cannot be evicted for other clients
 
-std::string address_of_peer(const http::Request& request) {
-  const std::string peer = request.peer();
+std::string peer_ip(const http::Request& request) {
+  const std::string peer = request.peer_endpoint();
   return peer.substr(0, peer.rfind(':'));
 }
 
 class ProxyProbe {
  public:
-  ProxyProbe(service::Context& context, const HealthCheckers& checkers, const ProxyProbeOptions& options)
-      : context_(context), checkers_(checkers), options_(options) {}
+  ProxyProbe(service::ServiceContext& services, const HealthCheckTracker& tracker, const ProxyProbeOptions& options)
+      : services_(services), tracker_(tracker), options_(options) {}
 
   Task<http::Response> operator()(http::Request& request) const {
-    std::string report = boost::json::serialize(report_on(request));
+    std::string report = boost::json::serialize(build_report(request));
     const bool streams = request.query("stream").has_value();
     if (!streams && !request.query("wait")) co_return respond(std::move(report));
-    if (places_.use_count() > kMaxWaitingProbes)
+    if (slots_.use_count() > kMaxWaitingProbes)
       co_return http::Response::error(errors::TooManyProxyProbes{}, request.request_id);
-    std::shared_ptr<const void> place = places_;
-    const Mono until = request.begin_to_wait(streams ? context_.clock.now() + kStreamTime : Mono::max());
-    if (streams) co_return stream_until(until, std::move(place));
-    if (co_await sleep_until(context_, until)) co_return respond(std::move(report));
+    std::shared_ptr<const void> slot = slots_;
+    const SteadyTime deadline = request.start_long_poll(streams ? services_.clock.now() + kStreamTime : SteadyTime::max());
+    if (streams) co_return stream_until(deadline, std::move(slot));
+    if (co_await sleep_until(services_, deadline)) co_return respond(std::move(report));
     co_return http::Response::error(errors::ProxyProbeInterrupted{}, request.request_id);
   }
 
  private:
-  boost::json::object report_on(const http::Request& request) const {
+  boost::json::object build_report(const http::Request& request) const {
     boost::json::array headers;
     for (const auto& header : request.all_headers())
-      headers.emplace_back(lower(header.first));
-    const bool knows_client = request.has_proxy_header || (request.from_trusted_proxy && http::names_client(request));
-    const bool is_client = request.has_proxy_header || request.remote_address != address_of_peer(request);
+      headers.emplace_back(to_ascii_lower(header.first));
+    const bool knows_client = request.has_proxy_header || (request.from_trusted_proxy && http::has_forwarded_header(request));
+    const bool is_client = request.has_proxy_header || request.remote_address != peer_ip(request);
     const auto period = parse_duration(request.query("checked").value_or("")).value_or(std::chrono::milliseconds(0));
     const auto checks =
-        checkers_.since(context_.clock.now() - std::min<std::chrono::milliseconds>(period, kChecksKept), request);
+        tracker_.checks_since(services_.clock.now() - std::min<std::chrono::milliseconds>(period, kCheckRetention), request);
     const std::string from = request.query("from").value_or("");
     return {
         {"nonce", random_id()},
         {"path", request.path()},
         {"headers", std::move(headers)},
-        {"direct", from == request.peer()},
+        {"direct", from == request.peer_endpoint()},
         {"is_own_address", knows_client && from.starts_with(request.remote_address + ":")},
         {"knows_client", knows_client},
         {"client_address", knows_client && is_client ? request.remote_address : ""},
-        {"tls", http::came_over_tls(request)},
-        {"outer_url", http::outer_url(request).text()},
+        {"tls", http::is_https_request(request)},
+        {"outer_url", http::resolve_external_url(request).to_string()},
         {"url_is_set", request.configured_url != nullptr},
-        {"alone", context_.group->alone()},
-        {"checked_by_peer", checks.by_peer},
-        {"checked", checks.by_any},
-        {"max_body", options_.max_body},
+        {"alone", services_.cluster->is_single_node()},
+        {"checked_by_peer", checks.from_peer},
+        {"checked", checks.from_any_address},
+        {"max_body", options_.max_body_bytes},
         {"max_wait_ms", options_.max_wait.count()},
         {"stream_ms", std::min<std::chrono::milliseconds>(kStreamTime, options_.max_wait).count()},
-        {"grpc_settings", options_.serves_nacos ? to_base64url(grpc::server_settings(grpc::Limits().streams)) : ""}};
+        {"grpc_settings", options_.serves_nacos ? to_base64url(grpc::encode_server_settings(grpc::Limits().max_streams)) : ""}};
   }
 
   static http::Response respond(std::string report) {
@@ -84,61 +84,61 @@ class ProxyProbe {
   }
 
   // False if the node stops before that.
-  static Task<bool> sleep_until(service::Context& context, Mono until) {
+  static Task<bool> sleep_until(service::ServiceContext& services, SteadyTime deadline) {
     constexpr std::chrono::milliseconds kStep{250};
-    asio::steady_timer timer(context.io);
-    while (context.clock.now() < until && !context.stopping) {
-      timer.expires_after(std::min<Mono::duration>(kStep, until - context.clock.now()));
+    asio::steady_timer timer(services.io);
+    while (services.clock.now() < deadline && !services.stopping) {
+      timer.expires_after(std::min<SteadyTime::duration>(kStep, deadline - services.clock.now()));
       co_await timer.async_wait(asio::use_awaitable);
     }
-    co_return !context.stopping;
+    co_return !services.stopping;
   }
 
-  static Task<> send_one_event(service::Context& context, Mono until, http::StreamWriter& writer) {
+  static Task<> send_one_event(service::ServiceContext& services, SteadyTime deadline, http::StreamWriter& writer) {
     if (!co_await writer.write("data: first\n\n")) co_return;
-    co_await sleep_until(context, until);
+    co_await sleep_until(services, deadline);
     std::ignore = co_await writer.write("data: last\n\n");
   }
 
-  http::Response stream_until(Mono until, std::shared_ptr<const void> place) const {
+  http::Response stream_until(SteadyTime deadline, std::shared_ptr<const void> slot) const {
     http::Response response(200);
     response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache, no-store, no-transform");
-    response.stream([&context = context_, until, place = std::move(place)](http::StreamWriter& writer) {
-      return send_one_event(context, until, writer);
+    response.stream([&services = services_, deadline, slot = std::move(slot)](http::StreamWriter& writer) {
+      return send_one_event(services, deadline, writer);
     });
     return response;
   }
 
-  service::Context& context_;
-  const HealthCheckers& checkers_;
+  service::ServiceContext& services_;
+  const HealthCheckTracker& tracker_;
   ProxyProbeOptions options_;
-  std::shared_ptr<char> places_ = std::make_shared<char>();  // each waiting request has a copy
+  std::shared_ptr<char> slots_ = std::make_shared<char>();  // each waiting request has a copy
 };
 
 }  // namespace
 
-void HealthCheckers::note(const http::Request& check, Mono now) {
-  if (check.path() != "/readyz" || http::names_client(check)) return;
-  std::string address = address_of_peer(check);
+void HealthCheckTracker::record(const http::Request& request, SteadyTime now) {
+  if (request.path() != "/readyz" || http::has_forwarded_header(request)) return;
+  std::string address = peer_ip(request);
   const std::scoped_lock lock(mutex_);
-  std::erase_if(last_, [now](const auto& each) { return now - each.second > kChecksKept; });
-  if (last_.size() < kMaxCheckers || last_.contains(address)) last_[std::move(address)] = now;
+  std::erase_if(last_check_at_, [now](const auto& entry) { return now - entry.second > kCheckRetention; });
+  if (last_check_at_.size() < kMaxCheckers || last_check_at_.contains(address)) last_check_at_[std::move(address)] = now;
 }
 
-HealthCheckers::Checks HealthCheckers::since(Mono time, const http::Request& request) const {
-  const std::string peer = address_of_peer(request);
-  Checks checks;
+HealthCheckTracker::RecentChecks HealthCheckTracker::checks_since(SteadyTime time, const http::Request& request) const {
+  const std::string peer = peer_ip(request);
+  RecentChecks checks;
   const std::scoped_lock lock(mutex_);
-  for (const auto& [address, last] : last_) {
-    if (last >= time) checks = {.by_peer = checks.by_peer || address == peer, .by_any = true};
+  for (const auto& [address, last] : last_check_at_) {
+    if (last >= time) checks = {.from_peer = checks.from_peer || address == peer, .from_any_address = true};
   }
   return checks;
 }
 
-void add_proxy_probe(http::Router& router, service::Context& context, const HealthCheckers& checkers,
+void add_proxy_probe(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
                      const ProxyProbeOptions& options) {
   using http::Method;
-  const auto probe = std::make_shared<const ProxyProbe>(context, checkers, options);
+  const auto probe = std::make_shared<const ProxyProbe>(services, tracker, options);
   for (const Method method : {Method::get, Method::put, Method::post, Method::delete_})
     router.add(method, std::string(kProxyProbePath) + "{rest...}",
                [probe](http::Request& request) { return (*probe)(request); });

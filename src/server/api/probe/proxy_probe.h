@@ -24,30 +24,30 @@ namespace cc::api::probe {
 inline constexpr std::string_view kProxyProbePath = "/probes/proxy/";
 
 // When each address has last asked this node for /readyz. Forgets it after ten minutes. Thread-safe.
-class HealthCheckers {
+class HealthCheckTracker {
  public:
   // Ignores a request that a proxy has made for one of its clients.
-  void note(const http::Request& check, Mono now);
+  void record(const http::Request& request, SteadyTime now);
   // Whether the peer of the request, and whether any address, has checked since then.
-  struct Checks {
-    bool by_peer = false, by_any = false;
+  struct RecentChecks {
+    bool from_peer = false, from_any_address = false;
   };
-  Checks since(Mono time, const http::Request& request) const;
+  RecentChecks checks_since(SteadyTime time, const http::Request& request) const;
 
  private:
   mutable std::mutex mutex_;
-  std::map<std::string, Mono> last_;
+  std::map<std::string, SteadyTime> last_check_at_;
 };
 
 // The settings of the node that doctor needs.
 struct ProxyProbeOptions {
-  std::uint64_t max_body = 0;
+  std::uint64_t max_body_bytes = 0;
   std::chrono::milliseconds max_wait{};
   bool serves_nacos = false;
 };
 
-// `context` and `checkers` must outlive the router.
-void add_proxy_probe(http::Router& router, service::Context& context, const HealthCheckers& checkers,
+// `services` and `tracker` must outlive the router.
+void add_proxy_probe(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
                      const ProxyProbeOptions& options);
 
 }  // namespace cc::api::probe

@@ -12,40 +12,40 @@
 namespace cc::api::probe {
 namespace {
 
-Result<std::string> authorized_probe_id(const service::Context& context, const http::Request& request) {
-  TRYV(service::authorize_probe(context, request.captures[0], request.header(identity::kProbeSignatureHeader)));
-  return request.captures[0];
+Result<std::string> authorized_probe_id(const service::ServiceContext& services, const http::Request& request) {
+  TRYV(service::authorize_probe(services, request.path_params[0], request.header(identity::kProbeSignatureHeader)));
+  return request.path_params[0];
 }
 
-Task<Result<http::Response>> put_probe(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRY(std::string id, authorized_probe_id(context, request));
-  CO_TRYV(native::only_query(request, {}));
-  CO_TRYV(co_await service::write_probe(context, call, std::move(id)));
+Task<Result<http::Response>> put_probe(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+  CO_TRY(std::string id, authorized_probe_id(services, request));
+  CO_TRYV(native::validate_query_names(request, {}));
+  CO_TRYV(co_await service::write_probe(services, ctx, std::move(id)));
   co_return http::Response(204);
 }
 
-boost::json::object progress_of_copy(const ProjectionStatus& status) {
+boost::json::object projection_json(const ProjectionStatus& status) {
   return {{"revision", status.revision}, {"trouble", status.error}};
 }
 
-Task<Result<http::Response>> get_probe(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRY(std::string id, authorized_probe_id(context, request));
-  CO_TRYV(native::only_query(request, {"wait"}));
+Task<Result<http::Response>> get_probe(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+  CO_TRY(std::string id, authorized_probe_id(services, request));
+  CO_TRYV(native::validate_query_names(request, {"wait"}));
   CO_TRY(const auto wait, native::parse_wait(request.query("wait").value_or("0s")));
-  const Mono until = wait.count() > 0 ? request.begin_to_wait(context.clock.now() + wait) : context.clock.now();
-  const service::ProbeReading reading = co_await service::read_probe(context, std::move(id), until);
+  const SteadyTime deadline = wait.count() > 0 ? request.start_long_poll(services.clock.now() + wait) : services.clock.now();
+  const service::ProbeResult reading = co_await service::read_probe(services, std::move(id), deadline);
   boost::json::object out{
-      {"found", reading.found}, {"woken", reading.woken}, {"revision", reading.revision}, {"address", call.address}};
-  if (reading.archive) out["archive"] = progress_of_copy(*reading.archive);
-  if (reading.edge) out["edge"] = progress_of_copy(*reading.edge);
+      {"found", reading.found}, {"woken", reading.arrived_while_waiting}, {"revision", reading.revision}, {"address", ctx.client_ip}};
+  if (reading.archive) out["archive"] = projection_json(*reading.archive);
+  if (reading.edge) out["edge"] = projection_json(*reading.edge);
   co_return native::json_response(200, out);
 }
 
 }  // namespace
 
-void add_routes(http::Router& router, service::Context& context) {
-  router.add(http::Method::put, "/probes/{id}", native::when_current(context, put_probe, contract::Login::ignored));
-  router.add(http::Method::get, "/probes/{id}", native::without_authentication(context, get_probe));
+void add_routes(http::Router& router, service::ServiceContext& services) {
+  router.add(http::Method::put, "/probes/{id}", native::make_write_handler(services, put_probe, contract::AuthPolicy::none));
+  router.add(http::Method::get, "/probes/{id}", native::make_anonymous_handler(services, get_probe));
 }
 
 }  // namespace cc::api::probe

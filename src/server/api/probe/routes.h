@@ -8,7 +8,7 @@
 
 namespace cc::api::probe {
 
-// `context` must outlive the router.
-void add_routes(http::Router& router, service::Context& context);
+// `services` must outlive the router.
+void add_routes(http::Router& router, service::ServiceContext& services);
 
 }  // namespace cc::api::probe

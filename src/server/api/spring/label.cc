@@ -9,16 +9,16 @@
 
 namespace cc::api::spring {
 
-Task<Result<std::string>> cluster_of_label(service::Context& context, const service::Call& call,
-                                           const service::SourcesRequest& asked) {
-  const std::string cluster = context.mappings->target_of(MappingKind::spring_label, asked.cluster);
-  if (co_await service::answers_for_cluster(context, call, asked.environment, asked.applications, cluster))
+Task<Result<std::string>> resolve_label(service::ServiceContext& services, const service::RequestContext& ctx,
+                                           const service::SourcesRequest& request) {
+  const std::string cluster = services.mappings->resolve(MappingKind::spring_label, request.cluster);
+  if (co_await service::is_cluster_served(services, ctx, request.environment, request.applications, cluster))
     co_return cluster;
   co_return fail(
       Code::not_found,
       fmt::format("No cluster {} in {}/{}. The label of a client names a cluster, unless it is mapped: "
                   "config-center app mapping set spring-label {} default",
-                  quote(cluster), asked.environment, fmt::join(asked.applications, ","), quote(asked.cluster)));
+                  quote(cluster), request.environment, fmt::join(request.applications, ","), quote(request.cluster)));
 }
 
 }  // namespace cc::api::spring

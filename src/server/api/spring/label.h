@@ -10,11 +10,11 @@
 
 namespace cc::api::spring {
 
-// The cluster that the label `asked.cluster` means: the target of its mapping, or the cluster with its name. `main` and
+// The cluster that the label `request.cluster` means: the target of its mapping, or the cluster with its name. `main` and
 // `master` mean `default` unless one of the applications has such a cluster. not_found if none of them has the cluster,
 // so that a client with a list of labels tries the next one.
 // requires: service::authorize_sources() succeeded.
-Task<Result<std::string>> cluster_of_label(service::Context& context, const service::Call& call,
-                                           const service::SourcesRequest& asked);
+Task<Result<std::string>> resolve_label(service::ServiceContext& services, const service::RequestContext& ctx,
+                                           const service::SourcesRequest& request);
 
 }  // namespace cc::api::spring

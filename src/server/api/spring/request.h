@@ -13,29 +13,29 @@
 namespace cc::api::spring {
 
 // "shop,other", "dev,b", "feature(_)x": clients send a '/' in a label as "(_)".
-service::SourcesRequest sources_request_of(std::string_view environment, std::string_view applications,
+service::SourcesRequest make_sources_request(std::string_view environment, std::string_view applications,
                                            std::string_view profiles, std::string_view label);
 
 // "shop-dev.yml": the last '-' separates application and profiles. nullopt when it is not such a name.
-struct MergedFile {
+struct MergedFileName {
   std::string_view application, profiles, format;
 };
-std::optional<MergedFile> merged_file_of(std::string_view name);
+std::optional<MergedFileName> parse_merged_file_name(std::string_view name);
 
 // Whether the name ends like that of a merged file.
-bool has_merged_format(std::string_view name);
+bool has_merged_file_extension(std::string_view name);
 
 // The parameter resolvePlaceholders; true if it is absent. invalid_argument if it is not a boolean.
-Result<bool> resolves_placeholders(const http::Request& request);
+Result<bool> should_resolve_placeholders(const http::Request& request);
 
 // "application-dev.yml" for the file "shop-dev.yml" of the application "shop"; nullopt for other files.
-std::optional<std::string> config_of_file(std::string_view file, std::string_view application);
+std::optional<std::string> file_to_config_name(std::string_view file, std::string_view application);
 
 // The possible file names in order of preference: logback-dev.xml before logback.xml. Unlike with keys, the first
 // profile wins, and `default` means the name without a profile.
-std::vector<std::string> file_names(std::string_view file, const std::vector<std::string>& profiles);
+std::vector<std::string> candidate_file_names(std::string_view file, const std::vector<std::string>& profiles);
 
 // "Bearer …" from the password of Basic, from X-Config-Token or from Authorization; "" if there is none.
-std::string authorization_of(const http::Request& request);
+std::string extract_authorization(const http::Request& request);
 
 }  // namespace cc::api::spring

@@ -9,39 +9,39 @@ namespace {
 using testing::ElementsAre;
 
 TEST(SpringRequest, ParsesListsOfNames) {
-  const auto request = sources_request_of("prod", "shop, other,", "dev,b", "feature(_)x");
+  const auto request = make_sources_request("prod", "shop, other,", "dev,b", "feature(_)x");
   EXPECT_THAT(request.applications, ElementsAre("shop", "other"));
   EXPECT_THAT(request.profiles, ElementsAre("dev", "b"));
   EXPECT_EQ(request.cluster, "feature/x");
 }
 
 TEST(SpringMergedFile, SplitsAMergedFileNameAtItsLastHyphen) {
-  const auto file = merged_file_of("order-service-dev,b.yml");
+  const auto file = parse_merged_file_name("order-service-dev,b.yml");
   ASSERT_TRUE(file);
   EXPECT_EQ(file->application, "order-service");
   EXPECT_EQ(file->profiles, "dev,b");
   EXPECT_EQ(file->format, "yml");
   for (const char* none : {"shop.yml", "shop-dev", "shop-dev.xml", "-dev.yml", "shop-.yml", "", "."})
-    EXPECT_FALSE(merged_file_of(none)) << none;
+    EXPECT_FALSE(parse_merged_file_name(none)) << none;
 }
 
 TEST(SpringFile, PrefersTheFileOfAProfile) {
-  EXPECT_THAT(file_names("logback.xml", {"dev", "b"}), ElementsAre("logback-dev.xml", "logback-b.xml", "logback.xml"));
-  EXPECT_EQ(file_names("logback.xml", {"default", "b"}).front(), "logback.xml");
-  EXPECT_THAT(file_names("v1.0/ca", {"dev"}), ElementsAre("v1.0/ca-dev", "v1.0/ca"));
-  EXPECT_THAT(file_names("ca", {"dev"}), ElementsAre("ca-dev", "ca"));
+  EXPECT_THAT(candidate_file_names("logback.xml", {"dev", "b"}), ElementsAre("logback-dev.xml", "logback-b.xml", "logback.xml"));
+  EXPECT_EQ(candidate_file_names("logback.xml", {"default", "b"}).front(), "logback.xml");
+  EXPECT_THAT(candidate_file_names("v1.0/ca", {"dev"}), ElementsAre("v1.0/ca-dev", "v1.0/ca"));
+  EXPECT_THAT(candidate_file_names("ca", {"dev"}), ElementsAre("ca-dev", "ca"));
 }
 
 TEST(SpringAuthorization, IsAcceptedInThreePositions) {
-  const auto of = [](std::string_view name, std::string_view value) {
+  const auto extract = [](std::string_view name, std::string_view value) {
     http::Request request;
     request.add_header(name, value);
-    return authorization_of(request);
+    return extract_authorization(request);
   };
-  EXPECT_EQ(of("Authorization", "Bearer x"), "Bearer x");
-  EXPECT_EQ(of("X-Config-Token", "x"), "Bearer x");
-  EXPECT_EQ(of("Authorization", "basic YTpiOmM="), "Bearer b:c");
-  EXPECT_EQ(of("Accept", "x"), "");
+  EXPECT_EQ(extract("Authorization", "Bearer x"), "Bearer x");
+  EXPECT_EQ(extract("X-Config-Token", "x"), "Bearer x");
+  EXPECT_EQ(extract("Authorization", "basic YTpiOmM="), "Bearer b:c");
+  EXPECT_EQ(extract("Accept", "x"), "");
 }
 
 }  // namespace

@@ -35,38 +35,38 @@ constexpr std::string_view kPlainJson = "application/json";
 constexpr std::string_view kVersionedJson = "application/vnd.spring-cloud.config-server.v2+json";
 
 // Must be called before admit_client().
-service::SentNames names_with_label(const SourcesRequest& asked) {
-  if (asked.cluster.empty()) return {};
-  return {.label = asked.cluster, .applications = fmt::to_string(fmt::join(asked.applications, ","))};
+service::RequestedNames names_with_label(const SourcesRequest& query) {
+  if (query.cluster.empty()) return {};
+  return {.label = query.cluster, .applications = fmt::to_string(fmt::join(query.applications, ","))};
 }
 
-// Replaces the label in `asked` by its cluster.
-Task<Result<service::Call>> admit_client(service::Context& context, const http::Request& request,
-                                         SourcesRequest& asked) {
-  const std::string authorization = authorization_of(request);
-  CO_TRY(service::Call call, call_of(context, request, authorization));
-  CO_TRYV(service::authorize_sources(context, call, asked));
-  service::set_application(call.instance, *call.caller, asked.applications.front());
-  if (asked.cluster.contains(',')) {
+// Replaces the label in `query` by its cluster.
+Task<Result<service::RequestContext>> admit_client(service::ServiceContext& services, const http::Request& request,
+                                         SourcesRequest& query) {
+  const std::string authorization = extract_authorization(request);
+  CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
+  CO_TRYV(service::authorize_sources(services, ctx, query));
+  service::assign_application(ctx.instance, *ctx.caller, query.applications.front());
+  if (query.cluster.contains(',')) {
     co_return fail(Code::invalid_argument,
                    "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");
   }
-  CO_TRY(asked.cluster, co_await cluster_of_label(context, call, asked));
-  co_return call;
+  CO_TRY(query.cluster, co_await resolve_label(services, ctx, query));
+  co_return ctx;
 }
 
 // --- the configuration of an application ---
 
 bool is_conditional(const PropertySource& source) {
-  return !source.document->on_profile.empty();
+  return !source.document->profile_expressions.empty();
 }
 
 // Numbers keep their digits, also those that no type of the JSON library can hold.
 void append_source(std::string& list, std::string_view name, std::span<const PropertySource> documents) {
-  const auto text = [](std::string_view of) { return json::serialize(json::string_view(of)); };
+  const auto text = [](std::string_view raw) { return json::serialize(json::string_view(raw)); };
   list += fmt::format(R"({}{{"name":{},"source":{{)", list.empty() ? "" : ",", text(name));
   bool first = true;
-  for (const auto& [key, value, type] : service::merged_keys(documents)) {
+  for (const auto& [key, value, type] : service::merge_sources(documents)) {
     if (!std::exchange(first, false)) list += ',';
     list.append(text(key)).append(":");
     list += type == ValueType::number || type == ValueType::boolean ? value : text(value);
@@ -84,19 +84,19 @@ std::string sources_json(const service::SelectedSources& found) {
   const std::span<const PropertySource> sources = found.sources;
   std::string list;
   std::size_t next = 0;
-  for (const ConfigPlace& config : found.configs) {
-    std::size_t first = config.end;
-    while (first > next && sources[first - 1].config->release->key_text == config.key &&
+  for (const ConfigRank& config : found.configs) {
+    std::size_t first = config.documents_end;
+    while (first > next && sources[first - 1].config->release->address_text == config.address &&
            !is_conditional(sources[first - 1]))
       --first;
     for (; next < first; ++next) {
-      const PropertySource& one = sources[next];
-      const auto number = one.document - one.config->documents.data();
-      append_source(list, fmt::format("{} (document #{})", one.config->release->key_text, number),
+      const PropertySource& source = sources[next];
+      const auto number = source.document - source.config->documents.data();
+      append_source(list, fmt::format("{} (document #{})", source.config->release->address_text, number),
                     sources.subspan(next, 1));
     }
-    append_source(list, config.key, sources.subspan(first, config.end - first));
-    next = config.end;
+    append_source(list, config.address, sources.subspan(first, config.documents_end - first));
+    next = config.documents_end;
   }
   return "[" + list + "]";
 }
@@ -104,7 +104,7 @@ std::string sources_json(const service::SelectedSources& found) {
 std::string environment_json(std::string_view applications, std::string_view profiles, std::string_view label,
                              const service::SelectedSources& found) {
   const auto text_or_null = [](std::string_view text) { return text.empty() ? json::value() : json::value(text); };
-  const Revision revision = service::revision_of(found.sources);
+  const Revision revision = service::max_source_revision(found.sources);
   std::string text =
       json::serialize(json::object{{"name", applications},
                                    {"profiles", json::array{json::value(profiles)}},
@@ -115,175 +115,175 @@ std::string environment_json(std::string_view applications, std::string_view pro
   return text;
 }
 
-Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request, SourcesRequest asked) {
-  const std::string &applications = request.captures.at(1), &profiles = request.captures.at(2);
-  const std::string label = asked.cluster;
-  const service::SentNames names = names_with_label(asked);
-  CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
-  if (service::is_slow_to_select(context, call, asked) && request.defer()) co_return http::Response();
-  CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
-  if (!service::is_all_settled(context))
-    co_await service::await_settled_applications(context, asked.environment, asked.applications);
-  record_client(context, request, call, *found, kProtocol.name, names);
-  SharedBody body{.key = service::AnswerKey("spring environment"),
-                  .maker = call.owner(),
-                  .work = service::bytes_to_merge(*found, false),
-                  .make = [&] { return environment_json(applications, profiles, label, *found); }};
-  body.key.add(applications).add(profiles).add(label).add_sources(found->key);
+Task<Result<http::Response>> read_environment(service::ServiceContext& services, http::Request& request, SourcesRequest query) {
+  const std::string &applications = request.path_params.at(1), &profiles = request.path_params.at(2);
+  const std::string label = query.cluster;
+  const service::RequestedNames names = names_with_label(query);
+  CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer()) co_return http::Response();
+  CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
+  if (!service::is_fully_propagated(services))
+    co_await service::await_applications_propagated(services, query.environment, query.applications);
+  record_instance_read(services, request, ctx, *found, kProtocol.name, names);
+  CachedBodySpec body{.cache_key = service::ResponseKey("spring environment"),
+                  .owner = ctx.owner(),
+                  .estimated_bytes = service::estimate_merge_bytes(*found, false),
+                  .build = [&] { return environment_json(applications, profiles, label, *found); }};
+  body.cache_key.add_parameter(applications).add_parameter(profiles).add_parameter(label).add_sources(found->cache_key);
   http::Response response(200);
   response.header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
-  co_return co_await shared_response(context, request, std::move(response), std::move(body));
+  co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
 }
 
 // --- the same as one file ---
 
 // Spring's server replaces placeholders in the text of YAML, so `port: ${PORT:80}` becomes a number.
-void type_replaced_values(FlatKeys& resolved, const FlatKeys& written) {
+void infer_resolved_types(FlatKeys& resolved, const FlatKeys& unresolved) {
   for (std::size_t i = 0; i < resolved.size(); ++i) {
-    FlatKey& one = resolved[i];
-    if (one.value == written[i].value || !is_literal_value(one.value)) continue;
-    one.type = one.value == "true" || one.value == "false" ? ValueType::boolean : ValueType::number;
+    FlatKey& entry = resolved[i];
+    if (entry.value == unresolved[i].value || !is_number_or_boolean(entry.value)) continue;
+    entry.type = entry.value == "true" || entry.value == "false" ? ValueType::boolean : ValueType::number;
   }
 }
 
-Result<std::string> merged_file(const PropertySources& sources, std::string_view format, bool resolves) {
-  FlatKeys keys = service::merged_keys(sources);
-  if (resolves) {
+Result<std::string> render_merged_file(const PropertySources& sources, std::string_view format, bool resolve) {
+  FlatKeys keys = service::merge_sources(sources);
+  if (resolve) {
     TRY(FlatKeys resolved, resolve_placeholders(keys));
-    if (format != "json") type_replaced_values(resolved, keys);
+    if (format != "json") infer_resolved_types(resolved, keys);
     keys = std::move(resolved);
   }
-  if (format == "json") return nested_json(keys);
-  return format == "properties" ? properties_text(keys) : nested_yaml(keys);
+  if (format == "json") return to_nested_json(keys);
+  return format == "properties" ? format_properties(keys) : to_nested_yaml(keys);
 }
 
-Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, SourcesRequest asked,
+Task<Result<http::Response>> read_merged(service::ServiceContext& services, http::Request& request, SourcesRequest query,
                                          std::string_view format) {
-  const service::SentNames names = names_with_label(asked);
-  CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
-  if (service::is_slow_to_select(context, call, asked) && request.defer()) co_return http::Response();
-  CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
-  if (!service::is_all_settled(context))
-    co_await service::await_settled_applications(context, asked.environment, asked.applications);
-  record_client(context, request, call, *found, kProtocol.name, names);
-  CO_TRY(const bool resolves, resolves_placeholders(request));
-  SharedBody body{.key = service::AnswerKey("spring merged"),
-                  .maker = call.owner(),
-                  .work = service::bytes_to_merge(*found, resolves),
-                  .make = [&] { return merged_file(found->sources, format, resolves); }};
-  body.key.add(format).add(resolves ? "resolved" : "").add_sources(found->key);
+  const service::RequestedNames names = names_with_label(query);
+  CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer()) co_return http::Response();
+  CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
+  if (!service::is_fully_propagated(services))
+    co_await service::await_applications_propagated(services, query.environment, query.applications);
+  record_instance_read(services, request, ctx, *found, kProtocol.name, names);
+  CO_TRY(const bool resolve, should_resolve_placeholders(request));
+  CachedBodySpec body{.cache_key = service::ResponseKey("spring merged"),
+                  .owner = ctx.owner(),
+                  .estimated_bytes = service::estimate_merge_bytes(*found, resolve),
+                  .build = [&] { return render_merged_file(found->sources, format, resolve); }};
+  body.cache_key.add_parameter(format).add_parameter(resolve ? "resolved" : "").add_sources(found->cache_key);
   http::Response response = format == "json" ? http::Response::json(200, {}) : http::Response::text(200, {});
-  co_return co_await shared_response(context, request, std::move(response), std::move(body));
+  co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
 }
 
 // --- one config as text ---
 
 // Of the applications or of the shared one. A file of a repository such as shop-dev.yml also has its old name.
-ReleasePtr find_file(const service::Context& context, const service::Call& call, const SourcesRequest& asked,
+ReleasePtr find_file(const service::ServiceContext& services, const service::RequestContext& ctx, const SourcesRequest& query,
                      std::string_view file) {
-  const std::array<std::string_view, 1> label{asked.cluster};
-  const auto clusters = service::clusters_to_search(label);
+  const std::array<std::string_view, 1> label{query.cluster};
+  const auto clusters = service::cluster_search_order(label);
   const auto find = [&](const std::string& application, std::string_view name) {
-    return service::find_config(context.view, asked.environment, application, clusters,
-                                file_names(name, asked.profiles), call.instance);
+    return service::find_config(services.view, query.environment, application, clusters,
+                                candidate_file_names(name, query.profiles), ctx.instance);
   };
-  std::vector<std::string> applications = asked.applications;
-  const std::string& shared = context.directory->policy().shared_application;
-  if (!shared.empty() && call.caller->may(Permission::read, asked.environment, shared)) applications.push_back(shared);
+  std::vector<std::string> applications = query.applications;
+  const std::string& shared = services.user_directory->policy().shared_application;
+  if (!shared.empty() && ctx.caller->has_permission(Permission::read, query.environment, shared)) applications.push_back(shared);
   for (const std::string& application : applications) {
     if (ReleasePtr release = find(application, file)) return release;
   }
   // Spring's server gives every file to every application. Here the caller must be allowed to read its owner.
-  std::vector<std::string> owners = asked.applications;
-  const std::string_view stem = file.substr(0, std::min(file.rfind('.'), context.limits.name));
+  std::vector<std::string> owners = query.applications;
+  const std::string_view stem = file.substr(0, std::min(file.rfind('.'), services.limits.max_name_bytes));
   for (std::size_t end = stem.size(); end != 0 && end != std::string_view::npos; end = stem.rfind('-', end - 1)) {
     std::string owner(stem.substr(0, end));
-    if (!owner.contains('/') && call.caller->may(Permission::read, asked.environment, owner))
+    if (!owner.contains('/') && ctx.caller->has_permission(Permission::read, query.environment, owner))
       owners.push_back(std::move(owner));
   }
   for (const std::string& application : owners) {
-    const auto config = config_of_file(file, application);
+    const auto config = file_to_config_name(file, application);
     if (ReleasePtr release = config ? find(application, *config) : nullptr) return release;
   }
   return nullptr;
 }
 
-Task<Result<http::Response>> read_file(service::Context& context, http::Request& request, SourcesRequest asked,
+Task<Result<http::Response>> read_file(service::ServiceContext& services, http::Request& request, SourcesRequest query,
                                        std::string_view file) {
-  const service::SentNames names = names_with_label(asked);
-  CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
-  if (service::is_slow_to_select(context, call, asked) && request.defer()) co_return http::Response();
-  CO_TRY(const bool resolves, resolves_placeholders(request));
-  ReleasePtr release = find_file(context, call, asked, file);
-  if (!service::is_all_settled(context))
-    co_await service::await_settled_applications(context, asked.environment, asked.applications);
+  const service::RequestedNames names = names_with_label(query);
+  CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer()) co_return http::Response();
+  CO_TRY(const bool resolve, should_resolve_placeholders(request));
+  ReleasePtr release = find_file(services, ctx, query, file);
+  if (!service::is_fully_propagated(services))
+    co_await service::await_applications_propagated(services, query.environment, query.applications);
   if (!release) {
     co_return fail(Code::not_found,
-                   fmt::format("No config {} in {}/{}", file, asked.environment, asked.applications.front()));
+                   fmt::format("No config {} in {}/{}", file, query.environment, query.applications.front()));
   }
-  CO_TRY(release, service::reveal(context, call, std::move(release)));
-  context.reads->add(asked.environment);
-  record_client(context, request, call, *release, kProtocol.name, ReadKind::by_header, names);
-  const std::string& content = service::open_content(call, *release);
-  if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !content.contains("${"))
-    co_return raw_answer(release);
-  CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
-  record_client(context, request, call, *found, kProtocol.name, names);
-  SharedBody body{
-      .key = service::AnswerKey("spring file"), .maker = call.owner(), .work = service::kLargeResponse, .make = [&] {
-        return resolve_placeholders_in(content, service::merged_keys(found->sources));
+  CO_TRY(release, service::reveal_or_deny(services, ctx, std::move(release)));
+  services.read_counts->add(query.environment);
+  record_instance_read(services, request, ctx, *release, kProtocol.name, ReadKind::infer_from_header, names);
+  const std::string& content = service::reveal_content(ctx, *release);
+  if (!resolve || request.header("Accept").starts_with("application/octet-stream") || !content.contains("${"))
+    co_return raw_content_response(release);
+  CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
+  record_instance_read(services, request, ctx, *found, kProtocol.name, names);
+  CachedBodySpec body{
+      .cache_key = service::ResponseKey("spring file"), .owner = ctx.owner(), .estimated_bytes = service::kLargeResponseBytes, .build = [&] {
+        return resolve_text_placeholders(content, service::merge_sources(found->sources));
       }};
-  body.key.add_source(release.get()).add_sources(found->key);
-  co_return co_await shared_response(context, request, answer_of_format(release->format), std::move(body));
+  body.cache_key.add_source(release.get()).add_sources(found->cache_key);
+  co_return co_await make_cached_response(services, request, make_format_response(release->format), std::move(body));
 }
 
 // --- dispatch by the form of the path ---
 
-Task<Result<http::Response>> read_path(service::Context& context, http::Request& request) {
-  const std::vector<std::string>& path = request.captures;  // the environment, and one to four more segments
+Task<Result<http::Response>> read_path(service::ServiceContext& services, http::Request& request) {
+  const std::vector<std::string>& path = request.path_params;  // the environment, and one to four more segments
   const std::string& environment = path.at(0);
   if (path.size() == 5) {
-    const SourcesRequest asked = sources_request_of(environment, path[1], path[2], path[3]);
-    co_return co_await read_file(context, request, asked, path[4]);
+    const SourcesRequest query = make_sources_request(environment, path[1], path[2], path[3]);
+    co_return co_await read_file(services, request, query, path[4]);
   }
   if (path.size() == 4 && request.query("useDefaultLabel")) {
-    const SourcesRequest asked = sources_request_of(environment, path[1], path[2], {});
-    co_return co_await read_file(context, request, asked, path[3]);
+    const SourcesRequest query = make_sources_request(environment, path[1], path[2], {});
+    co_return co_await read_file(services, request, query, path[3]);
   }
   if (path.size() < 4) {
-    if (const auto file = merged_file_of(path.back())) {
+    if (const auto file = parse_merged_file_name(path.back())) {
       const std::string_view label = path.size() == 3 ? std::string_view(path[1]) : std::string_view();
-      const SourcesRequest asked = sources_request_of(environment, file->application, file->profiles, label);
-      co_return co_await read_merged(context, request, asked, file->format);
+      const SourcesRequest query = make_sources_request(environment, file->application, file->profiles, label);
+      co_return co_await read_merged(services, request, query, file->format);
     }
   }
-  if (path.size() == 2 || (path.size() == 3 && has_merged_format(path[2]))) {
+  if (path.size() == 2 || (path.size() == 3 && has_merged_file_extension(path[2]))) {
     co_return fail(Code::not_found,
                    fmt::format("{} has no profile. Use a path such as /shop/default or /shop-dev.yml", path.back()));
   }
   const std::string_view label = path.size() == 4 ? std::string_view(path[3]) : std::string_view();
-  const SourcesRequest asked = sources_request_of(environment, path[1], path[2], label);
-  co_return co_await read_environment(context, request, asked);
+  const SourcesRequest query = make_sources_request(environment, path[1], path[2], label);
+  co_return co_await read_environment(services, request, query);
 }
 
-Task<http::Response> answer_client(service::Context& context, http::Request& request) {
-  auto response = co_await read_path(context, request);
-  if (!response) response = spring_error(context, response.error(), request);
-  mark_stale(context, *response);
+Task<http::Response> handle_request(service::ServiceContext& services, http::Request& request) {
+  auto response = co_await read_path(services, request);
+  if (!response) response = spring_error_response(services, response.error(), request);
+  mark_if_stale(services, *response);
   co_return *std::move(response);
 }
 
 }  // namespace
 
-void add_routes(http::Router& router, service::Context& context, const RoutePrefix& at) {
+void add_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix) {
   for (const char* path : {"/{file}", "/{application}/{profiles}", "/{application}/{profiles}/{label}",
                            "/{application}/{profiles}/{label}/{file...}"})
-    at.add(router, path, [&context](http::Request& request) { return answer_client(context, request); });
+    prefix.add_route(router, path, [&services](http::Request& request) { return handle_request(services, request); });
 }
 
 constexpr Protocol kProtocol{.name = "spring",
-                             .add_routes = [](http::Router& router, service::Context& context, const ProtocolOptions&) {
-                               add_routes(router, context);
+                             .add_routes = [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
+                               add_routes(router, services);
                              }};
 
 }  // namespace cc::api::spring

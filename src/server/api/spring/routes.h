@@ -15,9 +15,9 @@
 
 namespace cc::api::spring {
 
-// `context` must outlive the router; both belong to one I/O thread.
-void add_routes(http::Router& router, service::Context& context,
-                const RoutePrefix& at = RoutePrefix::path("/spring/{env}"));
+// `services` must outlive the router; both belong to one I/O thread.
+void add_routes(http::Router& router, service::ServiceContext& services,
+                const RoutePrefix& prefix = RoutePrefix::from_pattern("/spring/{env}"));
 
 extern const Protocol kProtocol;
 

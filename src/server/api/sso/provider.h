@@ -12,51 +12,51 @@
 
 namespace cc::api::sso {
 
-struct ProviderOptions {
+struct OidcOptions {
   std::string issuer;  // "https://login.example.com/realms/company"
   std::string client_id, client_secret;
   std::string ca_file;  // CA certificates as PEM; empty: those of the system
 };
 
 // The parameters that are exchanged for tokens after a login.
-struct Redemption {
-  std::string code, verifier, redirect_uri, nonce;
+struct CodeExchangeRequest {
+  std::string code, code_verifier, redirect_uri, nonce;
 };
 
 // Thread-safe. All functions block until the provider responds, for at most ten seconds per request. They return
 // unavailable when it does not respond; unauthenticated when it does not confirm the login.
-class Provider {
+class OidcClient {
  public:
-  Provider(ProviderOptions options, const Clock& clock);
+  OidcClient(OidcOptions options, const Clock& clock);
 
   // The address of the login page for browsers, without a query.
   Result<std::string> authorization_endpoint();
   // The claims of the user who has logged in: from the ID token, completed by the provider's UserInfo.
-  Result<boost::json::object> redeem(const Redemption& redemption);
+  Result<boost::json::object> exchange_code(const CodeExchangeRequest& exchange);
 
-  const ProviderOptions& options() const { return options_; }
+  const OidcOptions& options() const { return options_; }
 
  private:
   struct Metadata {
     std::string authorization_endpoint, token_endpoint, userinfo_endpoint, jwks_uri;
     bool secret_in_body = false;  // the token endpoint requires the client's secret in the body
   };
-  Result<Metadata> metadata();
-  Result<std::string> keys(bool again);
+  Result<Metadata> get_metadata();
+  Result<std::string> get_jwks(bool force_refresh);
   // requires: mutex_ is held. Records that the provider has not responded: other requests fail immediately for a few
   // seconds.
-  std::unexpected<Error> away(Error why);
-  Result<boost::json::object> verified(std::string_view id_token, const std::string& nonce);
+  std::unexpected<Error> mark_unavailable(Error error);
+  Result<boost::json::object> verify_token(std::string_view id_token, const std::string& nonce);
 
-  const ProviderOptions options_;
+  const OidcOptions options_;
   const Clock& clock_;
   std::mutex mutex_;
   Metadata metadata_;      // guarded by mutex_, like all members below
-  Mono metadata_until_{};  // end of the cache time
-  Error away_{};
-  Mono away_until_{};
-  std::string keys_;
-  Mono keys_until_{}, keys_asked_{};
+  SteadyTime metadata_expires_at_{};  // end of the cache time
+  Error last_error_{};
+  SteadyTime retry_at_{};
+  std::string jwks_;
+  SteadyTime jwks_expires_at_{}, jwks_fetched_at_{};
 };
 
 }  // namespace cc::api::sso

@@ -30,8 +30,8 @@ namespace {
 
 namespace json = boost::json;
 
-struct SignOn {
-  Provider& provider;
+struct SsoRefs {
+  OidcClient& provider;
   const Options& options;
 };
 
@@ -42,18 +42,18 @@ http::Response redirect(std::string_view to) {
 }
 
 // `path`: as the node has it.
-std::string outer_path(const http::Request& request, std::string_view path) {
-  return http::outer_url(request).path.append(path);
+std::string external_path(const http::Request& request, std::string_view path) {
+  return http::resolve_external_url(request).path.append(path);
 }
 
 // The console gets only an error code: a link cannot insert text into the console.
-http::Response back_with(const http::Request& request, std::string_view error) {
-  return redirect(outer_path(request, fmt::format("/console/?login={}", error)));
+http::Response redirect_with_error(const http::Request& request, std::string_view error) {
+  return redirect(external_path(request, fmt::format("/console/?login={}", error)));
 }
 
-std::string_view login_result_of(const Error& why) {
-  if (why.is<errors::SecondFactorMissing>()) return "second_factor";
-  switch (why.code) {
+std::string_view login_error_code(const Error& error) {
+  if (error.is<errors::SecondFactorMissing>()) return "second_factor";
+  switch (error.code) {
     case Code::permission_denied:
     case Code::invalid_argument:
       return "refused";
@@ -67,17 +67,17 @@ std::string_view login_result_of(const Error& why) {
 }
 
 // Only this machine of the browser can receive it, whatever the link has said.
-http::Response redirect_to_command(const LoginState& state, std::string_view name, std::string_view value) {
-  return redirect(fmt::format("http://127.0.0.1:{}{}?{}={}", state.port, identity::kLoginCodePath, name, value));
+http::Response redirect_to_cli(const LoginState& state, std::string_view name, std::string_view value) {
+  return redirect(fmt::format("http://127.0.0.1:{}{}?{}={}", state.cli_port, identity::kLoginCodePath, name, value));
 }
 
-std::string paragraph_of(const ErrorValue& phrase, const http::Request& request) {
+std::string render_paragraph(const ErrorValue& phrase, const http::Request& request) {
   const bool chinese = request.header("Accept-Language").starts_with("zh");
-  return fmt::format("<p>{}</p>", sentence_of(phrase, chinese ? ErrorLanguage::chinese : ErrorLanguage::english));
+  return fmt::format("<p>{}</p>", format_message(phrase, chinese ? ErrorLanguage::chinese : ErrorLanguage::english));
 }
 
 // Not a page of the console, which may be left out of the build. `html` must contain no text of the request.
-http::Response page_for_command(unsigned status, std::string_view html) {
+http::Response cli_login_page(unsigned status, std::string_view html) {
   http::Response response(status);
   response.header("Content-Type", "text/html; charset=utf-8")
       .header("Cache-Control", "no-store")
@@ -91,50 +91,50 @@ http::Response page_for_command(unsigned status, std::string_view html) {
 }
 
 http::Response deliver_login_code(const LoginState& state, const std::string& code, const http::Request& request) {
-  if (state.port != 0) return redirect_to_command(state, "code", code);
-  return page_for_command(
+  if (state.cli_port != 0) return redirect_to_cli(state, "code", code);
+  return cli_login_page(
       200,
       fmt::format(R"({}<pre style="user-select:all;white-space:pre-wrap;word-break:break-all">{}</pre><b>{}</b>)",
-                  paragraph_of(errors::LoginPagePasteCode{.minutes = identity::kLoginCodeLifetime.count()}, request),
-                  code, paragraph_of(errors::LoginPageWarning{}, request)));
+                  render_paragraph(errors::LoginPagePasteCode{.minutes = identity::kLoginCodeLifetime.count()}, request),
+                  code, render_paragraph(errors::LoginPageWarning{}, request)));
 }
 
-http::Response refuse(service::Context& context, const service::Call& call, const http::Request& request,
-                      const LoginState& state, const Error& why) {
-  service::record_refused_sso(context, call, why);
-  if (state.challenge.empty()) return back_with(request, login_result_of(why));
-  if (state.port != 0) return redirect_to_command(state, "error", login_result_of(why));
-  return page_for_command(403, why.is<errors::SecondFactorMissing>()
-                                   ? paragraph_of(errors::LoginPageSecondFactor{}, request)
-                                   : paragraph_of(errors::LoginPageFailed{}, request));
+http::Response reject_login(service::ServiceContext& services, const service::RequestContext& ctx, const http::Request& request,
+                      const LoginState& state, const Error& error) {
+  service::audit_sso_failure(services, ctx, error);
+  if (state.cli_challenge.empty()) return redirect_with_error(request, login_error_code(error));
+  if (state.cli_port != 0) return redirect_to_cli(state, "error", login_error_code(error));
+  return cli_login_page(403, error.is<errors::SecondFactorMissing>()
+                                   ? render_paragraph(errors::LoginPageSecondFactor{}, request)
+                                   : render_paragraph(errors::LoginPageFailed{}, request));
 }
 
-std::string cookie_of(std::string_view state) {
+std::string state_cookie_name(std::string_view state) {
   return fmt::format("config-center-sso-{}", state.substr(0, 8));
 }
 
-std::string url_for_browsers(const SignOn& at, const http::Request& request) {
-  std::string base = request.forwarded != nullptr ? request.forwarded->url : at.options.url;
-  if (base.empty()) base = http::outer_url(request).text();
+std::string browser_base_url(const SsoRefs& sign_on, const http::Request& request) {
+  std::string base = request.forwarded != nullptr ? request.forwarded->url : sign_on.options.console_url;
+  if (base.empty()) base = http::resolve_external_url(request).to_string();
   while (base.ends_with('/'))
     base.pop_back();
   return base;
 }
 
-std::string callback_url(const SignOn& at, const http::Request& request) {
-  return url_for_browsers(at, request) + "/v1/sso/callback";
+std::string callback_url(const SsoRefs& sign_on, const http::Request& request) {
+  return browser_base_url(sign_on, request) + "/v1/sso/callback";
 }
 
-Result<LoginState> login_asked_by(const http::Request& request, Wall now) {
-  TRYV(native::only_query(request, {"return", "port", "challenge"}));
-  LoginState state = new_login_state(page_of_console(request.query("return").value_or("")), now);
+Result<LoginState> parse_login_request(const http::Request& request, Timestamp now) {
+  TRYV(native::validate_query_names(request, {"return", "port", "challenge"}));
+  LoginState state = make_login_state(sanitize_return_path(request.query("return").value_or("")), now);
   const auto challenge = request.query("challenge"), port = request.query("port");
   if (!challenge && !port) return state;
   const std::uint64_t number = port ? parse_uint(*port, "port").value_or(0) : 0;
   if (!challenge || !identity::is_code_challenge(*challenge) || (port && (number < 1024 || number > 65535)))
     return fail(errors::LoginChallengeInvalid{});
-  state.challenge = *challenge;
-  state.port = static_cast<std::uint16_t>(number);
+  state.cli_challenge = *challenge;
+  state.cli_port = static_cast<std::uint16_t>(number);
   return state;
 }
 
@@ -144,122 +144,122 @@ std::string acr_parameter(const Options& options) {
   return "&acr_values=" + percent_encode(fmt::to_string(fmt::join(options.required_acr, " ")));
 }
 
-Task<Result<http::Response>> leave(const SignOn& at, service::Context& context, service::Call call,
+Task<Result<http::Response>> handle_login(const SsoRefs& sign_on, service::ServiceContext& services, service::RequestContext ctx,
                                    http::Request& request) {
-  CO_TRY(const LoginState state, login_asked_by(request, context.clock.wall()));
-  const auto endpoint = co_await service::on_worker(
-      context, call, service::Work::sso, [&](const Deadline&) { return at.provider.authorization_endpoint(); });
-  if (!endpoint) co_return refuse(context, call, request, state, endpoint.error());
+  CO_TRY(const LoginState state, parse_login_request(request, services.clock.wall_time()));
+  const auto endpoint = co_await service::run_on_worker(
+      services, ctx, service::WorkKind::sso, [&](const Deadline&) { return sign_on.provider.authorization_endpoint(); });
+  if (!endpoint) co_return reject_login(services, ctx, request, state, endpoint.error());
   http::Response response = redirect(
       fmt::format("{}{}response_type=code&client_id={}&redirect_uri={}&scope={}&state={}&nonce={}&code_challenge={}"
                   "&code_challenge_method=S256{}",
-                  *endpoint, endpoint->contains('?') ? '&' : '?', percent_encode(at.provider.options().client_id),
-                  percent_encode(callback_url(at, request)), percent_encode(at.options.scopes), state.state,
-                  state.nonce, identity::code_challenge(state.verifier), acr_parameter(at.options)));
+                  *endpoint, endpoint->contains('?') ? '&' : '?', percent_encode(sign_on.provider.options().client_id),
+                  percent_encode(callback_url(sign_on, request)), percent_encode(sign_on.options.scopes), state.state,
+                  state.nonce, identity::code_challenge(state.code_verifier), acr_parameter(sign_on.options)));
   // Lax: the provider redirects the browser from another site.
   response.header("Set-Cookie", fmt::format("{}={}; Path={}; Max-Age={}; HttpOnly; SameSite=Lax{}",
-                                            cookie_of(state.state), sign_login_state(state, context.jwt_secret),
-                                            outer_path(request, "/v1/sso/"), std::chrono::seconds(kLoginTime).count(),
-                                            http::came_over_tls(request) ? "; Secure" : ""));
+                                            state_cookie_name(state.state), sign_login_state(state, services.jwt_secret),
+                                            external_path(request, "/v1/sso/"), std::chrono::seconds(kLoginTimeout).count(),
+                                            http::is_https_request(request) ? "; Secure" : ""));
   co_return response;
 }
 
 std::string first_text(const json::object& claims, std::string_view name) {
-  std::vector<std::string> texts = identity::texts_of_claim(claims, name);
+  std::vector<std::string> texts = identity::get_claim_strings(claims, name);
   return texts.empty() ? std::string() : std::move(texts.front());
 }
 
-Result<service::SsoIdentity> identity_in(const json::object& claims, const SignOn& at,
-                                         const service::Context& context) {
-  TRYV(identity::check_second_factor(claims, "acr", at.options.required_acr));
-  TRYV(identity::check_second_factor(claims, "amr", at.options.required_amr));
+Result<service::SsoIdentity> extract_identity(const json::object& claims, const SsoRefs& sign_on,
+                                         const service::ServiceContext& services) {
+  TRYV(identity::check_second_factor(claims, "acr", sign_on.options.required_acr));
+  TRYV(identity::check_second_factor(claims, "amr", sign_on.options.required_amr));
   const bool needs_groups =
-      std::ranges::any_of(context.directory->teams(), [](const Team& team) { return !team.groups.empty(); });
-  if (needs_groups) TRYV(identity::check_groups_given(claims, at.options.groups_claim));
-  service::SsoIdentity person{.issuer = at.provider.options().issuer,
+      std::ranges::any_of(services.user_directory->teams(), [](const Team& team) { return !team.groups.empty(); });
+  if (needs_groups) TRYV(identity::check_groups_claim(claims, sign_on.options.groups_claim));
+  service::SsoIdentity person{.issuer = sign_on.provider.options().issuer,
                               .subject = first_text(claims, "sub"),
-                              .name = first_text(claims, at.options.user_claim),
+                              .name = first_text(claims, sign_on.options.user_claim),
                               .display_name = first_text(claims, "name"),
-                              .groups = identity::texts_of_claim(claims, at.options.groups_claim)};
+                              .groups = identity::get_claim_strings(claims, sign_on.options.groups_claim)};
   // Not an error: some providers leave the claim out for a user without groups.
-  if (needs_groups && identity::find_claim(claims, at.options.groups_claim) == nullptr) {
+  if (needs_groups && identity::find_claim(claims, sign_on.options.groups_claim) == nullptr) {
     Logger("sso").warn("the provider returns no groups for a user; check the setting sso.groups_claim",
-                       {{"user", person.name}, {"claim", at.options.groups_claim}});
+                       {{"user", person.name}, {"claim", sign_on.options.groups_claim}});
   }
   if (!person.name.empty()) return person;
-  return fail(errors::UserClaimMissing{.claim = at.options.user_claim});
+  return fail(errors::UserClaimMissing{.claim = sign_on.options.user_claim});
 }
 
 // The console gets a session. The command line gets a code, and the browser no session.
-Task<Result<http::Response>> complete_sign_on(const SignOn& at, service::Context& context, const service::Call& call,
+Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::ServiceContext& services, const service::RequestContext& ctx,
                                               const http::Request& request, const LoginState& state) {
   if (const auto error = request.query("error")) {
-    const std::string why = request.query("error_description").value_or("");
-    co_return fail(errors::ProviderReportsError{.error = *error, .description = why});
+    const std::string reason = request.query("error_description").value_or("");
+    co_return fail(errors::ProviderReportsError{.error = *error, .description = reason});
   }
-  const Redemption redemption{.code = request.query("code").value_or(""),
-                              .verifier = state.verifier,
-                              .redirect_uri = callback_url(at, request),
+  const CodeExchangeRequest exchange{.code = request.query("code").value_or(""),
+                              .code_verifier = state.code_verifier,
+                              .redirect_uri = callback_url(sign_on, request),
                               .nonce = state.nonce};
-  const auto claims = co_await service::on_worker(context, call, service::Work::sso,
-                                                  [&](const Deadline&) { return at.provider.redeem(redemption); });
+  const auto claims = co_await service::run_on_worker(services, ctx, service::WorkKind::sso,
+                                                  [&](const Deadline&) { return sign_on.provider.exchange_code(exchange); });
   if (!claims) co_return fail(claims.error());
-  CO_TRY(service::SsoIdentity person, identity_in(*claims, at, context));
-  if (!state.challenge.empty()) {
-    CO_TRY(const User user, co_await service::user_of_sso(context, call, std::move(person)));
-    const identity::LoginCode code{.server = url_for_browsers(at, request),
+  CO_TRY(service::SsoIdentity person, extract_identity(*claims, sign_on, services));
+  if (!state.cli_challenge.empty()) {
+    CO_TRY(const User user, co_await service::provision_sso_user(services, ctx, std::move(person)));
+    const identity::LoginCode code{.server_url = browser_base_url(sign_on, request),
                                    .user = user.name,
-                                   .epoch = user.token_epoch,
-                                   .issued = context.clock.wall()};
-    co_return deliver_login_code(state, identity::sign_login_code(code, state.challenge, context.jwt_secret), request);
+                                   .token_epoch = user.token_epoch,
+                                   .issued_at = services.clock.wall_time()};
+    co_return deliver_login_code(state, identity::sign_login_code(code, state.cli_challenge, services.jwt_secret), request);
   }
-  CO_TRY(const contract::Token login, co_await service::log_in_by_sso(context, call, std::move(person)));
-  http::Response response = redirect(outer_path(request, state.page));
-  response.header("Set-Cookie", set_session_cookie(context, request, login.token,
-                                                   std::chrono::floor<std::chrono::seconds>(context.jwt_expiration)));
+  CO_TRY(const contract::LoginResponse login, co_await service::log_in_with_sso(services, ctx, std::move(person)));
+  http::Response response = redirect(external_path(request, state.return_path));
+  response.header("Set-Cookie", make_session_cookie(services, request, login.token,
+                                                   std::chrono::floor<std::chrono::seconds>(services.jwt_expiration)));
   co_return response;
 }
 
-Task<Result<http::Response>> come_back(const SignOn& at, service::Context& context, service::Call call,
+Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::ServiceContext& services, service::RequestContext ctx,
                                        http::Request& request) {
-  const std::string given = request.query("state").value_or("");
-  const std::string name = cookie_of(given);
+  const std::string state_parameter = request.query("state").value_or("");
+  const std::string name = state_cookie_name(state_parameter);
   const auto cookie = find_cookie(request.header("Cookie"), name);
-  auto state = read_login_state(cookie, context.jwt_secret, context.clock.wall());
-  if (!state && !context.previous_jwt_secret.empty())
-    state = read_login_state(cookie, context.previous_jwt_secret, context.clock.wall());
-  if (!state || state->state != given) co_return back_with(request, "expired");
-  auto response = co_await complete_sign_on(at, context, call, request, *state);
-  if (!response) co_return refuse(context, call, request, *state, response.error());
-  response->header("Set-Cookie", fmt::format("{}=; Path={}; Max-Age=0", name, outer_path(request, "/v1/sso/")));
+  auto state = verify_login_state(cookie, services.jwt_secret, services.clock.wall_time());
+  if (!state && !services.previous_jwt_secret.empty())
+    state = verify_login_state(cookie, services.previous_jwt_secret, services.clock.wall_time());
+  if (!state || state->state != state_parameter) co_return redirect_with_error(request, "expired");
+  auto response = co_await complete_sign_on(sign_on, services, ctx, request, *state);
+  if (!response) co_return reject_login(services, ctx, request, *state, response.error());
+  response->header("Set-Cookie", fmt::format("{}=; Path={}; Max-Age=0", name, external_path(request, "/v1/sso/")));
   co_return response;
 }
 
 // Answers as POST /v1/login does.
-Task<Result<http::Response>> redeem_login_code(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(native::only_query(request, {}));
-  CO_TRY(const json::object body, native::json_object_of(request));
-  CO_TRY(const contract::Token login,
-         co_await service::log_in_with_code(context, call, first_text(body, "code"), first_text(body, "verifier")));
+Task<Result<http::Response>> redeem_login_code(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+  CO_TRYV(native::validate_query_names(request, {}));
+  CO_TRY(const json::object body, native::parse_json_body(request));
+  CO_TRY(const contract::LoginResponse login,
+         co_await service::log_in_with_code(services, ctx, first_text(body, "code"), first_text(body, "verifier")));
   const native::ReplyHead head{.headers = {{"Cache-Control", "no-store"}}};
-  co_return native::write_response(contract::kLogIn, call, &login, head);
+  co_return native::encode_response(contract::kLogIn, ctx, &login, head);
 }
 
 }  // namespace
 
-void add_routes(http::Router& router, service::Context& context, SingleSignOn& sso) {
-  const SignOn at{sso.provider, sso.options};
-  context.sso_name = sso.options.name;
-  context.sso_url = sso.options.url;
-  const auto unavailable = [](const Error& why, const http::Request& request) {
-    return back_with(request, login_result_of(why));
+void add_routes(http::Router& router, service::ServiceContext& services, SsoContext& sso) {
+  const SsoRefs sign_on{sso.provider, sso.options};
+  services.sso_name = sso.options.display_name;
+  services.sso_url = sso.options.console_url;
+  const auto unavailable = [](const Error& error, const http::Request& request) {
+    return redirect_with_error(request, login_error_code(error));
   };
   router.add(http::Method::get, "/v1/sso/login",
-             at_voter(context, native::without_authentication(context, std::bind_front(leave, at)), unavailable));
+             with_voter_forwarding(services, native::make_anonymous_handler(services, std::bind_front(handle_login, sign_on)), unavailable));
   router.add(http::Method::get, "/v1/sso/callback",
-             at_voter(context, native::without_authentication(context, std::bind_front(come_back, at)), unavailable));
+             with_voter_forwarding(services, native::make_anonymous_handler(services, std::bind_front(handle_callback, sign_on)), unavailable));
   router.add(http::Method::post, "/v1/sso/token",
-             at_voter(context, native::without_authentication(context, redeem_login_code)));
+             with_voter_forwarding(services, native::make_anonymous_handler(services, redeem_login_code)));
 }
 
 }  // namespace cc::api::sso

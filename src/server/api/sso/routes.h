@@ -12,19 +12,19 @@
 namespace cc::api::sso {
 
 struct Options {
-  std::string name;  // display name of the provider
+  std::string display_name;  // display name of the provider
   std::string scopes = "openid profile email";
   std::string user_claim = "preferred_username", groups_claim = "groups";
   std::vector<std::string> required_acr, required_amr;  // the ID token needs one of each list that is not empty
-  std::string url;  // the address of the console for browsers; empty: http::outer_url() of their requests
+  std::string console_url;  // the address of the console for browsers; empty: http::outer_url() of their requests
 };
 
-struct SingleSignOn {
-  Provider provider;
+struct SsoContext {
+  OidcClient provider;
   Options options;
 };
 
 // `sso` must outlive the router; several I/O threads can share it.
-void add_routes(http::Router& router, service::Context& context, SingleSignOn& sso);
+void add_routes(http::Router& router, service::ServiceContext& services, SsoContext& sso);
 
 }  // namespace cc::api::sso

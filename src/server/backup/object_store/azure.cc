@@ -22,7 +22,7 @@ constexpr std::uint64_t kMaxBlocks = 50'000;
 
 using Query = std::vector<std::pair<std::string, std::string>>;
 
-struct AzureCall {
+struct AzureOperation {
   std::string method = "GET";
   std::string blob = {};  // empty for the container itself
   Query query = {};
@@ -30,183 +30,183 @@ struct AzureCall {
   std::string_view body = {};
 };
 
-bool has_other_md5(const HttpResponse& answer, std::string_view expected) {
-  const std::string_view reported = answer.header("content-md5");
-  return answer.good() && !reported.empty() && reported != expected;
+bool has_md5_mismatch(const HttpResponse& response, std::string_view expected) {
+  const std::string_view reported = response.header("content-md5");
+  return response.is_success() && !reported.empty() && reported != expected;
 }
 
-class Azure final : public Storage {
+class AzureStorage final : public Storage {
  public:
-  Azure(AzureOptions options, const Clock& clock) : options_(std::move(options)), web_(options_.web), clock_(clock) {
-    if (options_.pod) pod_.emplace(*options_.pod, options_.web, clock);
+  AzureStorage(AzureOptions options, const Clock& clock) : options_(std::move(options)), http_(options_.http), clock_(clock) {
+    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http, clock);
   }
 
-  std::string where(const std::string& name) const override {
+  std::string location(const std::string& name) const override {
     return fmt::format("azure://{}/{}/{}{}", options_.account.name, options_.container.name, options_.container.prefix,
                        name);
   }
 
-  Result<std::vector<StoredFile>> list() override {
-    std::vector<StoredFile> all;
+  Result<std::vector<FileInfo>> list() override {
+    std::vector<FileInfo> files;
     std::string next;
     do {
       Query query{
           {"restype", "container"}, {"comp", "list"}, {"prefix", options_.container.prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("marker", next);
-      TRY(const HttpResponse answer, send({.query = std::move(query)}));
-      if (!answer.good()) return refused(answer, errors::StoreListing{.place = where("")});
+      TRY(const HttpResponse response, send({.query = std::move(query)}));
+      if (!response.is_success()) return response_error(response, errors::StoreListing{.place = location("")});
       pugi::xml_document document;
-      const bool read = document.load_buffer(answer.body.data(), answer.body.size());
+      const bool read = document.load_buffer(response.body.data(), response.body.size());
       const pugi::xml_node result = document.child("EnumerationResults");
       if (!read || !result) return fail(errors::StoreNotAzure{.url = options_.account.endpoint.url()});
       for (const pugi::xml_node blob : result.child("Blobs").children("Blob")) {
-        const std::string_view name = name_below(options_.container, blob.child_value("Name"));
+        const std::string_view name = relative_name(options_.container, blob.child_value("Name"));
         TRY(const std::uint64_t bytes,
             parse_uint(blob.child("Properties").child_value("Content-Length"), "Content-Length"));
-        if (!name.empty()) all.push_back({.name = std::string(name), .bytes = bytes});
+        if (!name.empty()) files.push_back({.name = std::string(name), .bytes = bytes});
       }
       next = result.child_value("NextMarker");
     } while (!next.empty());
-    return all;
+    return files;
   }
 
   Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) override {
-    const auto make = [&](std::string range) {
-      return authorized({.blob = key_of(name), .headers = {{"x-ms-range", std::move(range)}}});
+    const auto make_request = [&](std::string range) {
+      return make_authorized_request({.blob = object_key(name), .headers = {{"x-ms-range", std::move(range)}}});
     };
-    TRY(HttpResponse answer, web_.get(make, offset, size));
-    if (answer.status == 416) return std::string();
-    if (!answer.good()) return refused(answer, where(name));
-    return std::move(answer.body);
+    TRY(HttpResponse response, http_.get_range(make_request, offset, size));
+    if (response.status == 416) return std::string();
+    if (!response.is_success()) return response_error(response, location(name));
+    return std::move(response.body);
   }
 
-  Result<> put(const std::string& name, const Path& from, const Progress& progress) override {
-    return put_small_or(*this, name, from, progress,
-                        [&](std::uint64_t bytes) { return put_in_blocks(name, from, bytes, progress); });
+  Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) override {
+    return upload_file(*this, name, source_file, progress,
+                        [&](std::uint64_t bytes) { return put_in_blocks(name, source_file, bytes, progress); });
   }
 
   Result<> put_text(const std::string& name, const std::string& text) override {
     return put_body(name, {.method = "PUT",
-                           .blob = key_of(name),
+                           .blob = object_key(name),
                            .headers = {{"x-ms-blob-type", "BlockBlob"}, {"content-type", "application/octet-stream"}},
                            .body = text});
   }
 
   Result<> remove(const std::string& name) override {
-    TRY(const HttpResponse answer, send({.method = "DELETE", .blob = key_of(name)}));
-    if (!answer.good() && answer.status != 404) return refused(answer, errors::StoreRemoval{.place = where(name)});
+    TRY(const HttpResponse response, send({.method = "DELETE", .blob = object_key(name)}));
+    if (!response.is_success() && response.status != 404) return response_error(response, errors::StoreRemoval{.place = location(name)});
     return {};
   }
 
-  Result<> tidy() override { return {}; }  // the store deletes unfinished uploads itself
+  Result<> clean_up() override { return {}; }  // the store deletes unfinished uploads itself
 
  private:
-  std::string key_of(const std::string& name) const { return options_.container.prefix + name; }
+  std::string object_key(const std::string& name) const { return options_.container.prefix + name; }
 
-  Result<HttpRequest> authorized(const AzureCall& call) {
+  Result<HttpRequest> make_authorized_request(const AzureOperation& operation) {
     const AzureAccount& account = options_.account;
     AzureRequest request{
-        .method = call.method,
+        .method = operation.method,
         .path = fmt::format("{}/{}{}{}", account.endpoint.path, percent_encode(options_.container.name),
-                            call.blob.empty() ? "" : "/", percent_encode(call.blob, true)),
-        .query = call.query,
-        .headers = call.headers,
-        .body_bytes = call.body.size()};
-    const auto now = std::chrono::floor<std::chrono::seconds>(clock_.wall());
+                            operation.blob.empty() ? "" : "/", percent_encode(operation.blob, true)),
+        .query = operation.query,
+        .headers = operation.headers,
+        .body_bytes = operation.body.size()};
+    const auto now = std::chrono::floor<std::chrono::seconds>(clock_.wall_time());
     request.headers.emplace_back("x-ms-date", fmt::format("{:%a, %d %b %Y %H:%M:%S} GMT", now));
     request.headers.emplace_back("x-ms-version", kVersion);
-    std::string query = query_text(call.query);
-    if (pod_) {
-      TRY(const TemporaryCredentials given, pod_->get());
-      request.headers.emplace_back("authorization", "Bearer " + given.token);
+    std::string query = encode_query(operation.query);
+    if (pod_credentials_) {
+      TRY(const TemporaryCredentials credentials, pod_credentials_->get());
+      request.headers.emplace_back("authorization", "Bearer " + credentials.token);
     } else if (account.key.empty()) {
-      query += (query.empty() ? "" : "&") + account.sas;
+      query += (query.empty() ? "" : "&") + account.sas_token;
     } else {
-      request.headers.emplace_back("authorization", azure_authorization(request, account.name, account.key));
+      request.headers.emplace_back("authorization", azure_authorization_header(request, account.name, account.key));
     }
-    return HttpRequest{.method = call.method,
+    return HttpRequest{.method = operation.method,
                        .url = fmt::format("{}://{}{}{}{}", account.endpoint.scheme, account.endpoint.authority,
                                           request.path, query.empty() ? "" : "?", query),
                        .headers = std::move(request.headers),
-                       .body = call.body};
+                       .body = operation.body};
   }
 
-  Result<HttpResponse> send(const AzureCall& call, const HttpClient::Again& again = {}) {
-    return web_.send([&] { return authorized(call); }, again);
+  Result<HttpResponse> send(const AzureOperation& operation, const HttpClient::RetryPredicate& should_retry = {}) {
+    return http_.send([&] { return make_authorized_request(operation); }, should_retry);
   }
 
   // Sends the MD5 of the body. The store refuses a body with another MD5, and returns it.
-  Result<> put_body(const std::string& name, AzureCall call) {
-    const std::string sum = to_base64(md5(call.body));
-    call.headers.emplace_back("content-md5", sum);
-    TRY(const HttpResponse answer, send(call, [&](const HttpResponse& each) {
-          return has_other_md5(each, sum) || (each.status == 400 && each.body.contains("Md5Mismatch"));
+  Result<> put_body(const std::string& name, AzureOperation operation) {
+    const std::string checksum = to_base64(md5(operation.body));
+    operation.headers.emplace_back("content-md5", checksum);
+    TRY(const HttpResponse response, send(operation, [&](const HttpResponse& reply) {
+          return has_md5_mismatch(reply, checksum) || (reply.status == 400 && reply.body.contains("Md5Mismatch"));
         }));
-    if (!answer.good()) return refused(answer, where(name));
-    if (!has_other_md5(answer, sum)) return {};
+    if (!response.is_success()) return response_error(response, location(name));
+    if (!has_md5_mismatch(response, checksum)) return {};
     TRYV(remove(name));
-    return fail(errors::UploadChecksumStaysWrong{.place = where(name)});
+    return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
   }
 
-  Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes, const Progress& progress) {
+  Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& progress) {
     std::string list;
     // Unique for this upload, so that concurrent uploads of the same name do not interfere.
     const std::string id = to_hex(random_bytes(8));
     std::uint64_t count = 0;
-    TRYV(in_parts(from, part_size(bytes, kMaxBlocks), [&](std::uint64_t offset, std::string_view part) -> Result<> {
+    TRYV(for_each_part(from, compute_part_size(bytes, kMaxBlocks), [&](std::uint64_t offset, std::string_view part) -> Result<> {
       const std::string block = to_base64(fmt::format("{}-{:08}", id, count++));
       TRYV(put_body(
           name,
-          {.method = "PUT", .blob = key_of(name), .query = {{"comp", "block"}, {"blockid", block}}, .body = part}));
+          {.method = "PUT", .blob = object_key(name), .query = {{"comp", "block"}, {"blockid", block}}, .body = part}));
       list += fmt::format("<Latest>{}</Latest>", block);
       if (progress) progress(offset + part.size(), bytes);
       return {};
     }));
     const std::string body = fmt::format("<?xml version=\"1.0\" encoding=\"utf-8\"?><BlockList>{}</BlockList>", list);
-    TRYV(put_body(name, {.method = "PUT", .blob = key_of(name), .query = {{"comp", "blocklist"}}, .body = body}));
-    TRY(const HttpResponse there, send({.method = "HEAD", .blob = key_of(name)}));
-    if (!there.good()) return refused(there, where(name));
-    if (there.header("content-length") == std::to_string(bytes)) return {};
+    TRYV(put_body(name, {.method = "PUT", .blob = object_key(name), .query = {{"comp", "blocklist"}}, .body = body}));
+    TRY(const HttpResponse head, send({.method = "HEAD", .blob = object_key(name)}));
+    if (!head.is_success()) return response_error(head, location(name));
+    if (head.header("content-length") == std::to_string(bytes)) return {};
     TRYV(remove(name));
-    return fail(errors::UploadChecksumStaysWrong{.place = where(name)});
+    return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
   }
 
   const AzureOptions options_;
-  HttpClient web_;
+  HttpClient http_;
   const Clock& clock_;
-  std::optional<PodCredentials> pod_;
+  std::optional<PodCredentialsProvider> pod_credentials_;
 };
 
 }  // namespace
 
-std::string account_name_in(const Endpoint& endpoint) {
+std::string extract_account_name(const Endpoint& endpoint) {
   return endpoint.path.empty() ? endpoint.authority.substr(0, endpoint.authority.find('.')) : endpoint.path.substr(1);
 }
 
 Result<AzureAccount> parse_connection_string(std::string_view text, std::string_view endpoint) {
-  std::map<std::string, std::string, std::less<>> given;
-  for (const std::string_view each : split(trim(text), ';')) {
-    const std::size_t equals = each.find('=');
-    if (equals != std::string_view::npos) given.emplace(trim(each.substr(0, equals)), trim(each.substr(equals + 1)));
+  std::map<std::string, std::string, std::less<>> fields;
+  for (const std::string_view field : split(trim(text), ';')) {
+    const std::size_t equals = field.find('=');
+    if (equals != std::string_view::npos) fields.emplace(trim(field.substr(0, equals)), trim(field.substr(equals + 1)));
   }
-  AzureAccount out{.name = given["AccountName"], .sas = given["SharedAccessSignature"]};
-  if (out.sas.starts_with('?')) out.sas.erase(0, 1);
-  if (const auto key = from_base64(given["AccountKey"])) out.key = *key;
-  if (out.key.empty() && out.sas.empty()) return fail(errors::AzureCredentialsInvalid{});
-  std::string at(endpoint);
-  if (at.empty()) at = given["BlobEndpoint"];
-  if (at.empty()) {
-    const std::string &protocol = given["DefaultEndpointsProtocol"], &suffix = given["EndpointSuffix"];
-    at = fmt::format("{}://{}.blob.{}", protocol.empty() ? "https" : protocol, out.name,
+  AzureAccount out{.name = fields["AccountName"], .sas_token = fields["SharedAccessSignature"]};
+  if (out.sas_token.starts_with('?')) out.sas_token.erase(0, 1);
+  if (const auto key = from_base64(fields["AccountKey"])) out.key = *key;
+  if (out.key.empty() && out.sas_token.empty()) return fail(errors::AzureCredentialsInvalid{});
+  std::string url(endpoint);
+  if (url.empty()) url = fields["BlobEndpoint"];
+  if (url.empty()) {
+    const std::string &protocol = fields["DefaultEndpointsProtocol"], &suffix = fields["EndpointSuffix"];
+    url = fmt::format("{}://{}.blob.{}", protocol.empty() ? "https" : protocol, out.name,
                      suffix.empty() ? "core.windows.net" : suffix);
   }
-  TRY(out.endpoint, parse_endpoint(at));
-  if (out.name.empty()) out.name = account_name_in(out.endpoint);  // for a shared access signature
+  TRY(out.endpoint, parse_endpoint(url));
+  if (out.name.empty()) out.name = extract_account_name(out.endpoint);  // for a shared access signature
   return out;
 }
 
-std::shared_ptr<Storage> azure(AzureOptions options, const Clock& clock) {
-  return std::make_shared<Azure>(std::move(options), clock);
+std::shared_ptr<Storage> make_azure_storage(AzureOptions options, const Clock& clock) {
+  return std::make_shared<AzureStorage>(std::move(options), clock);
 }
 
 }  // namespace cc::backup

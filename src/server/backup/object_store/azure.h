@@ -18,23 +18,23 @@ namespace cc::backup {
 struct AzureAccount {
   std::string name;
   Endpoint endpoint;  // https://ACCOUNT.blob.core.windows.net by default
-  std::string key;    // 64 bytes; empty if `sas` is set
-  std::string sas;    // "sv=…&sig=…", added to the query of each request
+  std::string key;    // 64 bytes; empty if `sas_token` is set
+  std::string sas_token;    // "sv=…&sig=…", added to the query of each request
 };
 // From "https://ACCOUNT.blob.core.windows.net" or "http://host/ACCOUNT".
-std::string account_name_in(const Endpoint& endpoint);
+std::string extract_account_name(const Endpoint& endpoint);
 // Parses the connection string from Azure's portal: "AccountName=…;AccountKey=…;EndpointSuffix=…" or
 // "BlobEndpoint=…;SharedAccessSignature=…". `endpoint`: replaces the endpoint in it unless empty.
 Result<AzureAccount> parse_connection_string(std::string_view text, std::string_view endpoint);
 
 struct AzureOptions {
   AzureAccount account;
-  Bucket container;
-  HttpClient::Options web;
-  std::optional<PodIdentity> pod{};  // then `account` has no key and no signature
+  BucketPath container;
+  HttpClient::Options http;
+  std::optional<PodIdentity> pod_identity{};  // then `account` has no key and no signature
 };
 // Large files are uploaded in blocks, which become visible when their list is committed. The store deletes uncommitted
 // blocks after a week.
-std::shared_ptr<Storage> azure(AzureOptions options, const Clock& clock);
+std::shared_ptr<Storage> make_azure_storage(AzureOptions options, const Clock& clock);
 
 }  // namespace cc::backup

@@ -20,13 +20,13 @@ std::string azure_string_to_sign(const AzureRequest& request, std::string_view a
   std::string out = request.method + "\n";
   for (const std::string_view name : kHeaders) {
     const auto found =
-        std::ranges::find(request.headers, name, [](const auto& each) { return std::string_view(each.first); });
+        std::ranges::find(request.headers, name, [](const auto& header) { return std::string_view(header.first); });
     if (found != request.headers.end()) out += found->second;
     if (name == "content-length" && request.body_bytes > 0) out += std::to_string(request.body_bytes);
     out += '\n';
   }
   auto headers = request.headers;
-  std::erase_if(headers, [](const auto& each) { return !each.first.starts_with("x-ms-"); });
+  std::erase_if(headers, [](const auto& header) { return !header.first.starts_with("x-ms-"); });
   std::ranges::sort(headers);
   for (const auto& [name, value] : headers)
     out += fmt::format("{}:{}\n", name, value);
@@ -38,7 +38,7 @@ std::string azure_string_to_sign(const AzureRequest& request, std::string_view a
   return out;
 }
 
-std::string azure_authorization(const AzureRequest& request, std::string_view account, std::string_view key) {
+std::string azure_authorization_header(const AzureRequest& request, std::string_view account, std::string_view key) {
   return fmt::format("SharedKey {}:{}", account, to_base64(hmac_sha256(key, azure_string_to_sign(request, account))));
 }
 

@@ -20,6 +20,6 @@ struct AzureRequest {
 
 std::string azure_string_to_sign(const AzureRequest& request, std::string_view account);
 // The value of the header "authorization"; `key`: 64 bytes, decoded from Base64.
-std::string azure_authorization(const AzureRequest& request, std::string_view account, std::string_view key);
+std::string azure_authorization_header(const AzureRequest& request, std::string_view account, std::string_view key);
 
 }  // namespace cc::backup

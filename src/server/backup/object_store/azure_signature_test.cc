@@ -39,7 +39,7 @@ TEST(ConnectionString, IsParsedAsShownInThePortal) {
           "BlobEndpoint=https://shop.blob.core.windows.net/;SharedAccessSignature=?sv=2021&sig=a%2Bb", "")
           .value();
   EXPECT_EQ(shared.name, "shop");
-  EXPECT_EQ(shared.sas, "sv=2021&sig=a%2Bb");
+  EXPECT_EQ(shared.sas_token, "sv=2021&sig=a%2Bb");
   EXPECT_EQ(
       parse_connection_string("AccountName=shop;AccountKey=a2V5", "http://127.0.0.1:10000/shop").value().endpoint.path,
       "/shop");

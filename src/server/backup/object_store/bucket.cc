@@ -14,24 +14,24 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
   const std::string_view authority = rest.substr(0, rest.find('/'));
   if ((scheme != "http" && scheme != "https") || authority.empty() ||
       rest.find_first_of("?#@ ") != std::string_view::npos) {
-    return fail(errors::StoreEndpointInvalid{.endpoint = printable(text, 200)});
+    return fail(errors::StoreEndpointInvalid{.endpoint = escape_unprintable(text, 200)});
   }
   return Endpoint{.scheme = std::string(scheme),
                   .authority = std::string(authority),
                   .path = std::string(rest.substr(authority.size()))};
 }
 
-Result<Bucket> parse_bucket(std::string_view text) {
+Result<BucketPath> parse_bucket_path(std::string_view text) {
   const std::string_view name = text.substr(0, text.find('/'));
   if (name.empty()) return fail(errors::StoreBucketMissing{});
   std::string prefix(text.substr(std::min(name.size() + 1, text.size())));
   while (prefix.ends_with('/'))
     prefix.pop_back();
   if (!prefix.empty()) prefix += '/';
-  return Bucket{.name = std::string(name), .prefix = std::move(prefix)};
+  return BucketPath{.name = std::string(name), .prefix = std::move(prefix)};
 }
 
-std::string_view name_below(const Bucket& bucket, std::string_view key) {
+std::string_view relative_name(const BucketPath& bucket, std::string_view key) {
   if (!key.starts_with(bucket.prefix)) return {};
   key.remove_prefix(bucket.prefix.size());
   return key.contains('/') ? std::string_view() : key;

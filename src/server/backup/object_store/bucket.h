@@ -17,14 +17,14 @@ struct Endpoint {
 // http://… or https://…; invalid_argument for anything else.
 Result<Endpoint> parse_endpoint(std::string_view text);
 
-struct Bucket {
+struct BucketPath {
   std::string name;
   std::string prefix;  // "" or "some/prefix/"
 };
 // "bucket" or "bucket/some/prefix".
-Result<Bucket> parse_bucket(std::string_view text);
+Result<BucketPath> parse_bucket_path(std::string_view text);
 
 // The name after the bucket's prefix; empty if the key has another prefix or is in a subfolder.
-std::string_view name_below(const Bucket& bucket, std::string_view key);
+std::string_view relative_name(const BucketPath& bucket, std::string_view key);
 
 }  // namespace cc::backup

@@ -10,24 +10,24 @@ TEST(Endpoint, ParsesAHostWithOrWithoutAPath) {
   const Endpoint local = parse_endpoint("http://127.0.0.1:10000/account").value();
   EXPECT_EQ(local.authority, "127.0.0.1:10000");
   EXPECT_EQ(local.path, "/account");
-  for (const char* wrong : {"", "store.example.com", "ftp://store", "https://", "https://user@store", "https://s/?a=b"})
-    EXPECT_FALSE(parse_endpoint(wrong)) << wrong;
+  for (const char* parse_error : {"", "store.example.com", "ftp://store", "https://", "https://user@store", "https://s/?a=b"})
+    EXPECT_FALSE(parse_endpoint(parse_error)) << parse_error;
 }
 
 TEST(Bucket, EndsItsPrefixWithASlash) {
-  EXPECT_EQ(parse_bucket("backups").value().prefix, "");
-  EXPECT_EQ(parse_bucket("backups/").value().prefix, "");
-  EXPECT_EQ(parse_bucket("backups/of/shop").value().prefix, "of/shop/");
-  EXPECT_FALSE(parse_bucket(""));
-  EXPECT_FALSE(parse_bucket("/backups"));
+  EXPECT_EQ(parse_bucket_path("backups").value().prefix, "");
+  EXPECT_EQ(parse_bucket_path("backups/").value().prefix, "");
+  EXPECT_EQ(parse_bucket_path("backups/of/shop").value().prefix, "of/shop/");
+  EXPECT_FALSE(parse_bucket_path(""));
+  EXPECT_FALSE(parse_bucket_path("/backups"));
 }
 
 TEST(Bucket, ListsObjectsDirectlyBelowThePrefix) {
-  const Bucket bucket{.name = "backups", .prefix = "shop/"};
-  EXPECT_EQ(name_below(bucket, "shop/one"), "one");
-  EXPECT_EQ(name_below(bucket, "shop/older/one"), "");
-  EXPECT_EQ(name_below(bucket, "shopping/one"), "");
-  EXPECT_EQ(name_below(bucket, "shop/"), "");
+  const BucketPath bucket{.name = "backups", .prefix = "shop/"};
+  EXPECT_EQ(relative_name(bucket, "shop/one"), "one");
+  EXPECT_EQ(relative_name(bucket, "shop/older/one"), "");
+  EXPECT_EQ(relative_name(bucket, "shopping/one"), "");
+  EXPECT_EQ(relative_name(bucket, "shop/"), "");
 }
 
 }  // namespace

@@ -15,11 +15,11 @@ namespace cc::backup {
 namespace {
 
 // A token is replaced this long before it expires, so that it cannot expire during a request.
-constexpr std::chrono::minutes kEarly{2};
+constexpr std::chrono::minutes kTokenRefreshMargin{2};
 
 using Query = std::vector<std::pair<std::string, std::string>>;
 
-struct GcsCall {
+struct GcsOperation {
   std::string method = "GET";
   std::string path;
   Query query = {};
@@ -27,227 +27,227 @@ struct GcsCall {
   std::string_view body = {};
 };
 
-Result<boost::json::object> object_of(const HttpResponse& answer, std::string_view what) {
-  boost::system::error_code wrong;
-  auto parsed = boost::json::parse(answer.body, wrong);
-  if (wrong || !parsed.is_object()) return fail(errors::StoreNotGcs{.place = what});
+Result<boost::json::object> parse_response_object(const HttpResponse& response, std::string_view location) {
+  boost::system::error_code parse_error;
+  auto parsed = boost::json::parse(response.body, parse_error);
+  if (parse_error || !parsed.is_object()) return fail(errors::StoreNotGcs{.place = location});
   return std::move(parsed).as_object();
 }
 
-std::string text_at(const boost::json::object& object, std::string_view name) {
+std::string string_or_empty(const boost::json::object& object, std::string_view name) {
   const auto* found = object.if_contains(name);
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
 }
 
-class Gcs final : public Storage {
+class GcsStorage final : public Storage {
  public:
-  Gcs(GcsOptions options, const Clock& clock) : options_(std::move(options)), web_(options_.web), clock_(clock) {
-    if (options_.pod) pod_.emplace(*options_.pod, options_.web, clock);
+  GcsStorage(GcsOptions options, const Clock& clock) : options_(std::move(options)), http_(options_.http), clock_(clock) {
+    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http, clock);
   }
 
-  std::string where(const std::string& name) const override {
+  std::string location(const std::string& name) const override {
     return fmt::format("gs://{}/{}{}", options_.bucket.name, options_.bucket.prefix, name);
   }
 
-  Result<std::vector<StoredFile>> list() override {
-    std::vector<StoredFile> all;
+  Result<std::vector<FileInfo>> list() override {
+    std::vector<FileInfo> files;
     std::string next;
     do {
       Query query{{"prefix", options_.bucket.prefix}, {"delimiter", "/"}, {"fields", "nextPageToken,items(name,size)"}};
       if (!next.empty()) query.emplace_back("pageToken", next);
-      TRY(const HttpResponse answer, send({.path = objects("/storage/v1"), .query = std::move(query)}));
-      if (!answer.good()) return refused(answer, errors::StoreListing{.place = where("")});
-      TRY(const boost::json::object result, object_of(answer, where("")));
+      TRY(const HttpResponse response, send({.path = objects_path("/storage/v1"), .query = std::move(query)}));
+      if (!response.is_success()) return response_error(response, errors::StoreListing{.place = location("")});
+      TRY(const boost::json::object result, parse_response_object(response, location("")));
       if (const auto* items = result.if_contains("items"); items != nullptr && items->is_array()) {
         for (const auto& item : items->get_array()) {
           if (!item.is_object()) continue;
-          const std::string key = text_at(item.get_object(), "name");
-          const std::string_view name = name_below(options_.bucket, key);
-          TRY(const std::uint64_t bytes, parse_uint(text_at(item.get_object(), "size"), "size"));
-          if (!name.empty()) all.push_back({.name = std::string(name), .bytes = bytes});
+          const std::string key = string_or_empty(item.get_object(), "name");
+          const std::string_view name = relative_name(options_.bucket, key);
+          TRY(const std::uint64_t bytes, parse_uint(string_or_empty(item.get_object(), "size"), "size"));
+          if (!name.empty()) files.push_back({.name = std::string(name), .bytes = bytes});
         }
       }
-      next = text_at(result, "nextPageToken");
+      next = string_or_empty(result, "nextPageToken");
     } while (!next.empty());
-    return all;
+    return files;
   }
 
   Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) override {
-    const auto make = [&](std::string range) {
-      return authorized({.path = object(name), .query = {{"alt", "media"}}, .headers = {{"range", std::move(range)}}});
+    const auto make_request = [&](std::string range) {
+      return make_authorized_request({.path = object_path(name), .query = {{"alt", "media"}}, .headers = {{"range", std::move(range)}}});
     };
-    TRY(HttpResponse answer, web_.get(make, offset, size));
-    if (answer.status == 401 && forget_token()) {
-      TRY(answer, web_.get(make, offset, size));
+    TRY(HttpResponse response, http_.get_range(make_request, offset, size));
+    if (response.status == 401 && discard_token()) {
+      TRY(response, http_.get_range(make_request, offset, size));
     }
-    if (answer.status == 416) return std::string();
-    if (!answer.good()) return refused(answer, where(name));
-    return std::move(answer.body);
+    if (response.status == 416) return std::string();
+    if (!response.is_success()) return response_error(response, location(name));
+    return std::move(response.body);
   }
 
-  Result<> put(const std::string& name, const Path& from, const Progress& progress) override {
-    return put_small_or(*this, name, from, progress, [&](std::uint64_t bytes) {
-      auto done = put_in_pieces(name, from, bytes, progress);
+  Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) override {
+    return upload_file(*this, name, source_file, progress, [&](std::uint64_t bytes) {
+      auto done = put_resumable(name, source_file, bytes, progress);
       // The checksum covers the whole file, and is only known at its end.
-      if (!done && done.error().code == Code::corruption) done = put_in_pieces(name, from, bytes, progress);
+      if (!done && done.error().code == Code::corruption) done = put_resumable(name, source_file, bytes, progress);
       return done;
     });
   }
 
   Result<> put_text(const std::string& name, const std::string& text) override {
-    const auto sum = to_base64(md5(text));
-    const auto has_other_sum = [&](const HttpResponse& answer) { return answer.good() && !answer.body.contains(sum); };
-    TRY(const HttpResponse answer, send({.method = "POST",
-                                         .path = objects("/upload/storage/v1"),
-                                         .query = {{"uploadType", "media"}, {"name", key_of(name)}},
+    const auto checksum = to_base64(md5(text));
+    const auto has_mismatch = [&](const HttpResponse& response) { return response.is_success() && !response.body.contains(checksum); };
+    TRY(const HttpResponse response, send({.method = "POST",
+                                         .path = objects_path("/upload/storage/v1"),
+                                         .query = {{"uploadType", "media"}, {"name", object_key(name)}},
                                          .headers = {{"content-type", "application/octet-stream"}},
                                          .body = text},
-                                        has_other_sum));
-    if (!answer.good()) return refused(answer, where(name));
-    return must_have(name, answer, text.size(), sum);
+                                        has_mismatch));
+    if (!response.is_success()) return response_error(response, location(name));
+    return verify_upload(name, response, text.size(), checksum);
   }
 
   Result<> remove(const std::string& name) override {
-    TRY(const HttpResponse answer, send({.method = "DELETE", .path = object(name)}));
-    if (!answer.good() && answer.status != 404) return refused(answer, errors::StoreRemoval{.place = where(name)});
+    TRY(const HttpResponse response, send({.method = "DELETE", .path = object_path(name)}));
+    if (!response.is_success() && response.status != 404) return response_error(response, errors::StoreRemoval{.place = location(name)});
     return {};
   }
 
-  Result<> tidy() override { return {}; }  // the store deletes unfinished uploads itself
+  Result<> clean_up() override { return {}; }  // the store deletes unfinished uploads itself
 
  private:
-  std::string key_of(const std::string& name) const { return options_.bucket.prefix + name; }
-  std::string objects(std::string_view api) const {
+  std::string object_key(const std::string& name) const { return options_.bucket.prefix + name; }
+  std::string objects_path(std::string_view api) const {
     return fmt::format("{}/b/{}/o", api, percent_encode(options_.bucket.name));
   }
-  std::string object(const std::string& name) const {
-    return fmt::format("{}/{}", objects("/storage/v1"), percent_encode(key_of(name)));
+  std::string object_path(const std::string& name) const {
+    return fmt::format("{}/{}", objects_path("/storage/v1"), percent_encode(object_key(name)));
   }
 
   // Returns the current token, or requests a new one if it has expired.
-  Result<std::string> token() {
-    if (pod_) {
-      TRY(const TemporaryCredentials given, pod_->get());
-      return given.token;
+  Result<std::string> get_token() {
+    if (pod_credentials_) {
+      TRY(const TemporaryCredentials credentials, pod_credentials_->get());
+      return credentials.token;
     }
-    if (!token_.empty() && clock_.wall() < token_until_) return token_;
-    const auto make = [&]() -> Result<HttpRequest> {
-      TRY(const std::string claim, signed_claim(options_.account, clock_.wall()));
-      asked_ = query_text({{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", claim}});
+    if (!token_.empty() && clock_.wall_time() < token_expires_at_) return token_;
+    const auto make_request = [&]() -> Result<HttpRequest> {
+      TRY(const std::string claim, make_jwt_assertion(options_.account, clock_.wall_time()));
+      token_request_body_ = encode_query({{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", claim}});
       return HttpRequest{.method = "POST",
                          .url = options_.account.token_uri,
                          .headers = {{"content-type", "application/x-www-form-urlencoded"}},
-                         .body = asked_};
+                         .body = token_request_body_};
     };
-    TRY(const HttpResponse answer, web_.send(make));
-    if (!answer.good()) {
+    TRY(const HttpResponse response, http_.send(make_request));
+    if (!response.is_success()) {
       return fail(Code::permission_denied,
-                  refused(answer, errors::StoreToken{.account = options_.account.email}).error());
+                  response_error(response, errors::StoreToken{.account = options_.account.email}).error());
     }
-    TRY(const boost::json::object result, object_of(answer, options_.account.token_uri));
+    TRY(const boost::json::object result, parse_response_object(response, options_.account.token_uri));
     const auto* seconds = result.if_contains("expires_in");
-    const std::int64_t holds = seconds != nullptr && seconds->is_int64() ? seconds->get_int64() : 0;
-    token_until_ = clock_.wall() + std::chrono::seconds(holds) - kEarly;
-    token_ = text_at(result, "access_token");
+    const std::int64_t ttl_seconds = seconds != nullptr && seconds->is_int64() ? seconds->get_int64() : 0;
+    token_expires_at_ = clock_.wall_time() + std::chrono::seconds(ttl_seconds) - kTokenRefreshMargin;
+    token_ = string_or_empty(result, "access_token");
     return token_;
   }
 
   // Discards a token that was revoked, or that seems valid because the clock was changed. Returns false if there was
   // none.
-  bool forget_token() { return !std::exchange(token_, {}).empty(); }
+  bool discard_token() { return !std::exchange(token_, {}).empty(); }
 
-  Result<HttpRequest> authorized(const GcsCall& call) {
-    TRY(const std::string bearer, token());
-    const std::string query = query_text(call.query);
+  Result<HttpRequest> make_authorized_request(const GcsOperation& operation) {
+    TRY(const std::string bearer, get_token());
+    const std::string query = encode_query(operation.query);
     HttpRequest request{
-        .method = call.method,
-        .url = fmt::format("{}{}{}{}", options_.endpoint.url(), call.path, query.empty() ? "" : "?", query),
-        .headers = call.headers,
-        .body = call.body};
+        .method = operation.method,
+        .url = fmt::format("{}{}{}{}", options_.endpoint.url(), operation.path, query.empty() ? "" : "?", query),
+        .headers = operation.headers,
+        .body = operation.body};
     request.headers.emplace_back("authorization", "Bearer " + bearer);
     return request;
   }
 
-  Result<HttpResponse> send(const GcsCall& call, const HttpClient::Again& again = {}) {
-    const auto make = [&] { return authorized(call); };
-    TRY(HttpResponse answer, web_.send(make, again));
-    if (answer.status == 401 && forget_token()) {
-      TRY(answer, web_.send(make, again));
+  Result<HttpResponse> send(const GcsOperation& operation, const HttpClient::RetryPredicate& should_retry = {}) {
+    const auto make_request = [&] { return make_authorized_request(operation); };
+    TRY(HttpResponse response, http_.send(make_request, should_retry));
+    if (response.status == 401 && discard_token()) {
+      TRY(response, http_.send(make_request, should_retry));
     }
-    return answer;
+    return response;
   }
 
-  Result<> put_in_pieces(const std::string& name, const Path& from, std::uint64_t bytes, const Progress& progress) {
-    TRY(const HttpResponse begun, send({.method = "POST",
-                                        .path = objects("/upload/storage/v1"),
-                                        .query = {{"uploadType", "resumable"}, {"name", key_of(name)}},
+  Result<> put_resumable(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& progress) {
+    TRY(const HttpResponse started, send({.method = "POST",
+                                        .path = objects_path("/upload/storage/v1"),
+                                        .query = {{"uploadType", "resumable"}, {"name", object_key(name)}},
                                         .headers = {{"x-upload-content-length", std::to_string(bytes)}}}));
-    if (!begun.good()) return refused(begun, where(name));
-    const std::string upload(begun.header("location"));  // this URL grants write access
-    Md5 sum;
+    if (!started.is_success()) return response_error(started, location(name));
+    const std::string upload(started.header("location"));  // this URL grants write access
+    Md5 checksum;
     HttpResponse last;
-    TRYV(in_parts(from, part_size(bytes, bytes), [&](std::uint64_t offset, std::string_view piece) -> Result<> {
-      sum.add(piece);
-      TRY(last, put_piece(name, upload, offset, piece, bytes));
-      if (progress) progress(offset + piece.size(), bytes);
+    TRYV(for_each_part(from, compute_part_size(bytes, bytes), [&](std::uint64_t offset, std::string_view chunk) -> Result<> {
+      checksum.update(chunk);
+      TRY(last, put_chunk(name, upload, offset, chunk, bytes));
+      if (progress) progress(offset + chunk.size(), bytes);
       return {};
     }));
-    return must_have(name, last, bytes, to_base64(sum.finish()));
+    return verify_upload(name, last, bytes, to_base64(checksum.finish()));
   }
 
   // Continues at the position that the store reports.
-  Result<HttpResponse> put_piece(const std::string& name, const std::string& upload, std::uint64_t offset,
-                                 std::string_view piece, std::uint64_t bytes) {
-    std::uint64_t has = offset;
-    const std::uint64_t end = offset + piece.size();
+  Result<HttpResponse> put_chunk(const std::string& name, const std::string& upload, std::uint64_t offset,
+                                 std::string_view chunk, std::uint64_t bytes) {
+    std::uint64_t uploaded = offset;
+    const std::uint64_t end = offset + chunk.size();
     bool first = true;
     while (true) {
-      const auto make = [&]() -> Result<HttpRequest> {
-        const bool asks = !std::exchange(first, false);
-        if (asks) {
+      const auto make_request = [&]() -> Result<HttpRequest> {
+        const bool query_status = !std::exchange(first, false);
+        if (query_status) {
           return HttpRequest{
               .method = "PUT", .url = upload, .headers = {{"content-range", fmt::format("bytes */{}", bytes)}}};
         }
         return HttpRequest{.method = "PUT",
                            .url = upload,
-                           .headers = {{"content-range", fmt::format("bytes {}-{}/{}", has, end - 1, bytes)}},
-                           .body = piece.substr(has - offset)};
+                           .headers = {{"content-range", fmt::format("bytes {}-{}/{}", uploaded, end - 1, bytes)}},
+                           .body = chunk.substr(uploaded - offset)};
       };
-      TRY(HttpResponse answer, web_.send(make));
-      if (answer.good()) return answer;
-      if (answer.status != 308) return refused(answer, where(name));
-      const std::string_view range = answer.header("range");  // "bytes=0-8388607"; none: nothing came
+      TRY(HttpResponse response, http_.send(make_request));
+      if (response.is_success()) return response;
+      if (response.status != 308) return response_error(response, location(name));
+      const std::string_view range = response.header("range");  // "bytes=0-8388607"; none: nothing came
       std::uint64_t next = 0;
       if (!range.empty()) {
-        TRY(const std::uint64_t got, parse_uint(range.substr(range.rfind('-') + 1), "Range"));
-        next = got + 1;
+        TRY(const std::uint64_t last_byte, parse_uint(range.substr(range.rfind('-') + 1), "Range"));
+        next = last_byte + 1;
       }
-      if (next == end) return answer;
-      if (next < offset || next > end) return fail(errors::UploadDiscarded{.place = where(name)});
-      has = next;
+      if (next == end) return response;
+      if (next < offset || next > end) return fail(errors::UploadDiscarded{.place = location(name)});
+      uploaded = next;
       first = true;
     }
   }
 
-  Result<> must_have(const std::string& name, const HttpResponse& answer, std::uint64_t bytes, std::string_view sum) {
-    TRY(const boost::json::object made, object_of(answer, where(name)));
-    if (text_at(made, "size") == std::to_string(bytes) && text_at(made, "md5Hash") == sum) return {};
+  Result<> verify_upload(const std::string& name, const HttpResponse& response, std::uint64_t bytes, std::string_view checksum) {
+    TRY(const boost::json::object metadata, parse_response_object(response, location(name)));
+    if (string_or_empty(metadata, "size") == std::to_string(bytes) && string_or_empty(metadata, "md5Hash") == checksum) return {};
     TRYV(remove(name));
-    return fail(errors::UploadChecksumWrong{.place = where(name)});
+    return fail(errors::UploadChecksumWrong{.place = location(name)});
   }
 
   const GcsOptions options_;
-  HttpClient web_;
+  HttpClient http_;
   const Clock& clock_;
-  std::optional<PodCredentials> pod_;
-  std::string token_, asked_;
-  Wall token_until_{};
+  std::optional<PodCredentialsProvider> pod_credentials_;
+  std::string token_, token_request_body_;
+  Timestamp token_expires_at_{};
 };
 
 }  // namespace
 
-std::shared_ptr<Storage> gcs(GcsOptions options, const Clock& clock) {
-  return std::make_shared<Gcs>(std::move(options), clock);
+std::shared_ptr<Storage> make_gcs_storage(GcsOptions options, const Clock& clock) {
+  return std::make_shared<GcsStorage>(std::move(options), clock);
 }
 
 }  // namespace cc::backup

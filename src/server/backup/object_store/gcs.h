@@ -18,12 +18,12 @@ inline constexpr const char* kGoogleEndpoint = "https://storage.googleapis.com";
 struct GcsOptions {
   ServiceAccount account;
   Endpoint endpoint;
-  Bucket bucket;
-  HttpClient::Options web;
-  std::optional<PodIdentity> pod{};  // in place of `account`
+  BucketPath bucket;
+  HttpClient::Options http;
+  std::optional<PodIdentity> pod_identity{};  // in place of `account`
 };
 // Large files are uploaded in pieces, and become visible with the last one. After a broken connection the upload
 // continues at the position that the store reports. The store deletes unfinished uploads after a week.
-std::shared_ptr<Storage> gcs(GcsOptions options, const Clock& clock);
+std::shared_ptr<Storage> make_gcs_storage(GcsOptions options, const Clock& clock);
 
 }  // namespace cc::backup

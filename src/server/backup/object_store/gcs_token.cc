@@ -15,10 +15,10 @@ namespace {
 
 constexpr std::string_view kScope = "https://www.googleapis.com/auth/devstorage.read_write";
 constexpr std::string_view kTokenUri = "https://oauth2.googleapis.com/token";
-constexpr std::chrono::seconds kHour{3600};
+constexpr std::chrono::seconds kTokenTtl{3600};
 
 // RSA, PKCS #1, over SHA-256.
-Result<std::string> signature(const std::string& private_key, std::string_view text) {
+Result<std::string> sign_rs256(const std::string& private_key, std::string_view text) {
   const std::unique_ptr<BIO, decltype(&BIO_free)> pem(
       BIO_new_mem_buf(private_key.data(), static_cast<int>(private_key.size())), &BIO_free);
   const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
@@ -39,9 +39,9 @@ Result<std::string> signature(const std::string& private_key, std::string_view t
 }  // namespace
 
 Result<ServiceAccount> parse_service_account(std::string_view json) {
-  boost::system::error_code wrong;
-  const auto parsed = boost::json::parse(json, wrong);
-  if (wrong || !parsed.is_object()) return fail(errors::ServiceAccountNotJson{});
+  boost::system::error_code parse_error;
+  const auto parsed = boost::json::parse(json, parse_error);
+  if (parse_error || !parsed.is_object()) return fail(errors::ServiceAccountNotJson{});
   const auto text = [&](std::string_view name) {
     const auto* found = parsed.get_object().if_contains(name);
     return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
@@ -52,22 +52,22 @@ Result<ServiceAccount> parse_service_account(std::string_view json) {
                      .token_uri = text("token_uri")};
   if (out.email.empty() || out.private_key.empty()) return fail(errors::ServiceAccountIncomplete{});
   if (out.token_uri.empty()) out.token_uri = kTokenUri;
-  TRYV(signature(out.private_key, ""));
+  TRYV(sign_rs256(out.private_key, ""));
   return out;
 }
 
-Result<std::string> signed_claim(const ServiceAccount& account, Wall now) {
+Result<std::string> make_jwt_assertion(const ServiceAccount& account, Timestamp now) {
   const auto issued = std::chrono::floor<std::chrono::seconds>(now.time_since_epoch());
   const boost::json::object header{{"alg", "RS256"}, {"typ", "JWT"}, {"kid", account.key_id}};
   const boost::json::object claim{{"iss", account.email},
                                   {"scope", kScope},
                                   {"aud", account.token_uri},
                                   {"iat", issued.count()},
-                                  {"exp", (issued + kHour).count()}};
+                                  {"exp", (issued + kTokenTtl).count()}};
   std::string out =
       fmt::format("{}.{}", to_base64url(boost::json::serialize(header)), to_base64url(boost::json::serialize(claim)));
-  TRY(const std::string signed_by, signature(account.private_key, out));
-  return out + "." + to_base64url(signed_by);
+  TRY(const std::string signature, sign_rs256(account.private_key, out));
+  return out + "." + to_base64url(signature);
 }
 
 }  // namespace cc::backup

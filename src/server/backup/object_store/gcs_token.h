@@ -18,6 +18,6 @@ struct ServiceAccount {
 Result<ServiceAccount> parse_service_account(std::string_view json);
 
 // A JSON Web Token (RS256) that requests permission to read and write objects.
-Result<std::string> signed_claim(const ServiceAccount& account, Wall now);
+Result<std::string> make_jwt_assertion(const ServiceAccount& account, Timestamp now);
 
 }  // namespace cc::backup

@@ -23,23 +23,23 @@ class HttpClient {
     std::string ca_file;
     std::chrono::milliseconds timeout;
     std::stop_token stop;
-    bool without_proxy = false;  // ignores http_proxy and https_proxy
+    bool bypass_proxy = false;  // ignores http_proxy and https_proxy
   };
   explicit HttpClient(const Options& options);
 
   // Creates the request. Called for each attempt, since a signature contains the time.
-  using Make = std::function<Result<HttpRequest>()>;
+  using RequestFactory = std::function<Result<HttpRequest>()>;
   // Whether to retry after this response, in addition to 408, 429 and all from 500 on.
-  using Again = std::function<bool(const HttpResponse&)>;
+  using RetryPredicate = std::function<bool(const HttpResponse&)>;
 
   // Retries with growing pauses, or after the time in Retry-After, if there is no response or a response that allows
   // a retry. After the last attempt, returns that response. unavailable if there was none; permission_denied, without
   // a retry, if the server's certificate is not trusted.
-  Result<HttpResponse> send(const Make& make, const Again& again = {});
+  Result<HttpResponse> send(const RequestFactory& make_request, const RetryPredicate& should_retry = {});
 
-  // Reads part of a body; `make` is called with a Range ("bytes=5-9"). After a broken connection it continues where it
+  // Reads part of a body; `make_request` is called with a Range ("bytes=5-9"). After a broken connection it continues where it
   // stopped. The result has all bytes, with the status of the first part; 416 means none.
-  Result<HttpResponse> get(const std::function<Result<HttpRequest>(std::string range)>& make, std::uint64_t offset,
+  Result<HttpResponse> get_range(const std::function<Result<HttpRequest>(std::string range)>& make_request, std::uint64_t offset,
                            std::size_t size);
 
  private:
@@ -47,7 +47,7 @@ class HttpClient {
   curl::Client client_;
 };
 
-// The error for an unsuccessful response, with `what` was requested (a place or a phrase) and the server's message.
-std::unexpected<Error> refused(const HttpResponse& answer, const ErrorValue& what);
+// The error for an unsuccessful response, with `subject` was requested (a place or a phrase) and the server's message.
+std::unexpected<Error> response_error(const HttpResponse& response, const ErrorValue& subject);
 
 }  // namespace cc::backup

@@ -18,7 +18,7 @@ struct PodIdentity {
   enum class Kind { aws_web_identity, aws_agent, azure, google } kind;
   std::string url;
   std::string token_file{};                                 // the pod's own token; empty for google
-  std::vector<std::pair<std::string, std::string>> form{};  // beside that token
+  std::vector<std::pair<std::string, std::string>> form_fields{};  // beside that token
 };
 // By the variables that each cloud sets in a pod, and that its own programs read. Nothing if they are not set.
 std::optional<PodIdentity> find_pod_identity(const StorageOptions& options);
@@ -26,13 +26,13 @@ std::optional<PodIdentity> find_pod_identity(const StorageOptions& options);
 struct TemporaryCredentials {
   std::string id, secret;  // only for S3
   std::string token;
-  Wall expires{};
+  Timestamp expires_at{};
 };
 
 // Not thread-safe.
-class PodCredentials {
+class PodCredentialsProvider {
  public:
-  PodCredentials(PodIdentity identity, HttpClient::Options web, const Clock& clock);
+  PodCredentialsProvider(PodIdentity identity, HttpClient::Options http, const Clock& clock);
 
   // Asks for new ones if they expire within minutes. It then reads the pod's token again, which the kubelet renews.
   Result<TemporaryCredentials> get();
@@ -41,9 +41,9 @@ class PodCredentials {
   Result<TemporaryCredentials> fetch();
 
   const PodIdentity identity_;
-  HttpClient web_;
+  HttpClient http_;
   const Clock& clock_;
-  std::optional<TemporaryCredentials> last_;
+  std::optional<TemporaryCredentials> cached_;
 };
 
 }  // namespace cc::backup

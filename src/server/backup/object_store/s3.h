@@ -17,14 +17,14 @@ namespace cc::backup {
 struct S3Options {
   std::string scheme = "s3";  // for messages
   Endpoint endpoint;
-  Bucket bucket;
+  BucketPath bucket;
   bool virtual_host = false;  // the bucket is part of the host name instead of the path
   SigningKey key;
-  HttpClient::Options web;
-  std::optional<PodIdentity> pod{};  // then `key` has only the region
+  HttpClient::Options http;
+  std::optional<PodIdentity> pod_identity{};  // then `key` has only the region
 };
 // Large files are uploaded in parts, and become visible when the last one is complete. The checksum that the store
 // reports for each part is compared, and a part with a wrong one is sent again.
-std::shared_ptr<Storage> s3(S3Options options, const Clock& clock);
+std::shared_ptr<Storage> make_s3_storage(S3Options options, const Clock& clock);
 
 }  // namespace cc::backup

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view kAlgorithm = "AWS4-HMAC-SHA256";
 
 // Removes spaces at both ends, and replaces several spaces by one.
-std::string collapsed(std::string_view value) {
+std::string collapse_spaces(std::string_view value) {
   std::string out;
   for (const char c : trim(value)) {
     if (c != ' ' || !out.ends_with(' ')) out.push_back(c);
@@ -29,20 +29,20 @@ Fields canonical_headers(const Fields& headers) {
   Fields out;
   out.reserve(headers.size());
   for (const auto& [name, value] : headers) {
-    std::string small = name;
-    std::ranges::transform(small, small.begin(), &lower);
-    const auto same = std::ranges::find(out, small, [](const auto& each) { return each.first; });
+    std::string lower_name = name;
+    std::ranges::transform(lower_name, lower_name.begin(), &to_ascii_lower);
+    const auto same = std::ranges::find(out, lower_name, [](const auto& header) { return header.first; });
     if (same != out.end()) {
-      same->second += "," + collapsed(value);
+      same->second += "," + collapse_spaces(value);
     } else {
-      out.emplace_back(std::move(small), collapsed(value));
+      out.emplace_back(std::move(lower_name), collapse_spaces(value));
     }
   }
   std::ranges::sort(out);
   return out;
 }
 
-std::string names_of(const Fields& headers) {
+std::string signed_header_names(const Fields& headers) {
   std::string out;
   for (const auto& [name, value] : headers)
     out += (out.empty() ? "" : ";") + name;
@@ -51,7 +51,7 @@ std::string names_of(const Fields& headers) {
 
 }  // namespace
 
-std::string query_text(Fields query) {
+std::string encode_query(Fields query) {
   for (auto& [name, value] : query) {
     name = percent_encode(name);
     value = percent_encode(value);
@@ -63,29 +63,29 @@ std::string query_text(Fields query) {
   return out;
 }
 
-std::string canonical_request(const ToSign& request) {
+std::string canonical_request(const SignableRequest& request) {
   const Fields headers = canonical_headers(request.headers);
-  std::string out = fmt::format("{}\n{}\n{}\n", request.method, request.path, query_text(request.query));
+  std::string out = fmt::format("{}\n{}\n{}\n", request.method, request.path, encode_query(request.query));
   for (const auto& [name, value] : headers)
     out += fmt::format("{}:{}\n", name, value);
-  return out + fmt::format("\n{}\n{}", names_of(headers), request.payload_sha256);
+  return out + fmt::format("\n{}\n{}", signed_header_names(headers), request.payload_sha256);
 }
 
-std::string amazon_time(Wall time) {
+std::string format_amz_date(Timestamp time) {
   return fmt::format("{:%Y%m%dT%H%M%SZ}", std::chrono::floor<std::chrono::seconds>(time));
 }
 
-std::string authorization(const SigningKey& key, const ToSign& request, Wall time) {
-  const std::string at = amazon_time(time), day = at.substr(0, at.find('T'));
+std::string s3_authorization_header(const SigningKey& key, const SignableRequest& request, Timestamp time) {
+  const std::string timestamp = format_amz_date(time), day = timestamp.substr(0, timestamp.find('T'));
   const std::string scope = fmt::format("{}/{}/{}/aws4_request", day, key.region, key.service);
   const std::string to_sign =
-      fmt::format("{}\n{}\n{}\n{}", kAlgorithm, at, scope, sha256_hex(canonical_request(request)));
+      fmt::format("{}\n{}\n{}\n{}", kAlgorithm, timestamp, scope, sha256_hex(canonical_request(request)));
   std::string signing = "AWS4" + key.secret;
   for (const std::string_view part : {std::string_view(day), std::string_view(key.region),
                                       std::string_view(key.service), std::string_view("aws4_request")})
     signing = hmac_sha256(signing, part);
   return fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", kAlgorithm, key.id, scope,
-                     names_of(canonical_headers(request.headers)), to_hex(hmac_sha256(signing, to_sign)));
+                     signed_header_names(canonical_headers(request.headers)), to_hex(hmac_sha256(signing, to_sign)));
 }
 
 }  // namespace cc::backup

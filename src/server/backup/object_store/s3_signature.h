@@ -18,7 +18,7 @@ struct SigningKey {
   std::string service = "s3";
 };
 
-struct ToSign {
+struct SignableRequest {
   std::string method;
   std::string path;                                          // encoded
   std::vector<std::pair<std::string, std::string>> query;    // not encoded
@@ -27,12 +27,12 @@ struct ToSign {
 };
 
 // "a=1&b=", encoded, in the order in which it is signed.
-std::string query_text(std::vector<std::pair<std::string, std::string>> query);
+std::string encode_query(std::vector<std::pair<std::string, std::string>> query);
 
-std::string canonical_request(const ToSign& request);
+std::string canonical_request(const SignableRequest& request);
 // "20150830T123600Z"
-std::string amazon_time(Wall time);
+std::string format_amz_date(Timestamp time);
 // The value of the header "authorization".
-std::string authorization(const SigningKey& key, const ToSign& request, Wall time);
+std::string s3_authorization_header(const SigningKey& key, const SignableRequest& request, Timestamp time);
 
 }  // namespace cc::backup

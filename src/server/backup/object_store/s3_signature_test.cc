@@ -15,7 +15,7 @@ using testing::HasSubstr;
 using Fields = std::vector<std::pair<std::string, std::string>>;
 
 // The cases of Amazon's published test suite that also apply to S3: each path is encoded once and not normalised.
-struct Published {
+struct TestVector {
   std::string_view name, method, path;
   Fields query, headers;
   std::string_view body, token, signature;
@@ -24,7 +24,7 @@ struct Published {
 const std::string kUnreserved = "-._~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 const std::string kSessionToken = "6e86291e8372ff2a2260956d9b8aae1d763fbf315fa00fa31553b73ebf194267";
 
-const std::vector<Published> kSuite = {
+const std::vector<TestVector> kSuite = {
     {"get-vanilla", "GET", "/", {}, {}, "", "", "5fa00fa31553b73ebf1942676e86291e8372ff2a2260956d9b8aae1d763fbf31"},
     {"get-header-key-duplicate",
      "GET",
@@ -166,32 +166,32 @@ TEST(SigV4, PassesTheTestSuiteOfAmazon) {
                        .secret = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY",
                        .region = "us-east-1",
                        .service = "service"};
-  const Wall time = parse_time("2015-08-30T12:36:00.000Z").value();
-  for (const Published& each : kSuite) {
-    ToSign request{.method = std::string(each.method),
-                   .path = percent_encode(each.path, true),
-                   .query = each.query,
-                   .headers = each.headers,
-                   .payload_sha256 = sha256_hex(each.body)};
+  const Timestamp time = parse_time("2015-08-30T12:36:00.000Z").value();
+  for (const TestVector& example : kSuite) {
+    SignableRequest request{.method = std::string(example.method),
+                   .path = percent_encode(example.path, true),
+                   .query = example.query,
+                   .headers = example.headers,
+                   .payload_sha256 = sha256_hex(example.body)};
     request.headers.emplace_back("Host", "example.amazonaws.com");
-    request.headers.emplace_back("X-Amz-Date", amazon_time(time));
-    if (!each.token.empty()) request.headers.emplace_back("X-Amz-Security-Token", each.token);
-    EXPECT_THAT(authorization(key, request, time), EndsWith("Signature=" + std::string(each.signature))) << each.name;
+    request.headers.emplace_back("X-Amz-Date", format_amz_date(time));
+    if (!example.token.empty()) request.headers.emplace_back("X-Amz-Security-Token", example.token);
+    EXPECT_THAT(s3_authorization_header(key, request, time), EndsWith("Signature=" + std::string(example.signature))) << example.name;
   }
 }
 
 // The examples of S3's documentation, "Authenticating Requests: Using the Authorization Header".
-class ExamplesOfS3 : public testing::Test {
+class S3Examples : public testing::Test {
  protected:
   std::string authorized(std::string method, std::string path, Fields query, Fields headers,
                          std::string_view body = "") {
     const SigningKey key{
         .id = "AKIAIOSFODNN7EXAMPLE", .secret = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", .region = "us-east-1"};
-    const Wall time = parse_time("2013-05-24T00:00:00.000Z").value();
+    const Timestamp time = parse_time("2013-05-24T00:00:00.000Z").value();
     headers.emplace_back("Host", "examplebucket.s3.amazonaws.com");
     headers.emplace_back("x-amz-content-sha256", sha256_hex(body));
-    headers.emplace_back("x-amz-date", amazon_time(time));
-    return authorization(key,
+    headers.emplace_back("x-amz-date", format_amz_date(time));
+    return s3_authorization_header(key,
                          {.method = std::move(method),
                           .path = std::move(path),
                           .query = std::move(query),
@@ -201,26 +201,26 @@ class ExamplesOfS3 : public testing::Test {
   }
 };
 
-TEST_F(ExamplesOfS3, GetObject) {
+TEST_F(S3Examples, GetObject) {
   EXPECT_EQ(authorized("GET", "/test.txt", {}, {{"Range", "bytes=0-9"}}),
             "AWS4-HMAC-SHA256 Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request, "
             "SignedHeaders=host;range;x-amz-content-sha256;x-amz-date, "
             "Signature=f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41");
 }
 
-TEST_F(ExamplesOfS3, PutObject) {
+TEST_F(S3Examples, PutObject) {
   EXPECT_THAT(authorized("PUT", percent_encode("/test$file.text", true), {},
                          {{"Date", "Fri, 24 May 2013 00:00:00 GMT"}, {"x-amz-storage-class", "REDUCED_REDUNDANCY"}},
                          "Welcome to Amazon S3."),
               HasSubstr("Signature=98ad721746da40c64f1a55b78f14c238d841ea1380cd77a1b5971af0ece108bd"));
 }
 
-TEST_F(ExamplesOfS3, GetBucketLifecycle) {
+TEST_F(S3Examples, GetBucketLifecycle) {
   EXPECT_THAT(authorized("GET", "/", {{"lifecycle", ""}}, {}),
               HasSubstr("Signature=fea454ca298b7da1c68078a5d1bdbfbbe0d65c699e0f91ac7a200a0136783543"));
 }
 
-TEST_F(ExamplesOfS3, ListObjects) {
+TEST_F(S3Examples, ListObjects) {
   EXPECT_THAT(authorized("GET", "/", {{"prefix", "J"}, {"max-keys", "2"}}, {}),
               HasSubstr("Signature=34b48302e7b5fa45bde8084f4b7868a86f0a534bc59db6670ed5711ef69dc6f7"));
 }

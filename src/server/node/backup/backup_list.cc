@@ -10,46 +10,46 @@
 namespace cc::node {
 namespace {
 
-contract::KnownBackup known(const backup::StoredBackup& kept) {
-  contract::KnownBackup out{.name = kept.file.name, .bytes = kept.bytes, .outcome = "unreadable", .error = kept.error};
-  if (!kept.manifest || !kept.error.empty()) return out;
-  out.time = kept.manifest->time;
-  out.timeline = kept.manifest->contents.timeline.id;
-  out.revision = kept.manifest->contents.position.revision;
-  out.outcome = kept.verified ? "verified" : "not_verified";
-  out.verified = kept.verified;
-  out.restored = kept.restored;
+contract::BackupInfo to_backup_info(const backup::StoredBackup& stored) {
+  contract::BackupInfo out{.name = stored.file.name, .size_bytes = stored.bytes, .outcome = "unreadable", .error = stored.error};
+  if (!stored.manifest || !stored.error.empty()) return out;
+  out.created_at = stored.manifest->time;
+  out.timeline = stored.manifest->summary.timeline.id;
+  out.revision = stored.manifest->summary.position.revision;
+  out.outcome = stored.verified_at ? "verified" : "not_verified";
+  out.verified_at = stored.verified_at;
+  out.restore_tested_at = stored.restored_at;
   return out;
 }
 
 }  // namespace
 
-void put_own_first(std::vector<backup::StoredBackup>& all, const Settings& settings) {
-  const auto file = state_of(settings);
+void partition_by_local_timeline(std::vector<backup::StoredBackup>& backups, const Settings& settings) {
+  const auto file = find_state_file(settings);
   if (!file) return;
-  const auto own = state::timeline_in(*file);
-  if (!own) return;
-  std::vector<backup::StoredBackup> first, others;
-  for (backup::StoredBackup& each : all)
-    (each.manifest && backup::is_in_history_of(*own, *each.manifest) ? first : others).push_back(std::move(each));
-  std::ranges::move(others, std::back_inserter(first));
-  all = std::move(first);
+  const auto local_timeline = state::read_file_timeline(*file);
+  if (!local_timeline) return;
+  std::vector<backup::StoredBackup> local, others;
+  for (backup::StoredBackup& stored : backups)
+    (stored.manifest && backup::is_in_timeline_history(*local_timeline, *stored.manifest) ? local : others).push_back(std::move(stored));
+  std::ranges::move(others, std::back_inserter(local));
+  backups = std::move(local);
 }
 
-Result<contract::BackupReport> StoredBackupList::report() {
+Result<contract::ListBackupsResponse> StoredBackupList::list_backups() {
   TRY(const auto storage, open_storage(settings_, clock_));
-  contract::BackupReport report{.where = storage->where("")};
-  TRY(auto all, backup::list(storage, settings_.security.encryption_key, clock_.wall()));
-  put_own_first(all, settings_);
-  for (const backup::StoredBackup& kept : all)
-    report.backups.push_back(known(kept));
-  if (made_ == nullptr) return report;
+  contract::ListBackupsResponse report{.location = storage->location("")};
+  TRY(auto backups, backup::list_backups(storage, settings_.security.encryption_key, clock_.wall_time()));
+  partition_by_local_timeline(backups, settings_);
+  for (const backup::StoredBackup& stored : backups)
+    report.backups.push_back(to_backup_info(stored));
+  if (scheduler_ == nullptr) return report;
   report.schedule = settings_.backup.cron;
-  if (const auto cron = backup::Cron::parse(settings_.backup.cron)) {
-    if (const auto next = cron->next(clock_.wall())) report.next = *next;
+  if (const auto cron = backup::CronSchedule::parse(settings_.backup.cron)) {
+    if (const auto next = cron->next(clock_.wall_time())) report.next_backup_at = *next;
   }
-  const ScheduledBackups::Status status = made_->status();
-  report.last_attempt = status.attempt;
+  const BackupScheduler::Status status = scheduler_->status();
+  report.last_attempt_at = status.last_attempt_at;
   report.successes = status.successes;
   report.failures = status.failures;
   return report;

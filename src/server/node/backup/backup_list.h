@@ -9,19 +9,19 @@ namespace cc::node {
 
 // Moves the backups in the history of the node to the front, if its state is on this machine. Those of a copy have
 // higher revisions, but are not later.
-void put_own_first(std::vector<backup::StoredBackup>& all, const Settings& settings);
+void partition_by_local_timeline(std::vector<backup::StoredBackup>& backups, const Settings& settings);
 
-class StoredBackupList final : public service::BackupList {
+class StoredBackupList final : public service::BackupCatalog {
  public:
-  // `made`: the scheduled backups; null if they are disabled. The arguments must outlive this object.
-  StoredBackupList(const Settings& settings, const ScheduledBackups* made, const Clock& clock)
-      : settings_(settings), made_(made), clock_(clock) {}
+  // `scheduler`: the scheduled backups; null if they are disabled. The arguments must outlive this object.
+  StoredBackupList(const Settings& settings, const BackupScheduler* scheduler, const Clock& clock)
+      : settings_(settings), scheduler_(scheduler), clock_(clock) {}
 
-  Result<contract::BackupReport> report() override;
+  Result<contract::ListBackupsResponse> list_backups() override;
 
  private:
   const Settings& settings_;
-  const ScheduledBackups* made_;
+  const BackupScheduler* scheduler_;
   const Clock& clock_;
 };
 

@@ -18,72 +18,72 @@ namespace {
 Result<std::vector<backup::StoredBackup>> list_with_any_key(const Settings& settings, const Clock& clock,
                                                             const std::stop_token& stop) {
   TRY(const auto storage, open_storage(settings, clock, stop));
-  TRY(auto all, backup::list(storage, settings.security.encryption_key, clock.wall()));
+  TRY(auto backups, backup::list_backups(storage, settings.security.encryption_key, clock.wall_time()));
   const std::string& previous = settings.security.previous_encryption_key;
-  if (previous.empty() || all.empty() || all.front().manifest) return all;
-  return backup::list(storage, previous, clock.wall());
+  if (previous.empty() || backups.empty() || backups.front().manifest) return backups;
+  return backup::list_backups(storage, previous, clock.wall_time());
 }
 
-Result<> restore_wanted_backup(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
-  const std::string& wanted = settings.backup.restore_from;
-  TRY(const auto all, list_with_any_key(settings, clock, stop));
-  TRY(backup::File file, wanted == "latest" ? latest_backup(all) : find_backup(settings, wanted, clock, stop));
-  TRY(const std::string key, key_of_backup(settings, file));
-  TRY(const backup::Manifest manifest, backup::manifest_of(file, key));
-  TRYV(check_not_restored_since(manifest, all));
-  kBackupLog.info("no node has data: restoring a backup", {{"backup", file.where()}});
-  TRYV(prepare_restore(settings, {.backup = std::move(file), .others_join = true, .stop = stop}, clock));
+Result<> restore_configured_backup(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
+  const std::string& requested = settings.backup.restore_from;
+  TRY(const auto backups, list_with_any_key(settings, clock, stop));
+  TRY(backup::FileRef file, requested == "latest" ? select_latest_backup(backups) : find_backup(settings, requested, clock, stop));
+  TRY(const std::string key, find_backup_key(settings, file));
+  TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
+  TRYV(check_not_restored_since(manifest, backups));
+  kBackupLog.info("no node has data: restoring a backup", {{"backup", file.location()}});
+  TRYV(prepare_restore(settings, {.backup = std::move(file), .peers_will_join = true, .stop = stop}, clock));
   return {};
 }
 
 }  // namespace
 
-Result<backup::File> latest_backup(const std::vector<backup::StoredBackup>& all) {
-  if (all.empty()) return fail(errors::NoBackupToRestore{});
-  const backup::StoredBackup* const found = backup::latest_of(all);
-  const backup::StoredBackup& latest = found != nullptr ? *found : all.front();
-  for (const backup::StoredBackup& each : all) {
-    if (!each.manifest || !latest.manifest) {
-      if (each.file.name < latest.file.name) continue;  // names begin with the time
-      return fail(errors::LatestBackupUnreadable{.file = each.file.where(), .cause = each.error});
+Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups) {
+  if (backups.empty()) return fail(errors::NoBackupToRestore{});
+  const backup::StoredBackup* const found = backup::find_latest(backups);
+  const backup::StoredBackup& latest = found != nullptr ? *found : backups.front();
+  for (const backup::StoredBackup& stored : backups) {
+    if (!stored.manifest || !latest.manifest) {
+      if (stored.file.name < latest.file.name) continue;  // names begin with the time
+      return fail(errors::LatestBackupUnreadable{.file = stored.file.location(), .cause = stored.error});
     }
-    if (!backup::is_in_history_of(latest.manifest->contents.timeline, *each.manifest))
-      return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = each.file.name});
+    if (!backup::is_in_timeline_history(latest.manifest->summary.timeline, *stored.manifest))
+      return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = stored.file.name});
   }
   return latest.file;
 }
 
-Result<> check_not_restored_since(const backup::Manifest& wanted, const std::vector<backup::StoredBackup>& all) {
-  if (backup::latest_of(all) == nullptr) return {};  // then `latest` is refused, and only a name can choose
-  const auto later = std::ranges::find_if(all, [&](const backup::StoredBackup& each) {
-    if (!each.manifest) return false;
-    const state::Timeline& its = each.manifest->contents.timeline;
-    return !its.id.empty() && its.id != wanted.contents.timeline.id && backup::is_in_history_of(its, wanted);
+Result<> check_not_restored_since(const backup::Manifest& requested, const std::vector<backup::StoredBackup>& backups) {
+  if (backup::find_latest(backups) == nullptr) return {};  // then `latest` is refused, and only a name can choose
+  const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
+    if (!stored.manifest) return false;
+    const state::Timeline& backup_timeline = stored.manifest->summary.timeline;
+    return !backup_timeline.id.empty() && backup_timeline.id != requested.summary.timeline.id && backup::is_in_timeline_history(backup_timeline, requested);
   });
-  if (later == all.end()) return {};
-  return fail(errors::RestoredSinceBackup{.backup = wanted.name(), .later = later->file.name});
+  if (later == backups.end()) return {};
+  return fail(errors::RestoredSinceBackup{.backup = requested.name(), .later = later->file.name});
 }
 
-Result<> prepare_first_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
-  auto prepared = restore_wanted_backup(settings, clock, stop);
+Result<> prepare_bootstrap_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
+  auto prepared = restore_configured_backup(settings, clock, stop);
   if (!prepared) return fail(std::move(prepared).error().with_context("backup.restore_from"));
   return {};
 }
 
-Result<> use_first_restore(const Settings& settings, const DataFolder& folder) {
+Result<> commit_bootstrap_restore(const Settings& settings, const DataDirectory& directory) {
   const auto log =
-      consensus::Log::last_entry_on_disk({.directory = folder.path() / "raft", .node_id = settings.raft.node_id});
-  if (log) return finish_restore(folder);  // discards it
+      consensus::Log::read_last_entry_id({.directory = directory.path() / "raft", .node_id = settings.raft.node_id});
+  if (log) return resolve_pending_restore(directory);  // discards it
   if (log.error().code != Code::not_found) return fail(log.error());
-  TRY(const Path aside, commit_restore(settings, folder));
+  TRY(const Path old_data_dir, commit_restore(settings, directory));
   kBackupLog.warn(
       "restored the backup. Users, passwords and access keys are as they were then: end again the access that has "
       "ended "
       "since");
   // Anything else there belongs to the empty node.
   std::error_code error;
-  if (aside.empty() || std::filesystem::exists(aside / kDamagedStateFolder, error)) return {};
-  return remove_tree(aside);
+  if (old_data_dir.empty() || std::filesystem::exists(old_data_dir / kQuarantineDirectory, error)) return {};
+  return remove_tree(old_data_dir);
 }
 
 }  // namespace cc::node

@@ -14,17 +14,17 @@
 namespace cc::node {
 
 // The backup that `latest` means. Fails if there is none, and if that is in doubt: a later file cannot be read, or
-// there are backups of several clusters, such as an original and its copy. `all`: from backup::list().
-Result<backup::File> latest_backup(const std::vector<backup::StoredBackup>& all);
+// there are backups of several clusters, such as an original and its copy. `backups`: from backup::list().
+Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups);
 
 // Fails if the latest backup was made after a restore, and the wanted one is from before it. Then the setting is
 // probably left from that restore, and would discard all that has happened since.
-Result<> check_not_restored_since(const backup::Manifest& wanted, const std::vector<backup::StoredBackup>& all);
+Result<> check_not_restored_since(const backup::Manifest& requested, const std::vector<backup::StoredBackup>& backups);
 
 // Restores the backup into a folder of its own, while the node runs without data. It may take long.
-Result<> prepare_first_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop);
+Result<> prepare_bootstrap_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop);
 
 // After the node has stopped: makes the prepared data those of the node, unless it has got a log in the meantime.
-Result<> use_first_restore(const Settings& settings, const DataFolder& folder);
+Result<> commit_bootstrap_restore(const Settings& settings, const DataDirectory& directory);
 
 }  // namespace cc::node

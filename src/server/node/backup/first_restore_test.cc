@@ -10,21 +10,21 @@ namespace {
 // Its name is the hour at which it was made.
 backup::StoredBackup stored_backup(int hour, const state::Timeline& timeline = {.id = "original"}) {
   backup::Manifest manifest;
-  manifest.time = Wall(std::chrono::hours(hour));
-  manifest.contents.timeline = timeline;
-  return {.file = backup::file_at("/backups/" + std::to_string(hour)), .manifest = manifest};
+  manifest.time = Timestamp(std::chrono::hours(hour));
+  manifest.summary.timeline = timeline;
+  return {.file = backup::make_local_file("/backups/" + std::to_string(hour)), .manifest = manifest};
 }
 
 state::Timeline restored_at(int hour, const std::string& id = "restored") {
-  return {.id = id, .earlier = {{.id = "original", .ended = Wall(std::chrono::hours(hour))}}};
+  return {.id = id, .ancestors = {{.id = "original", .ended_at = Timestamp(std::chrono::hours(hour))}}};
 }
 
 backup::StoredBackup unreadable_backup(const std::string& name) {
-  return {.file = backup::file_at("/backups/" + name), .error = "another key"};
+  return {.file = backup::make_local_file("/backups/" + name), .error = "another key"};
 }
 
-std::string latest_or_reason(const std::vector<backup::StoredBackup>& all) {
-  const auto latest = latest_backup(all);
+std::string latest_or_reason(const std::vector<backup::StoredBackup>& backups) {
+  const auto latest = select_latest_backup(backups);
   return latest ? latest->name : std::string(latest.error().reason);
 }
 
@@ -51,12 +51,12 @@ TEST(FirstRestore, CountsABackupOfANodeThatWasNotStartedAsTheOneThatWasRestored)
 }
 
 TEST(FirstRestore, RefusesABackupFromBeforeAnEarlierRestore) {
-  const backup::Manifest wanted = *stored_backup(2).manifest;
-  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(3)}));
-  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(3, {.id = "another"})}));
-  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(3, restored_at(1))})) << "that is a copy";
-  EXPECT_FALSE(check_not_restored_since(wanted, {stored_backup(4, restored_at(3))}));
-  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(4, restored_at(3)), stored_backup(5)}))
+  const backup::Manifest requested = *stored_backup(2).manifest;
+  EXPECT_TRUE(check_not_restored_since(requested, {stored_backup(3)}));
+  EXPECT_TRUE(check_not_restored_since(requested, {stored_backup(3, {.id = "another"})}));
+  EXPECT_TRUE(check_not_restored_since(requested, {stored_backup(3, restored_at(1))})) << "that is a copy";
+  EXPECT_FALSE(check_not_restored_since(requested, {stored_backup(4, restored_at(3))}));
+  EXPECT_TRUE(check_not_restored_since(requested, {stored_backup(4, restored_at(3)), stored_backup(5)}))
       << "the original has gone on after a drill, so `latest` asks for a name";
 }
 

@@ -22,38 +22,38 @@ archive::Options archive_options(const Settings& settings);
 // configured archive there is none. With "referenced", an unreachable archive is no error; the manifest records it.
 // With "included", a snapshot of the archive is held from this call on. It is not newer than the state in the backup,
 // so a restored node has all changes that the snapshot lacks. The clock must outlive the result.
-Result<backup::Source> source_of(const Settings& settings, const Path& state, const Clock& clock,
+Result<backup::CreateOptions> make_backup_source(const Settings& settings, const Path& state_file, const Clock& clock,
                                  const std::stop_token& stop = {});
 
 // As backup::verify() with Level::rows. If the backup includes the history, it is restored into temporary tables of the
 // database in the settings: without that database, the backup is not verified.
-Result<backup::Manifest> verify_backup(const Settings& settings, const backup::File& file, std::string_view key,
-                                       const Path& scratch, const Clock& clock, const backup::Progress& progress = {},
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file, std::string_view key,
+                                       const Path& scratch_dir, const Clock& clock, const backup::ProgressCallback& progress = {},
                                        const std::stop_token& stop = {});
 
 // The current position of the archive that belongs to a backup of this cluster.
-struct CurrentHistory {
-  std::string where;  // "10.0.0.11:5432/config_center"
+struct ArchiveInfo {
+  std::string location;  // "10.0.0.11:5432/config_center"
   std::string error;  // why the archive is unreachable or unusable; "" if it is usable
   Revision revision = 0;
   bool has_rows = false;
 };
 // requires: an archive is configured
-CurrentHistory current_history(const Settings& settings, const std::string& cluster_id, const Clock& clock);
+ArchiveInfo inspect_archive(const Settings& settings, const std::string& cluster_id, const Clock& clock);
 
-struct RestoredHistory {
-  std::string where;
+struct HistoryRestoreResult {
+  std::string location;
   Revision revision = 0;
-  archive::SetAside set_aside;  // the previous history
+  archive::RenamedArchive previous_history;  // the previous history
 };
 // The errors that restore_history_dump() and restore_history() would return before they change anything.
 Result<> check_history_restore(const Settings& settings, const backup::Manifest& manifest, bool replace,
                                const Clock& clock);
 // Restores the history from a dump that was extracted from the backup with this manifest; see archive::restore_dump().
-Result<RestoredHistory> restore_history_dump(const Settings& settings, const backup::Manifest& manifest,
+Result<HistoryRestoreResult> restore_history_dump(const Settings& settings, const backup::Manifest& manifest,
                                              const Path& dump, bool replace, const Clock& clock);
 // The same, directly from the backup. The state in the backup is not used.
-Result<RestoredHistory> restore_history(const Settings& settings, const backup::File& file, bool replace,
-                                        const Clock& clock, const backup::Progress& progress = {});
+Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file, bool replace,
+                                        const Clock& clock, const backup::ProgressCallback& progress = {});
 
 }  // namespace cc::node

@@ -30,67 +30,67 @@
 namespace cc::node {
 namespace {
 
-constexpr std::array<std::string_view, 7> kData = {
-    "state.db", "state.db-wal", "state.db-shm", "state.db.incoming", "state.db.restored", "raft", kDamagedStateFolder};
+constexpr std::array<std::string_view, 7> kDataFileNames = {
+    "state.db", "state.db-wal", "state.db-shm", "state.db.incoming", "state.db.restored", "raft", kQuarantineDirectory};
 
-bool is_there(const Path& path) {
+bool path_exists(const Path& path) {
   std::error_code error;
   return std::filesystem::exists(path, error);
 }
 
-bool has_data(const Path& folder) {
-  return std::ranges::any_of(kData, [&](std::string_view name) { return is_there(folder / name); });
+bool has_data(const Path& directory) {
+  return std::ranges::any_of(kDataFileNames, [&](std::string_view name) { return path_exists(directory / name); });
 }
 
 // The new files must belong to the user of the node.
-Result<> must_be_owner_of(const Path& folder) {
-  struct stat there{};
-  if (::stat(folder.c_str(), &there) != 0 || there.st_uid == ::geteuid()) return {};
-  const passwd* owner = ::getpwuid(there.st_uid);
-  return fail(errors::RestoreAsOtherUser{.folder = folder.string(),
-                                         .user = owner != nullptr ? owner->pw_name : std::to_string(there.st_uid)});
+Result<> check_directory_owner(const Path& directory) {
+  struct stat info{};
+  if (::stat(directory.c_str(), &info) != 0 || info.st_uid == ::geteuid()) return {};
+  const passwd* owner = ::getpwuid(info.st_uid);
+  return fail(errors::RestoreAsOtherUser{.folder = directory.string(),
+                                         .user = owner != nullptr ? owner->pw_name : std::to_string(info.st_uid)});
 }
 
-Result<std::string> key_to_seal_with(const Settings& settings, bool sealed) {
-  if (!sealed) return std::string();
-  TRY(std::string key, sealing_key(settings));
+Result<std::string> select_backup_key(const Settings& settings, bool encrypt) {
+  if (!encrypt) return std::string();
+  TRY(std::string key, load_encryption_key(settings));
   if (!key.empty()) return key;
   return fail(errors::BackupSealNeedsKey{});
 }
 
 // A node without configured secrets generates them. The restored data are encrypted with the key of this command, so
 // the node must use the same key.
-Result<> keep_key(const Settings& settings) {
+Result<> persist_encryption_key(const Settings& settings) {
   const Path file = settings.data_dir / "secrets" / "encryption_key";
   const std::string& key = settings.security.encryption_key;
   if (!settings.vault.url.empty()) return {};  // the key must not be on a disk
-  if (key.empty() || settings.production() || !settings.raft.secret.empty() || is_there(file)) return {};
+  if (key.empty() || settings.is_production() || !settings.raft.secret.empty() || path_exists(file)) return {};
   TRYV(make_directories(file.parent_path(), 0700));
   return write_file(file, key + "\n", 0600);
 }
 
-// sealing_key(), followed by the previous keys.
+// load_encryption_key(), followed by the previous keys.
 Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
-  TRY(settings.security.encryption_key, sealing_key(settings));
+  TRY(settings.security.encryption_key, load_encryption_key(settings));
   return encryption_keys(settings);
 }
 
 // Adds the keys of the backup to the keyring of the later state, which may have retired them. The leader then retires
 // them again.
-Result<> join_keyrings(const std::vector<std::string>& keys, const Path& restored, state::LaterAccess& access) {
+Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restored, state::AccessSnapshot& access) {
   if (access.keyring.empty()) return {};
   const auto later = sealing::Keyring::unwrap(access.keyring, keys);
   if (!later) {
     return fail(later.error().code, errors::RestoreWouldLoseKeys{});
   }
-  TRY(const std::string wrapped, state::keyring_in(restored));
-  if (key_ids_in(access.keyring).contains(key_ids_in(wrapped))) return {};
+  TRY(const std::string wrapped, state::read_file_keyring(restored));
+  if (keyring_key_ids(access.keyring).contains(keyring_key_ids(wrapped))) return {};
   const auto earlier = sealing::Keyring::unwrap(wrapped, keys);
   if (!earlier) return fail(errors::RestoreNeedsPreviousKey{});
-  std::vector<std::string> fitting = keys;
-  std::erase_if(fitting, [&](const std::string& key) { return !sealing::can_unwrap(access.keyring, key); });
+  std::vector<std::string> matching_keys = keys;
+  std::erase_if(matching_keys, [&](const std::string& key) { return !sealing::can_unwrap(access.keyring, key); });
   // Without the parts of observers, which would differ between the nodes. The leader adds them again.
-  access.keyring = later->with_keys_of(*earlier).with_observers({}).wrap(fitting);
+  access.keyring = later->merged_with(*earlier).with_observers({}).wrap(matching_keys);
   return {};
 }
 
@@ -98,26 +98,26 @@ Result<> join_keyrings(const std::vector<std::string>& keys, const Path& restore
 struct ReplacedState {
   Path file;
   state::Position position;
-  bool set_aside = false;  // as damaged: the node may have had newer data afterwards
+  bool quarantined = false;  // as damaged: the node may have had newer data afterwards
 };
 std::optional<ReplacedState> find_replaced_state(const Settings& settings) {
-  for (const bool set_aside : {false, true}) {
-    const Path file = (set_aside ? settings.data_dir / kDamagedStateFolder : settings.data_dir) / "state.db";
-    if (!is_there(file)) continue;
-    const auto position = state::position_in(file);
+  for (const bool quarantined : {false, true}) {
+    const Path file = (quarantined ? settings.data_dir / kQuarantineDirectory : settings.data_dir) / "state.db";
+    if (!path_exists(file)) continue;
+    const auto position = state::read_file_position(file);
     if (position && !position->cluster_id.empty())
-      return ReplacedState{.file = file, .position = *position, .set_aside = set_aside};
+      return ReplacedState{.file = file, .position = *position, .quarantined = quarantined};
   }
   return std::nullopt;
 }
 
 // Empty if there is no state, if the pages that are needed are damaged, or if it is older or of another cluster.
-std::optional<state::ChangesSince> compare_replaced_data(const std::optional<ReplacedState>& replaced,
-                                                         const backup::Manifest& manifest, Wall now) {
+std::optional<state::ChangesSinceBackup> compare_replaced_data(const std::optional<ReplacedState>& replaced,
+                                                         const backup::Manifest& manifest, Timestamp now) {
   if (!replaced) return std::nullopt;
-  auto since = state::changed_since(replaced->file, manifest.contents.position, now);
-  if (!since) return std::nullopt;
-  return *std::move(since);
+  auto changes = state::compute_changes_since_backup(replaced->file, manifest.summary.position, now);
+  if (!changes) return std::nullopt;
+  return *std::move(changes);
 }
 
 bool is_restored_as_single_node(const Settings& settings) {
@@ -128,7 +128,7 @@ bool is_restored_as_single_node(const Settings& settings) {
 // Without a matching key the node could not start. `keys`: those of the node; the first is empty if the node will
 // generate it. Returns whether the keyring was dropped, and the passwords with it.
 Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& state) {
-  TRY(const std::string wrapped, state::keyring_in(state));
+  TRY(const std::string wrapped, state::read_file_keyring(state));
   if (wrapped.empty() || sealing::Keyring::unwrap(wrapped, keys)) return false;
   TRY(const bool unused, state::drop_unused_keyring(state));
   if (unused) return true;
@@ -136,179 +136,179 @@ Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& sta
 }
 
 // The dump is in the same folder as the state and the log that are created from the backup.
-Path dump_in(const Path& folder) {
-  return folder / "archive.dump";
+Path archive_dump_path(const Path& directory) {
+  return directory / "archive.dump";
 }
 
 // Creates a log and a state in a separate folder.
-Result<Restored> build(const Settings& settings, const Restore& how, const Path& folder, const Clock& clock,
-                       const backup::Progress& progress) {
-  using Seen = state::RestoreOptions::Seen;
-  TRYV(make_directories(folder, 0700));
-  TRY(const std::string key, key_of_backup(settings, how.backup));
+Result<RestoreResult> stage_restore(const Settings& settings, const RestoreRequest& request, const Path& directory, const Clock& clock,
+                       const backup::ProgressCallback& progress) {
+  using LaterChanges = state::RestoreOptions::LaterChanges;
+  TRYV(make_directories(directory, 0700));
+  TRY(const std::string key, find_backup_key(settings, request.backup));
   TRY(const auto keys, current_and_previous_keys(settings));
-  const Path state = folder / "state.db";
-  Restored out;
+  const Path state = directory / "state.db";
+  RestoreResult out;
   const auto before = find_replaced_state(settings);
-  TRY(out.manifest, backup::extract(how.backup, key, state, progress, how.with_archive ? dump_in(folder) : Path()));
-  state::RestoreOptions options{.seen = how.seen,
-                                .since = how.since,
-                                .what = out.manifest.name(),
-                                .made = out.manifest.time,
-                                .replaced = before ? before->position : state::Position()};
-  if (how.seen == Seen::unknown && is_restored_as_single_node(settings)) {
-    if (auto since = compare_replaced_data(before, out.manifest, clock.wall())) {
-      options.seen = Seen::at_least;  // the last changes of a killed node may be only in its log
-      options.since = *std::move(since);
+  TRY(out.manifest, backup::extract(request.backup, key, state, progress, request.with_archive ? archive_dump_path(directory) : Path()));
+  state::RestoreOptions options{.later_changes = request.later_changes,
+                                .changes = request.changes,
+                                .backup_name = out.manifest.name(),
+                                .backup_time = out.manifest.time,
+                                .replaced_position = before ? before->position : state::Position()};
+  if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings)) {
+    if (auto changes = compare_replaced_data(before, out.manifest, clock.wall_time())) {
+      options.later_changes = LaterChanges::partially_known;  // the last changes of a killed node may be only in its log
+      options.changes = *std::move(changes);
     }
   }
-  TRYV(join_keyrings(keys, state, options.since.access));
+  TRYV(merge_keyrings(keys, state, options.changes.access));
   TRY(out.position, state::restore_state(state, options));
-  TRY(out.lacks_passwords, check_keyring(keys, state));
+  TRY(out.passwords_dropped, check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
-  const consensus::Index index = out.position.applied;
+  const consensus::Index index = out.position.applied_index;
   // No term of the log before was as high as its entries were many, and none of its entries were so many.
-  TRYV(consensus::Log::create_from_snapshot({.directory = folder / "raft",
+  TRYV(consensus::Log::create_from_snapshot({.directory = directory / "raft",
                                              .node_id = settings.raft.node_id,
                                              .address = settings.raft.address,
                                              .peers = std::move(peers),
                                              .join = settings.raft.join,
-                                             .restore = how.others_join,
-                                             .stop = how.stop},
+                                             .restore_from_backup = request.peers_will_join,
+                                             .stop = request.stop},
                                             state, {.term = index, .index = index}));
   return out;
 }
 
 }  // namespace
 
-Result<Path> state_of(const Settings& settings) {
+Result<Path> find_state_file(const Settings& settings) {
   Path file = settings.state_file();
-  if (is_there(file)) return file;
+  if (path_exists(file)) return file;
   return fail(errors::DataFolderHasNoState{.folder = settings.data_dir.string()});
 }
 
-Result<std::string> sealing_key(Settings settings) {
-  const bool made_here = settings.security.encryption_key.empty() && settings.raft.secret.empty();
-  if (made_here && (settings.production() || !is_there(settings.data_dir / "secrets" / "encryption_key")))
+Result<std::string> load_encryption_key(Settings settings) {
+  const bool is_generated = settings.security.encryption_key.empty() && settings.raft.secret.empty();
+  if (is_generated && (settings.is_production() || !path_exists(settings.data_dir / "secrets" / "encryption_key")))
     return std::string();
-  TRYV(complete_secrets(settings));
+  TRYV(generate_missing_secrets(settings));
   return settings.security.encryption_key;
 }
 
-Result<std::string> key_of_backup(const Settings& settings, const backup::File& backup) {
+Result<std::string> find_backup_key(const Settings& settings, const backup::FileRef& backup) {
   TRY(const auto keys, current_and_previous_keys(settings));
   if (keys.size() == 1) return keys.front();
   for (const std::string& key : keys) {
-    const auto manifest = backup::manifest_of(backup, key);
+    const auto manifest = backup::read_manifest(backup, key);
     if (manifest || manifest.error().code != Code::invalid_argument) return key;
   }
   return keys.front();
 }
 
-Path key_kept_here_alone(const Settings& settings) {
-  const bool given = settings.origin.at("security.encryption_key") != "default" || !settings.raft.secret.empty();
-  return given || settings.production() ? Path() : settings.data_dir / "secrets" / "encryption_key";
+Path generated_key_path(const Settings& settings) {
+  const bool is_configured = settings.origins.at("security.encryption_key") != "default" || !settings.raft.secret.empty();
+  return is_configured || settings.is_production() ? Path() : settings.data_dir / "secrets" / "encryption_key";
 }
 
-Result<backup::Created> back_up(const Settings& settings, const Path& to, bool sealed, const Clock& clock,
-                                const backup::Progress& progress) {
-  TRY(const Path state, state_of(settings));
-  TRY(const backup::Source source, source_of(settings, state, clock));
-  TRY(const std::string key, key_to_seal_with(settings, sealed));
-  return backup::create(source, to, key, clock.wall(), progress);
+Result<backup::CreateResult> create_backup(const Settings& settings, const Path& destination, bool encrypt, const Clock& clock,
+                                const backup::ProgressCallback& progress) {
+  TRY(const Path state, find_state_file(settings));
+  TRY(const backup::CreateOptions source, make_backup_source(settings, state, clock));
+  TRY(const std::string key, select_backup_key(settings, encrypt));
+  return backup::create(source, destination, key, clock.wall_time(), progress);
 }
 
-Result<backup::Created> back_up_to_storage(const Settings& settings, bool sealed, const Clock& clock,
-                                           const backup::Progress& progress, const backup::Progress& uploading) {
-  TRY(const Path state, state_of(settings));
-  TRY(const backup::Source source, source_of(settings, state, clock));
-  TRY(const std::string key, key_to_seal_with(settings, sealed));
+Result<backup::CreateResult> create_backup_in_storage(const Settings& settings, bool encrypt, const Clock& clock,
+                                           const backup::ProgressCallback& progress, const backup::ProgressCallback& upload_progress) {
+  TRY(const Path state, find_state_file(settings));
+  TRY(const backup::CreateOptions source, make_backup_source(settings, state, clock));
+  TRY(const std::string key, select_backup_key(settings, encrypt));
   TRY(const auto storage, open_storage(settings, clock));
-  return backup::create(source, storage, key, clock.wall(), progress, uploading);
+  return backup::create(source, storage, key, clock.wall_time(), progress, upload_progress);
 }
 
-Result<state::ChangesSince> changed_since_backup(const Settings& settings, const backup::File& backup,
+Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::FileRef& backup,
                                                  const Clock& clock) {
-  TRY(const Path state, state_of(settings));
-  TRY(const std::string key, key_of_backup(settings, backup));
-  TRY(const backup::Manifest manifest, backup::manifest_of(backup, key));
-  return state::changed_since(state, manifest.contents.position, clock.wall());
+  TRY(const Path state, find_state_file(settings));
+  TRY(const std::string key, find_backup_key(settings, backup));
+  TRY(const backup::Manifest manifest, backup::read_manifest(backup, key));
+  return state::compute_changes_since_backup(state, manifest.summary.position, clock.wall_time());
 }
 
-KnownToRestore known_to_restore(const Settings& settings, const Restore& how, const backup::Manifest& manifest) {
-  using Seen = state::RestoreOptions::Seen;
-  using Access = KnownToRestore::Access;
-  if (how.seen == Seen::since) return {.access = Access::all, .numbers = true};
+RestoreCarryOver plan_carry_over(const Settings& settings, const RestoreRequest& request, const backup::Manifest& manifest) {
+  using LaterChanges = state::RestoreOptions::LaterChanges;
+  using Coverage = RestoreCarryOver::Coverage;
+  if (request.later_changes == LaterChanges::known) return {.revocations = Coverage::all, .has_used_revisions = true};
   const auto replaced = find_replaced_state(settings);
-  KnownToRestore known{.access = Access::none, .numbers = replaced && !replaced->set_aside};
-  // With nothing_newer, data that are newer than the backup are refused.
-  if ((how.seen == Seen::nothing_newer || is_restored_as_single_node(settings)) &&
-      compare_replaced_data(replaced, manifest, Wall{}))
-    known.access = replaced->set_aside ? Access::until_damage : Access::all;
-  return known;
+  RestoreCarryOver carry_over{.revocations = Coverage::none, .has_used_revisions = replaced && !replaced->quarantined};
+  // With none, data that are newer than the backup are refused.
+  if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) &&
+      compare_replaced_data(replaced, manifest, Timestamp{}))
+    carry_over.revocations = replaced->quarantined ? Coverage::until_corruption : Coverage::all;
+  return carry_over;
 }
 
-Result<Restored> restore_data(const Settings& settings, const Restore& how, const Clock& clock,
-                              const backup::Progress& progress) {
-  TRYV(must_be_owner_of(settings.data_dir));
-  TRY(const DataFolder folder, DataFolder::open(settings.data_dir));
-  TRYV(finish_restore(folder));
-  if (has_data(folder.path()) && !how.replace) {
-    return fail(errors::RestoreOverExistingData{.folder = folder.path().string()});
+Result<RestoreResult> restore_data(const Settings& settings, const RestoreRequest& request, const Clock& clock,
+                              const backup::ProgressCallback& progress) {
+  TRYV(check_directory_owner(settings.data_dir));
+  TRY(const DataDirectory directory, DataDirectory::open(settings.data_dir));
+  TRYV(resolve_pending_restore(directory));
+  if (has_data(directory.path()) && !request.replace) {
+    return fail(errors::RestoreOverExistingData{.folder = directory.path().string()});
   }
-  TRY(Restored restored, prepare_restore(settings, how, clock, progress));
-  TRY(restored.aside, commit_restore(settings, folder));
+  TRY(RestoreResult restored, prepare_restore(settings, request, clock, progress));
+  TRY(restored.old_data_dir, commit_restore(settings, directory));
   return restored;
 }
 
-Result<Restored> prepare_restore(const Settings& settings, const Restore& how, const Clock& clock,
-                                 const backup::Progress& progress) {
-  const Path building = settings.data_dir / "restoring";
-  const auto build_all = [&]() -> Result<Restored> {
-    if (how.with_archive) {
-      TRY(const std::string key, key_of_backup(settings, how.backup));
-      TRY(const backup::Manifest said, backup::manifest_of(how.backup, key));
-      TRYV(check_history_restore(settings, said, how.replace, clock));
+Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreRequest& request, const Clock& clock,
+                                 const backup::ProgressCallback& progress) {
+  const Path staging_dir = settings.data_dir / "restoring";
+  const auto build_all = [&]() -> Result<RestoreResult> {
+    if (request.with_archive) {
+      TRY(const std::string key, find_backup_key(settings, request.backup));
+      TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
+      TRYV(check_history_restore(settings, manifest, request.replace, clock));
     }
-    TRY(Restored all, build(settings, how, building, clock, progress));
-    if (!how.with_archive) return all;
-    TRY(all.history, restore_history_dump(settings, all.manifest, dump_in(building), how.replace, clock));
-    TRYV(remove_tree(dump_in(building)));
-    return all;
+    TRY(RestoreResult result, stage_restore(settings, request, staging_dir, clock, progress));
+    if (!request.with_archive) return result;
+    TRY(result.history, restore_history_dump(settings, result.manifest, archive_dump_path(staging_dir), request.replace, clock));
+    TRYV(remove_tree(archive_dump_path(staging_dir)));
+    return result;
   };
   auto built = build_all();
-  if (!built) TRYV(remove_tree(building));
+  if (!built) TRYV(remove_tree(staging_dir));
   return built;
 }
 
-Result<Path> commit_restore(const Settings& settings, const DataFolder& folder) {
-  const bool replaces = has_data(folder.path());
-  TRYV(keep_key(settings));
-  const std::string aside = std::string(kSetAside) + random_id();
-  TRYV(write_file(folder.path() / "restoring" / "ready", aside + "\n"));
-  TRYV(finish_restore(folder));
-  return replaces ? folder.path() / aside : Path();
+Result<Path> commit_restore(const Settings& settings, const DataDirectory& directory) {
+  const bool replaces = has_data(directory.path());
+  TRYV(persist_encryption_key(settings));
+  const std::string old_data_dir = std::string(kPreRestoreDirPrefix) + random_id();
+  TRYV(write_file(directory.path() / "restoring" / "ready", old_data_dir + "\n"));
+  TRYV(resolve_pending_restore(directory));
+  return replaces ? directory.path() / old_data_dir : Path();
 }
 
-Result<> finish_restore(const DataFolder& folder) {
-  const Path building = folder.path() / "restoring";
-  if (!is_there(building)) return {};
-  const auto ready = read_file(building / "ready");
+Result<> resolve_pending_restore(const DataDirectory& directory) {
+  const Path staging_dir = directory.path() / "restoring";
+  if (!path_exists(staging_dir)) return {};
+  const auto ready = read_file(staging_dir / "ready");
   if (!ready && ready.error().code != Code::not_found) return fail(ready.error());
   if (!ready) {
-    kLog.warn("discarded an interrupted restore; the data are unchanged", {{"data_dir", folder.path().string()}});
-    return remove_tree(building);
+    kLog.warn("discarded an interrupted restore; the data are unchanged", {{"data_dir", directory.path().string()}});
+    return remove_tree(staging_dir);
   }
-  if (is_there(building / "raft")) {
-    const Path aside = folder.path() / trim(*ready);
-    for (const std::string_view name : kData) {
-      if (!is_there(folder.path() / name)) continue;
-      TRYV(make_directories(aside, 0700));
-      TRYV(move_file(folder.path() / name, aside / name));
+  if (path_exists(staging_dir / "raft")) {
+    const Path old_data_dir = directory.path() / trim(*ready);
+    for (const std::string_view name : kDataFileNames) {
+      if (!path_exists(directory.path() / name)) continue;
+      TRYV(make_directories(old_data_dir, 0700));
+      TRYV(move_file(directory.path() / name, old_data_dir / name));
     }
-    TRYV(move_file(building / "raft", folder.path() / "raft"));
+    TRYV(move_file(staging_dir / "raft", directory.path() / "raft"));
   }
-  return remove_tree(building);
+  return remove_tree(staging_dir);
 }
 
 }  // namespace cc::node

@@ -17,63 +17,63 @@
 namespace cc::node {
 
 // Prefix of the folders in the data folder to which a restore has moved the previous data.
-inline constexpr std::string_view kSetAside = "before-restore-";
+inline constexpr std::string_view kPreRestoreDirPrefix = "before-restore-";
 
 // The path of the node's state; not_found if there is none.
-Result<Path> state_of(const Settings& settings);
+Result<Path> find_state_file(const Settings& settings);
 
 // The key that encrypts the backups of this installation: the configured one, or the one that the node generated.
 // Generates none; empty if there is none.
-Result<std::string> sealing_key(Settings settings);
+Result<std::string> load_encryption_key(Settings settings);
 
-// The key that opens this backup: sealing_key(), or security.previous_encryption_key for a backup from before a change
-// of the key. sealing_key() if neither fits, so that reading the backup reports it.
-Result<std::string> key_of_backup(const Settings& settings, const backup::File& backup);
+// The key that opens this backup: load_encryption_key(), or security.previous_encryption_key for a backup from before a change
+// of the key. load_encryption_key() if neither fits, so that reading the backup reports it.
+Result<std::string> find_backup_key(const Settings& settings, const backup::FileRef& backup);
 
-// The file with sealing_key(), if the node generated it: without this file no backup can be decrypted. Empty if the key
+// The file with load_encryption_key(), if the node generated it: without this file no backup can be decrypted. Empty if the key
 // is configured or derived from raft.secret.
-Path key_kept_here_alone(const Settings& settings);
+Path generated_key_path(const Settings& settings);
 
 // Creates a backup of the state in the node's data folder; see backup::create(). not_found if there is no state.
-Result<backup::Created> back_up(const Settings& settings, const Path& to, bool sealed, const Clock& clock,
-                                const backup::Progress& progress = {});
+Result<backup::CreateResult> create_backup(const Settings& settings, const Path& destination, bool encrypt, const Clock& clock,
+                                const backup::ProgressCallback& progress = {});
 // Creates a backup in the storage of the settings.
-Result<backup::Created> back_up_to_storage(const Settings& settings, bool sealed, const Clock& clock,
-                                           const backup::Progress& progress = {},
-                                           const backup::Progress& uploading = {});
+Result<backup::CreateResult> create_backup_in_storage(const Settings& settings, bool encrypt, const Clock& clock,
+                                           const backup::ProgressCallback& progress = {},
+                                           const backup::ProgressCallback& upload_progress = {});
 
 // The changes in the node's state that the backup lacks. A restore would lose them. Password hashes in
 // the result are encrypted, because it is written to a file.
-Result<state::ChangesSince> changed_since_backup(const Settings& settings, const backup::File& backup,
+Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::FileRef& backup,
                                                  const Clock& clock);
 
-struct Restore {
-  backup::File backup;
-  state::RestoreOptions::Seen seen = state::RestoreOptions::Seen::unknown;
-  state::ChangesSince since = {};  // from changed_since_backup()
+struct RestoreRequest {
+  backup::FileRef backup;
+  state::RestoreOptions::LaterChanges later_changes = state::RestoreOptions::LaterChanges::unknown;
+  state::ChangesSinceBackup changes = {};  // from read_changes_since_backup()
   bool replace = false;            // moves existing data in the data folder and in the archive aside instead of failing
   // Also restores the history of the backup into the archive of the settings. Set it on one of the nodes only.
   bool with_archive = false;
-  bool others_join = false;   // only this node restores; the others of raft.peers get the state from it
+  bool peers_will_join = false;   // only this node restores; the others of raft.peers get the state from it
   std::stop_token stop = {};  // once it is requested, copying ends early, with `unavailable`, and nothing has changed
 };
-struct Restored {
+struct RestoreResult {
   backup::Manifest manifest;
   state::Position position;  // the revision after the restore
-  Path aside;                // where the previous data are; empty if there were none
-  std::optional<RestoredHistory> history;
-  bool lacks_passwords = false;  // they were encrypted with a key that this node does not have
+  Path old_data_dir;                // where the previous data are; empty if there were none
+  std::optional<HistoryRestoreResult> history;
+  bool passwords_dropped = false;  // they were encrypted with a key that this node does not have
 };
 // What restore_data() will know of the time after the backup.
-struct KnownToRestore {
+struct RestoreCarryOver {
   // Which access has ended, and the newer encryption keys: from the given comparison, or from the data of a single
   // node. The data of a node of a cluster are not used, because another node may have more changes, and all nodes must
-  // get the same state. until_damage: from a state that the node has set aside.
-  enum class Access { all, until_damage, none };
-  Access access = Access::none;
-  bool numbers = false;  // the revisions and versions that an earlier restore of the same backup has used
+  // get the same state. until_corruption: from a state that the node has set aside.
+  enum class Coverage { all, until_corruption, none };
+  Coverage revocations = Coverage::none;
+  bool has_used_revisions = false;  // the revisions and versions that an earlier restore of the same backup has used
 };
-KnownToRestore known_to_restore(const Settings& settings, const Restore& how, const backup::Manifest& manifest);
+RestoreCarryOver plan_carry_over(const Settings& settings, const RestoreRequest& request, const backup::Manifest& manifest);
 
 // All initial members of the group (raft.peers, or a single node) must restore the same backup with the same options
 // before the first of them is started. Nothing in the folder changes before the last step; after a crash it contains
@@ -81,17 +81,17 @@ KnownToRestore known_to_restore(const Settings& settings, const Restore& how, co
 // uses them.
 //
 // The archive is restored before that last step, in one transaction. If that fails, nothing has changed.
-Result<Restored> restore_data(const Settings& settings, const Restore& how, const Clock& clock,
-                              const backup::Progress& progress = {});
+Result<RestoreResult> restore_data(const Settings& settings, const RestoreRequest& request, const Clock& clock,
+                              const backup::ProgressCallback& progress = {});
 
 // The two halves of restore_data(). The first only writes a folder of its own, so a node without data may be running.
 // The second replaces the data, and returns where the previous ones are; empty if there were none.
-Result<Restored> prepare_restore(const Settings& settings, const Restore& how, const Clock& clock,
-                                 const backup::Progress& progress = {});
-Result<Path> commit_restore(const Settings& settings, const DataFolder& folder);
+Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreRequest& request, const Clock& clock,
+                                 const backup::ProgressCallback& progress = {});
+Result<Path> commit_restore(const Settings& settings, const DataDirectory& directory);
 
 // Completes a restore that had reached its last step, and discards any other. Call it before anything in the folder
 // is read.
-Result<> finish_restore(const DataFolder& folder);
+Result<> resolve_pending_restore(const DataDirectory& directory);
 
 }  // namespace cc::node

@@ -19,109 +19,109 @@
 namespace cc::node {
 namespace {
 
-constexpr std::chrono::milliseconds kFirstRetry = std::chrono::seconds(30);
-constexpr std::chrono::milliseconds kLastRetry = std::chrono::minutes(15);
-constexpr std::chrono::milliseconds kListEvery = std::chrono::minutes(15);
+constexpr std::chrono::milliseconds kMinBackupRetryDelay = std::chrono::seconds(30);
+constexpr std::chrono::milliseconds kMaxBackupRetryDelay = std::chrono::minutes(15);
+constexpr std::chrono::milliseconds kBackupListInterval = std::chrono::minutes(15);
 
-std::string in_environment(const char* name) {
+std::string getenv_or_empty(const char* name) {
   const char* value = std::getenv(name);
   return value != nullptr ? value : "";
 }
 
 // Reads the environment variables that the programs of each provider use.
-Result<std::string> credentials_in_environment(std::string_view type) {
+Result<std::string> read_credentials_from_env(std::string_view type) {
   if (type == "s3") {
-    return std::string(trim(fmt::format("{} {} {}", in_environment("AWS_ACCESS_KEY_ID"),
-                                        in_environment("AWS_SECRET_ACCESS_KEY"), in_environment("AWS_SESSION_TOKEN"))));
+    return std::string(trim(fmt::format("{} {} {}", getenv_or_empty("AWS_ACCESS_KEY_ID"),
+                                        getenv_or_empty("AWS_SECRET_ACCESS_KEY"), getenv_or_empty("AWS_SESSION_TOKEN"))));
   }
-  if (type == "azure") return in_environment("AZURE_STORAGE_CONNECTION_STRING");
-  const std::string file = type == "gcs" ? in_environment("GOOGLE_APPLICATION_CREDENTIALS") : "";
+  if (type == "azure") return getenv_or_empty("AZURE_STORAGE_CONNECTION_STRING");
+  const std::string file = type == "gcs" ? getenv_or_empty("GOOGLE_APPLICATION_CREDENTIALS") : "";
   if (file.empty()) return std::string();
   return read_file(file);
 }
 
-struct OutrankingCopy {
+struct ClusterClone {
   std::string timeline{};  // empty: there is none
-  Wall restored{};         // by the clock of the copy
+  Timestamp restored_at{};         // by the clock of the copy
 };
 
-// The cluster of the latest backup, if that was restored from `own`.
-OutrankingCopy outranking_copy_in(const std::vector<backup::StoredBackup>& all, const state::Timeline& own) {
-  const backup::StoredBackup* const latest = backup::latest_of(all);
+// The cluster of the latest backup, if that was restored from `local_timeline`.
+ClusterClone find_newer_clone(const std::vector<backup::StoredBackup>& backups, const state::Timeline& local_timeline) {
+  const backup::StoredBackup* const latest = backup::find_latest(backups);
   if (latest == nullptr) return {};
-  const state::Timeline& its = latest->manifest->contents.timeline;
-  const auto original = std::ranges::find(its.earlier, own.id, &state::Timeline::Earlier::id);
-  if (original == its.earlier.end()) return {};
-  return {.timeline = its.id, .restored = original->ended};
+  const state::Timeline& backup_timeline = latest->manifest->summary.timeline;
+  const auto original = std::ranges::find(backup_timeline.ancestors, local_timeline.id, &state::Timeline::Ancestor::id);
+  if (original == backup_timeline.ancestors.end()) return {};
+  return {.timeline = backup_timeline.id, .restored_at = original->ended_at};
 }
 
 }  // namespace
 
 Result<std::shared_ptr<backup::Storage>> open_storage(const Settings& settings, const Clock& clock,
                                                       const std::stop_token& stop) {
-  const auto& from = settings.backup;
-  backup::StorageOptions options{.type = from.type,
-                                 .path = from.path,
-                                 .endpoint = from.endpoint,
-                                 .region = from.region,
-                                 .addressing = from.addressing,
-                                 .credentials = from.credentials,
-                                 .ca_file = from.ca_file,
-                                 .timeout = from.timeout};
-  if (from.type == "local" && from.path.empty()) options.path = (settings.data_dir / "backups").string();
+  const auto& config = settings.backup;
+  backup::StorageOptions options{.type = config.type,
+                                 .path = config.path,
+                                 .endpoint = config.endpoint,
+                                 .region = config.region,
+                                 .addressing = config.addressing,
+                                 .credentials = config.credentials,
+                                 .ca_file = config.ca_file,
+                                 .timeout = config.timeout};
+  if (config.type == "local" && config.path.empty()) options.path = (settings.data_dir / "backups").string();
   if (options.credentials.empty()) {
-    TRY(options.credentials, credentials_in_environment(from.type));
+    TRY(options.credentials, read_credentials_from_env(config.type));
   }
   return backup::open_storage(options, clock, stop);
 }
 
-Result<backup::File> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
                                  const std::stop_token& stop) {
   std::error_code error;
   const bool is_file = std::filesystem::exists(name, error);
-  if (is_file) return backup::file_at(name);
+  if (is_file) return backup::make_local_file(name);
   TRY(auto storage, open_storage(settings, clock, stop));
   std::string_view rest = name;
-  if (const std::string above = storage->where(""); rest.starts_with(above)) rest.remove_prefix(above.size());
-  if (rest.contains('/')) return backup::file_at(name);
-  std::string in_storage(rest);
-  if (!rest.ends_with(backup::kEnding)) in_storage += backup::kEnding;
-  return backup::File{std::move(storage), std::move(in_storage)};
+  if (const std::string prefix = storage->location(""); rest.starts_with(prefix)) rest.remove_prefix(prefix.size());
+  if (rest.contains('/')) return backup::make_local_file(name);
+  std::string object_name(rest);
+  if (!rest.ends_with(backup::kFileExtension)) object_name += backup::kFileExtension;
+  return backup::FileRef{std::move(storage), std::move(object_name)};
 }
 
-Result<std::vector<backup::StoredBackup>> own_backups(const std::shared_ptr<backup::Storage>& storage,
-                                                      const std::string& key, const Path& state, Wall now) {
-  TRY(auto all, backup::list(storage, key, now));
-  TRY(const state::Timeline own, state::timeline_in(state));
-  backup::leave_out_others(all, own);
-  return all;
+Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
+                                                      const std::string& key, const Path& state_file, Timestamp now) {
+  TRY(auto backups, backup::list_backups(storage, key, now));
+  TRY(const state::Timeline local_timeline, state::read_file_timeline(state_file));
+  backup::filter_by_timeline(backups, local_timeline);
+  return backups;
 }
 
-backup::Retention retention_of(const Settings& settings) {
+backup::RetentionPolicy backup_retention(const Settings& settings) {
   return {.max_backups = settings.backup.max_backups, .max_age = settings.backup.max_age};
 }
 
-backup::Age age_by(const Path& state) {
-  auto ages = state::read_cluster_clock(state);
+backup::RevisionAgeFn make_backup_age_function(const Path& state_file) {
+  auto ages = state::read_cluster_clock(state_file);
   if (!ages) kBackupLog.warn("cannot determine the age of backups: none is deleted by age", {{"reason", ages.error()}});
-  return [ages = std::move(ages).value_or(state::ClusterClock())](Revision revision) { return ages.age_of(revision); };
+  return [ages = std::move(ages).value_or(state::ClusterClock())](Revision revision) { return ages.revision_age(revision); };
 }
 
-ScheduledBackups::ScheduledBackups(const Settings& settings, const Path& state, const Clock& clock)
+BackupScheduler::BackupScheduler(const Settings& settings, const Path& state_file, const Clock& clock)
     : settings_(settings),
-      state_(state),
+      state_file_(state_file),
       clock_(clock),
-      lister_([this](const std::stop_token& stop) { list_regularly(stop); }) {}
+      refresh_thread_([this](const std::stop_token& stop) { run_refresh_loop(stop); }) {}
 
 // A backup in a local folder is known only to the node that has made it, which may no longer be the leader.
-void ScheduledBackups::list_regularly(const std::stop_token& stop) {
+void BackupScheduler::run_refresh_loop(const std::stop_token& stop) {
   const auto storage = open_storage(settings_, clock_, stop);
   if (!storage) return;  // run() logs it
   while (!stop.stop_requested())
-    interruptible_sleep(look(*storage) ? kListEvery : kFirstRetry, stop);
+    interruptible_sleep(refresh_backup_list(*storage) ? kBackupListInterval : kMinBackupRetryDelay, stop);
 }
 
-ScheduledBackups::Status ScheduledBackups::status() const {
+BackupScheduler::Status BackupScheduler::status() const {
   const std::lock_guard lock(mutex_);
   return status_;
 }
@@ -129,173 +129,173 @@ ScheduledBackups::Status ScheduledBackups::status() const {
 // Lists the backups and sets the status from the newest verified one, also after a start. Ignores backups with a time
 // in the future, which were made while the clock was ahead: they would delay the next backup and the alert for
 // missing backups.
-Result<std::vector<backup::StoredBackup>> ScheduledBackups::look(const Storage& storage) {
-  const std::uint64_t number = ++looks_begun_;
-  const Wall now = clock_.wall();
-  TRY(auto all, backup::list(storage, settings_.security.encryption_key, now));
-  TRY(const state::Timeline own, state::timeline_in(state_));
-  OutrankingCopy copy = outranking_copy_in(all, own);
+Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(const Storage& storage) {
+  const std::uint64_t number = ++refreshes_started_;
+  const Timestamp now = clock_.wall_time();
+  TRY(auto backups, backup::list_backups(storage, settings_.security.encryption_key, now));
+  TRY(const state::Timeline local_timeline, state::read_file_timeline(state_file_));
+  ClusterClone clone = find_newer_clone(backups, local_timeline);
   // Until its first backup, a restored cluster is protected by those from before the restore.
-  std::erase_if(all, [&](const backup::StoredBackup& each) {
-    return each.manifest && !backup::is_in_history_of(own, *each.manifest);
+  std::erase_if(backups, [&](const backup::StoredBackup& stored) {
+    return stored.manifest && !backup::is_in_timeline_history(local_timeline, *stored.manifest);
   });
-  const auto newest = [&](auto time_of) {
-    std::optional<Wall> last;
-    for (const backup::StoredBackup& each : all) {
-      if (const std::optional<Wall> time = each.good() ? time_of(each) : std::nullopt; time <= now)
+  const auto latest = [&](auto get_time) {
+    std::optional<Timestamp> last;
+    for (const backup::StoredBackup& stored : backups) {
+      if (const std::optional<Timestamp> time = stored.is_verified() ? get_time(stored) : std::nullopt; time <= now)
         last = std::max(last, time);
     }
     return last;
   };
-  const auto best = std::ranges::find_if(all, &backup::StoredBackup::good);
+  const auto best = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
   const std::lock_guard lock(mutex_);
-  if (number >= look_in_status_) {  // otherwise the other thread has a newer list
-    look_in_status_ = number;
-    status_.success = newest([](const backup::StoredBackup& each) { return std::optional(each.manifest->time); });
-    status_.verified = newest([](const backup::StoredBackup& each) { return each.verified; });
-    status_.bytes = best != all.end() ? best->bytes : 0;
-    outranking_copy_ = std::move(copy.timeline);
-    copy_restored_ = copy.restored;
+  if (number >= applied_refresh_) {  // otherwise the other thread has a newer list
+    applied_refresh_ = number;
+    status_.last_success_at = latest([](const backup::StoredBackup& stored) { return std::optional(stored.manifest->time); });
+    status_.last_verified_at = latest([](const backup::StoredBackup& stored) { return stored.verified_at; });
+    status_.last_size_bytes = best != backups.end() ? best->bytes : 0;
+    newer_clone_timeline_ = std::move(clone.timeline);
+    clone_restored_at_ = clone.restored_at;
   }
-  backup::leave_out_others(all, own);
-  return all;
+  backup::filter_by_timeline(backups, local_timeline);
+  return backups;
 }
 
 // Only a backup from after the restore shows that the copy has not replaced this cluster. If the clock of the copy is
 // ahead, earlier ones would not show it, and would only make the retention delete older ones.
-bool ScheduledBackups::must_answer_copy() {
+bool BackupScheduler::should_supersede_clone() {
   const std::lock_guard lock(mutex_);
-  if (outranking_copy_.empty()) return false;
-  if (std::exchange(reported_copy_, outranking_copy_) != outranking_copy_) {
+  if (newer_clone_timeline_.empty()) return false;
+  if (std::exchange(reported_clone_timeline_, newer_clone_timeline_) != newer_clone_timeline_) {
     kBackupLog.warn("a copy of this cluster makes backups in the same storage; give it another backup.storage.path",
-                    {{"timeline", reported_copy_}});
+                    {{"timeline", reported_clone_timeline_}});
   }
-  return clock_.wall() > copy_restored_;
+  return clock_.wall_time() > clone_restored_at_;
 }
 
 // A failed trial restore is logged and repeated with the next backup.
-void ScheduledBackups::trial_restore_if_due(const std::vector<backup::StoredBackup>& all, const std::stop_token& stop) {
-  const auto every = settings_.backup.restored_every;
-  const auto newest = std::ranges::find_if(all, &backup::StoredBackup::good);
-  const Wall now = clock_.wall();
-  const auto is_recent = [&](const backup::StoredBackup& each) {
-    return each.restored && *each.restored <= now && *each.restored + every > now;
+void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBackup>& backups, const std::stop_token& stop) {
+  const auto interval = settings_.backup.restored_every;
+  const auto latest = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
+  const Timestamp now = clock_.wall_time();
+  const auto is_recent = [&](const backup::StoredBackup& stored) {
+    return stored.restored_at && *stored.restored_at <= now && *stored.restored_at + interval > now;
   };
-  if (every.count() == 0 || newest == all.end() || std::ranges::any_of(all, is_recent)) return;
-  auto done = trial_restore(settings_, newest->file, settings_.temp_dir, clock_, {}, stop);
+  if (interval.count() == 0 || latest == backups.end() || std::ranges::any_of(backups, is_recent)) return;
+  auto result = trial_restore(settings_, latest->file, settings_.temp_dir, clock_, {}, stop);
   if (stop.stop_requested()) return;  // the next leader repeats it
-  Result<> noted;
-  if (done) noted = backup::note_restored(newest->file, clock_.wall());
-  if (!done || !noted) {
+  Result<> recorded;
+  if (result) recorded = backup::mark_restored(latest->file, clock_.wall_time());
+  if (!result || !recorded) {
     kBackupLog.error("trial restore of a backup failed",
-                     {{"file", newest->file.where()}, {"reason", done ? noted.error() : done.error()}});
+                     {{"file", latest->file.location()}, {"reason", result ? recorded.error() : result.error()}});
     const std::lock_guard lock(mutex_);
     ++status_.failures;
-    status_.restore_failure = clock_.wall();
+    status_.last_restore_failure_at = clock_.wall_time();
     return;
   }
-  kBackupLog.info("trial restore of a backup succeeded", {{"file", newest->file.where()}});
+  kBackupLog.info("trial restore of a backup succeeded", {{"file", latest->file.location()}});
 }
 
 // A failure to delete old files does not make the new backup fail. It is retried after the next backup.
-void ScheduledBackups::tidy(const Storage& storage, const std::stop_token& stop) {
-  if (const auto tidied = backup::tidy(*storage); !tidied)
-    kBackupLog.warn("cannot delete the files of interrupted backups", {{"reason", tidied.error()}});
-  const auto all = look(storage);
-  if (!all) return kBackupLog.warn("cannot list the backups", {{"reason", all.error()}});
-  trial_restore_if_due(*all, stop);
+void BackupScheduler::clean_up(const Storage& storage, const std::stop_token& stop) {
+  if (const auto cleaned = backup::remove_orphans(*storage); !cleaned)
+    kBackupLog.warn("cannot delete the files of interrupted backups", {{"reason", cleaned.error()}});
+  const auto backups = refresh_backup_list(storage);
+  if (!backups) return kBackupLog.warn("cannot list the backups", {{"reason", backups.error()}});
+  trial_restore_if_due(*backups, stop);
   if (stop.stop_requested()) return;
-  for (const backup::StoredBackup& old : backup::to_remove(*all, retention_of(settings_), age_by(state_))) {
+  for (const backup::StoredBackup& old : backup::select_expired(*backups, backup_retention(settings_), make_backup_age_function(state_file_))) {
     if (const auto removed = backup::remove(old); !removed) {
       kBackupLog.warn("cannot delete an old backup", {{"reason", removed.error()}});
     } else {
-      kBackupLog.info("deleted an old backup", {{"file", old.file.where()}});
+      kBackupLog.info("deleted an old backup", {{"file", old.file.location()}});
     }
   }
 }
 
 // A user may have verified the backup since its verification failed here.
-void ScheduledBackups::remove_unless_verified(const Storage& storage, const std::string& name) {
-  const auto all = look(storage);
-  if (!all) return kBackupLog.warn("cannot list the backups", {{"reason", all.error()}});
-  const auto old = std::ranges::find_if(*all, [&](const backup::StoredBackup& each) { return each.file.name == name; });
-  if (old == all->end() || old->verified) return;
+void BackupScheduler::remove_unless_verified(const Storage& storage, const std::string& name) {
+  const auto backups = refresh_backup_list(storage);
+  if (!backups) return kBackupLog.warn("cannot list the backups", {{"reason", backups.error()}});
+  const auto old = std::ranges::find_if(*backups, [&](const backup::StoredBackup& stored) { return stored.file.name == name; });
+  if (old == backups->end() || old->verified_at) return;
   if (const auto removed = backup::remove(*old); !removed)
     kBackupLog.warn("cannot delete a backup that was not verified", {{"reason", removed.error()}});
 }
 
-Result<> ScheduledBackups::make(const Storage& storage, const std::stop_token& stop) {
-  const Mono began = clock_.now();
+Result<> BackupScheduler::create_and_verify(const Storage& storage, const std::stop_token& stop) {
+  const SteadyTime started_at = clock_.now();
   const std::string& key = settings_.security.encryption_key;
-  const auto create = [&]() -> Result<backup::Created> {
-    TRY(const backup::Source source, source_of(settings_, state_, clock_, stop));
-    return backup::create(source, storage, key, clock_.wall());  // releases the snapshot of the archive afterwards
+  const auto create = [&]() -> Result<backup::CreateResult> {
+    TRY(const backup::CreateOptions source, make_backup_source(settings_, state_file_, clock_, stop));
+    return backup::create(source, storage, key, clock_.wall_time());  // releases the snapshot of the archive afterwards
   };
-  TRY(const backup::Created made, create());
+  TRY(const backup::CreateResult created, create());
   // Otherwise each retry would leave a backup, until the disk is full.
-  if (const std::string before = std::exchange(unverified_, made.file.name); !before.empty())
+  if (const std::string before = std::exchange(unverified_backup_, created.file.name); !before.empty())
     remove_unless_verified(storage, before);
-  if (const auto& of = made.manifest.history; of && !of->error.empty())
-    kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", of->error}});
-  TRYV(verify_backup(settings_, made.file, key, settings_.temp_dir, clock_, {}, stop));
-  TRYV(backup::note_verified(made.file, clock_.wall()));
-  unverified_.clear();
-  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - began);
-  kBackupLog.info("created and verified a backup", {{"file", made.file.where()},
-                                                    {"revision", made.manifest.contents.position.revision},
-                                                    {"bytes", made.bytes},
-                                                    {"took_ms", took.count()}});
+  if (const auto& history = created.manifest.archive; history && !history->error.empty())
+    kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", history->error}});
+  TRYV(verify_backup(settings_, created.file, key, settings_.temp_dir, clock_, {}, stop));
+  TRYV(backup::mark_verified(created.file, clock_.wall_time()));
+  unverified_backup_.clear();
+  const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at);
+  kBackupLog.info("created and verified a backup", {{"file", created.file.location()},
+                                                    {"revision", created.manifest.summary.position.revision},
+                                                    {"bytes", created.bytes},
+                                                    {"took_ms", elapsed.count()}});
   {
     const std::lock_guard lock(mutex_);
-    status_.took = took;
+    status_.last_duration = elapsed;
     ++status_.successes;
   }
   return {};
 }
 
-void ScheduledBackups::run(const std::stop_token& stop) {
-  const auto cron = backup::Cron::parse(settings_.backup.cron);
+void BackupScheduler::run(const std::stop_token& stop) {
+  const auto cron = backup::CronSchedule::parse(settings_.backup.cron);
   if (!cron) return kBackupLog.error("scheduled backups are disabled: invalid schedule", {{"reason", cron.error()}});
   const auto storage = open_storage(settings_, clock_, stop);
   if (!storage)
     return kBackupLog.error("scheduled backups are disabled: cannot open the storage", {{"reason", storage.error()}});
-  if (const Path key = key_kept_here_alone(settings_); !key.empty()) {
+  if (const Path key = generated_key_path(settings_); !key.empty()) {
     kBackupLog.warn("the encryption key of the backups exists only on this machine: store a copy of it elsewhere",
                     {{"key_file", key.string()}});
   }
-  Wall since = clock_.wall();  // without backups the first one is made at the next scheduled time, not at each start
-  std::chrono::milliseconds retry = kFirstRetry;
-  if (const auto found = look(*storage); found && status().success) since = *status().success;
-  Mono next_answer = clock_.now();  // if the list after a backup fails, the copy still seems to outrank it
-  const auto is_answer_due = [&] { return must_answer_copy() && clock_.now() >= next_answer; };
+  Timestamp since = clock_.wall_time();  // without backups the first one is made at the next scheduled time, not at each start
+  std::chrono::milliseconds retry = kMinBackupRetryDelay;
+  if (const auto found = refresh_backup_list(*storage); found && status().last_success_at) since = *status().last_success_at;
+  SteadyTime next_supersede_at = clock_.now();  // if the list after a backup fails, the copy still seems to outrank it
+  const auto is_supersede_due = [&] { return should_supersede_clone() && clock_.now() >= next_supersede_at; };
   while (!stop.stop_requested()) {
-    if (const auto due = sleep_until_due(*cron, since, clock_, stop, is_answer_due); !due)
+    if (const auto due = sleep_until_due(*cron, since, clock_, stop, is_supersede_due); !due)
       return kBackupLog.error("scheduled backups are disabled: the schedule has no next time",
                               {{"reason", due.error()}});
     if (stop.stop_requested()) return;
-    const Wall now = clock_.wall();
+    const Timestamp now = clock_.wall_time();
     {
       const std::lock_guard lock(mutex_);
-      status_.attempt = now;
+      status_.last_attempt_at = now;
     }
-    if (const auto made = make(*storage, stop); !made) {
+    if (const auto created = create_and_verify(*storage, stop); !created) {
       if (stop.stop_requested()) return;
       kBackupLog.error("a backup failed and will be retried",
-                       {{"reason", made.error()}, {"after_s", retry.count() / 1000}});
+                       {{"reason", created.error()}, {"after_s", retry.count() / 1000}});
       {
         const std::lock_guard lock(mutex_);
         ++status_.failures;
       }
       // The delay ends at the next scheduled time at the latest. The next iteration reports an error of the schedule.
-      const Mono retry_at = clock_.now() + retry;
-      static_cast<void>(sleep_until_due(*cron, clock_.wall(), clock_, stop, [&] { return clock_.now() >= retry_at; }));
-      retry = std::min(2 * retry, kLastRetry);
+      const SteadyTime retry_at = clock_.now() + retry;
+      static_cast<void>(sleep_until_due(*cron, clock_.wall_time(), clock_, stop, [&] { return clock_.now() >= retry_at; }));
+      retry = std::min(2 * retry, kMaxBackupRetryDelay);
       continue;
     }
-    retry = kFirstRetry;
-    next_answer = clock_.now() + kListEvery;
-    tidy(*storage, stop);
-    since = clock_.wall();
+    retry = kMinBackupRetryDelay;
+    next_supersede_at = clock_.now() + kBackupListInterval;
+    clean_up(*storage, stop);
+    since = clock_.wall_time();
     if (const auto next = cron->next(now); next && *next <= since)
       kBackupLog.warn("skipped a backup that was due while another was running", {{"due", format_time(*next)}});
   }

@@ -23,19 +23,19 @@ namespace cc::node {
 Result<std::shared_ptr<backup::Storage>> open_storage(const Settings& settings, const Clock& clock,
                                                       const std::stop_token& stop = {});
 // Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
-Result<backup::File> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
                                  const std::stop_token& stop = {});
-// The backups in the storage of the timeline whose state is in the file `state`, and unreadable ones.
-Result<std::vector<backup::StoredBackup>> own_backups(const std::shared_ptr<backup::Storage>& storage,
-                                                      const std::string& key, const Path& state, Wall now);
-backup::Retention retention_of(const Settings& settings);
+// The backups in the storage of the timeline whose state is in the file `state_file`, and unreadable ones.
+Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
+                                                      const std::string& key, const Path& state_file, Timestamp now);
+backup::RetentionPolicy backup_retention(const Settings& settings);
 // The age of backups by the cluster clock in that state file; 0 for every revision if the file cannot be read.
-backup::Age age_by(const Path& state);
+backup::RevisionAgeFn make_backup_age_function(const Path& state_file);
 
-class ScheduledBackups {
+class BackupScheduler {
  public:
   // Starts a thread that reads the status from the storage: now, and then every 15 minutes.
-  ScheduledBackups(const Settings& settings, const Path& state, const Clock& clock);
+  BackupScheduler(const Settings& settings, const Path& state_file, const Clock& clock);
 
   // A job of the leader. Creates the scheduled backups, verifies them (verify_backup()), regularly starts a node that
   // is restored from one, and deletes backups by the retention settings. Several missed backups are made up for by one.
@@ -45,35 +45,35 @@ class ScheduledBackups {
 
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
   struct Status {
-    std::optional<Wall> success, attempt, verified;  // time of the last one
-    std::optional<Wall> restore_failure;             // time of the last failed trial restore
-    std::uint64_t bytes = 0;                         // size of the last verified backup
-    std::chrono::milliseconds took{};
+    std::optional<Timestamp> last_success_at, last_attempt_at, last_verified_at;  // time of the last one
+    std::optional<Timestamp> last_restore_failure_at;             // time of the last failed trial restore
+    std::uint64_t last_size_bytes = 0;                         // size of the last verified backup
+    std::chrono::milliseconds last_duration{};
     std::uint64_t successes = 0, failures = 0;
   };
   Status status() const;
 
  private:
   using Storage = std::shared_ptr<backup::Storage>;
-  void list_regularly(const std::stop_token& stop);
-  Result<> make(const Storage& storage, const std::stop_token& stop);
-  Result<std::vector<backup::StoredBackup>> look(const Storage& storage);
-  bool must_answer_copy();
-  void trial_restore_if_due(const std::vector<backup::StoredBackup>& all, const std::stop_token& stop);
-  void tidy(const Storage& storage, const std::stop_token& stop);
+  void run_refresh_loop(const std::stop_token& stop);
+  Result<> create_and_verify(const Storage& storage, const std::stop_token& stop);
+  Result<std::vector<backup::StoredBackup>> refresh_backup_list(const Storage& storage);
+  bool should_supersede_clone();
+  void trial_restore_if_due(const std::vector<backup::StoredBackup>& backups, const std::stop_token& stop);
+  void clean_up(const Storage& storage, const std::stop_token& stop);
   void remove_unless_verified(const Storage& storage, const std::string& name);
 
   const Settings& settings_;
-  const Path state_;
+  const Path state_file_;
   const Clock& clock_;
-  std::string unverified_;  // name of the latest backup, if its verification has failed; only for run()
+  std::string unverified_backup_;  // name of the latest backup, if its verification has failed; only for run()
   mutable std::mutex mutex_;
   Status status_;                                // guarded by mutex_
-  std::uint64_t look_in_status_ = 0;             // guarded by mutex_
-  std::string outranking_copy_, reported_copy_;  // ids of timelines; guarded by mutex_
-  Wall copy_restored_{};                         // when outranking_copy_ began; guarded by mutex_
-  std::atomic<std::uint64_t> looks_begun_ = 0;
-  std::jthread lister_;
+  std::uint64_t applied_refresh_ = 0;             // guarded by mutex_
+  std::string newer_clone_timeline_, reported_clone_timeline_;  // ids of timelines; guarded by mutex_
+  Timestamp clone_restored_at_{};                         // when newer_clone_timeline_ began; guarded by mutex_
+  std::atomic<std::uint64_t> refreshes_started_ = 0;
+  std::jthread refresh_thread_;
 };
 
 }  // namespace cc::node

@@ -21,12 +21,12 @@ namespace {
 constexpr std::chrono::minutes kTrialRestoreTimeout{5};
 
 // The settings of a node without other nodes.
-Result<Settings> settings_of_scratch(const Settings& settings, const Path& folder) {
+Result<Settings> make_trial_settings(const Settings& settings, const Path& directory) {
   Settings out = settings;
-  TRY(out.security.encryption_key, sealing_key(settings));
+  TRY(out.security.encryption_key, load_encryption_key(settings));
   if (out.security.jwt_secret.empty()) out.security.jwt_secret = to_base64url(random_bytes(48));
-  out.data_dir = folder;
-  out.temp_dir = folder / "tmp";
+  out.data_dir = directory;
+  out.temp_dir = directory / "tmp";
   out.server.host = "127.0.0.1";
   out.server.port = 0;
   out.server.workers = 1;
@@ -49,21 +49,21 @@ Result<Settings> settings_of_scratch(const Settings& settings, const Path& folde
 }
 
 // The result of the node's start.
-class Started {
+class StartupWaiter {
  public:
-  Node::Events events() {
-    return {.serving = [this](Revision revision) { tell(revision); },
-            .failed = [this](const Error& error) { tell(fail(error)); }};
+  Node::Callbacks callbacks() {
+    return {.on_ready = [this](Revision revision) { set_result(revision); },
+            .on_fatal_error = [this](const Error& error) { set_result(fail(error)); }};
   }
   Result<Revision> wait(const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
     if (wakeup_.wait_for(lock, stop, kTrialRestoreTimeout, [&] { return outcome_.has_value(); })) return *outcome_;
-    TRYV(check_stop(stop));
+    TRYV(check_not_stopped(stop));
     return fail(errors::TrialNodeNotReady{.minutes = kTrialRestoreTimeout.count()});
   }
 
  private:
-  void tell(Result<Revision> outcome) {
+  void set_result(Result<Revision> outcome) {
     const std::lock_guard lock(mutex_);
     if (!outcome_) outcome_ = std::move(outcome);
     wakeup_.notify_all();
@@ -74,40 +74,40 @@ class Started {
   std::optional<Result<Revision>> outcome_;  // guarded by mutex_
 };
 
-Result<> must_answer(std::uint16_t port) {
-  TRY(http::Client client, http::Client::make({.url = fmt::format("http://127.0.0.1:{}", port)}));
-  TRY(const http::ClientResponse answer, client.send({.target = "/readyz"}));
-  if (answer.status == 200) return {};
-  return fail(errors::TrialNodeBadStatus{.status = answer.status, .body = answer.body});
+Result<> check_node_ready(std::uint16_t port) {
+  TRY(http::Client client, http::Client::create({.url = fmt::format("http://127.0.0.1:{}", port)}));
+  TRY(const http::ClientResponse response, client.send({.target = "/readyz"}));
+  if (response.status == 200) return {};
+  return fail(errors::TrialNodeBadStatus{.status = response.status, .body = response.body});
 }
 
-Result<> start_on(const Settings& settings, const backup::Manifest& manifest, const Clock& clock,
+Result<> run_trial_node(const Settings& settings, const backup::Manifest& manifest, const Clock& clock,
                   const std::stop_token& stop) {
-  Started started;
-  TRY(DataFolder folder, DataFolder::open(settings.data_dir));
-  TRY(const auto node, Node::start(settings, std::move(folder), clock, started.events(), stop));
-  TRY(const Revision revision, started.wait(stop));
-  if (revision < manifest.contents.position.revision) return fail(errors::TrialNodeWrongRevision{.revision = revision});
-  TRYV(must_answer(node->port()));
+  StartupWaiter waiter;
+  TRY(DataDirectory directory, DataDirectory::open(settings.data_dir));
+  TRY(const auto node, Node::start(settings, std::move(directory), clock, waiter.callbacks(), stop));
+  TRY(const Revision revision, waiter.wait(stop));
+  if (revision < manifest.summary.position.revision) return fail(errors::TrialNodeWrongRevision{.revision = revision});
+  TRYV(check_node_ready(node->port()));
   node->stop();
   return {};
 }
 
 }  // namespace
 
-Result<> trial_restore(const Settings& settings, const backup::File& backup, const Path& scratch, const Clock& clock,
-                       const backup::Progress& progress, const std::stop_token& stop) {
-  TRY(const backup::ScratchFolder beside, backup::ScratchFolder::make(scratch));
-  TRY(const Settings alone, settings_of_scratch(settings, beside.path() / "node"));
-  kBackupLog.info("trial restore of a backup started", {{"file", backup.where()}});
-  const auto wrong = [&](Error error) {
-    return fail(std::move(error).with_context(errors::TrialNodeOfBackup{.backup = backup.where()}));
+Result<> trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir, const Clock& clock,
+                       const backup::ProgressCallback& progress, const std::stop_token& stop) {
+  TRY(const backup::ScratchDirectory work_dir, backup::ScratchDirectory::create(scratch_dir));
+  TRY(const Settings trial_settings, make_trial_settings(settings, work_dir.path() / "node"));
+  kBackupLog.info("trial restore of a backup started", {{"file", backup.location()}});
+  const auto trial_error = [&](Error error) {
+    return fail(std::move(error).with_context(errors::TrialNodeOfBackup{.backup = backup.location()}));
   };
-  const Restore how{.backup = backup, .seen = state::RestoreOptions::Seen::nothing_newer, .stop = stop};
-  auto restored = restore_data(alone, how, clock, progress);
-  if (!restored) return wrong(std::move(restored).error());
-  if (auto answered = start_on(alone, restored->manifest, clock, stop); !answered)
-    return wrong(std::move(answered).error());
+  const RestoreRequest request{.backup = backup, .later_changes = state::RestoreOptions::LaterChanges::none, .stop = stop};
+  auto restored = restore_data(trial_settings, request, clock, progress);
+  if (!restored) return trial_error(std::move(restored).error());
+  if (auto result = run_trial_node(trial_settings, restored->manifest, clock, stop); !result)
+    return trial_error(std::move(result).error());
   return {};
 }
 

@@ -23,7 +23,7 @@
 namespace cc::node {
 
 // Evidence that a content is bad.
-struct Harm {
+struct CanaryFailure {
   // Says which instances, and what they did: "shop-3 refused it". Without the reasons of their reports, so that a
   // message may carry it.
   std::string summary;
@@ -33,9 +33,9 @@ struct Harm {
 };
 
 // Why the instances do not allow the next step yet.
-struct Obstacle {
+struct StepBlocker {
   std::string text;
-  bool may_take_long = false;  // somebody is known to work on it
+  bool is_long_running = false;  // somebody is known to work on it
 };
 
 // One content of one config. Not thread-safe.
@@ -43,18 +43,18 @@ class CanaryAnalysis {
  public:
   using Duration = std::chrono::milliseconds;
   // For so long after an instance got a content, its end is held against that content, unless steps are running.
-  static constexpr std::chrono::minutes kWatchedFor{2};
+  static constexpr std::chrono::minutes kObservationWindow{2};
 
   struct Subject {
-    Revision content = 0;    // Instance::content of those that have it
-    Revision since = 0;      // the revision that introduced it
+    Revision content_id = 0;    // Instance::content_id of those that have it
+    Revision since_revision = 0;      // the revision that introduced it
     bool is_shared = false;  // the config is one of the shared application
   };
   struct Round {
-    Wall now{};  // before the nodes were asked
-    Duration watched_for = kWatchedFor;
-    std::optional<Duration> step{};  // the duration of a step, if steps are running
-    bool is_filling = false;         // the nodes may have forgotten since when they know the instances that come now
+    Timestamp now{};  // before the nodes were asked
+    Duration observation_window = kObservationWindow;
+    std::optional<Duration> step_duration{};  // the duration of a step, if steps are running
+    bool is_warming_up = false;         // the nodes may have forgotten since when they know the instances that come now
     bool has_missing_nodes = false;
     std::vector<Revision> gray_contents{};  // of all gray releases of the config
   };
@@ -64,41 +64,41 @@ class CanaryAnalysis {
   // Takes all instances of the config. Call it every second or more often: the closer, the more exact.
   void observe(std::span<const Instance> instances, const Round& round);
 
-  std::optional<Harm> harm() const;
+  std::optional<CanaryFailure> find_failure() const;
   // A person has decided to go on: what has happened so far is no evidence any more.
-  void dismiss();
+  void dismiss_evidence();
 
   // --- for steps ---
 
   // Whether the rule can select a witness that waits. Otherwise, an end would not be noticed.
-  bool is_watched(const GrayMatcher& rule) const;
+  bool is_observable(const GrayMatcher& rule) const;
   // Whether any instance has the content.
-  bool has_reached_any() const;
+  bool has_exposed_instances() const;
   // Whether all who got it are lost, before any has run with it for a step.
-  bool has_lost_all() const;
-  // Whether the losses so far will be harm(), unless controls follow soon. No further instance may get the content.
-  bool is_suspected() const;
-  // requires: is_watched(), and Round::step was given. `promotes`: the next step is the promotion.
-  std::optional<Obstacle> obstacle(const GrayMatcher& rule, bool promotes) const;
+  bool are_all_exposed_lost() const;
+  // Whether the losses so far will be find_failure(), unless controls follow soon. No further instance may get the content.
+  bool is_failure_suspected() const;
+  // requires: is_observable(), and Round::step_duration was given. `is_promotion`: the next step is the promotion.
+  std::optional<StepBlocker> find_blocker(const GrayMatcher& rule, bool is_promotion) const;
 
-  enum class Member : unsigned char {
+  enum class MemberState : unsigned char {
     absent,  // no witness of this config has that name
-    good,
-    gone,  // lost, out of sight, or it does not take the content
+    healthy,
+    lost,  // lost, out of sight, or it does not take the content
   };
-  // `chosen`: when it became a member.
-  Member state_of_member(const std::string& name, Wall chosen) const;
+  // `selected_at`: when it became a member.
+  MemberState member_state(const std::string& name, Timestamp selected_at) const;
   // The best `count` further members, or none if `members` has one that can show whether the content works.
-  std::vector<std::string> choose(const GrayMatcher& rule, std::size_t count, const std::vector<std::string>& members,
+  std::vector<std::string> select_members(const GrayMatcher& rule, std::size_t count, const std::vector<std::string>& members,
                                   const std::vector<std::string>& tried) const;
 
  private:
-  struct End {
-    Wall at{};
-    Duration life{};   // with the content, if it was exposed
+  struct Termination {
+    Timestamp at{};
+    Duration lifetime{};   // with the content, if it was exposed
     double share = 0;  // of the exposed in its cohort at that time: the chance that an unrelated end hits one of them
     bool is_exposed = false, is_loss = false;
-    Wall forgotten = Wall::max();  // of a control that has gone on without a restart
+    Timestamp expires_at = Timestamp::max();  // of a control that has gone on without a restart
   };
   struct Track {
     Instance last;  // as the nodes have last described it
@@ -109,46 +109,46 @@ class CanaryAnalysis {
     bool is_unseen = false;          // the node that knew most about it does not answer, or has restarted
     bool was_unseen = false;
     bool is_lost = false;
-    Wall alive{}, started{};
-    std::optional<Wall> exposed{};  // since when, in this life
-    double share = 0;               // End::share, from when it was last alive
-    Duration longest_life{};        // with the content
-    std::vector<End> ends{};        // oldest first
+    Timestamp alive{}, started{};
+    std::optional<Timestamp> exposed{};  // since when, in this life
+    double share = 0;               // Termination::share, from when it was last alive
+    Duration max_lifetime{};        // with the content
+    std::vector<Termination> ends{};        // oldest first
   };
   struct Cohort;
   struct Finding;
 
-  Track first_sight(const Instance& instance) const;
-  void follow(Track& track, const Instance& instance) const;
-  void note_restarts(Track& track, const Instance& instance) const;
-  void note_silence(Track& track) const;
-  void add_end(Track& track, Wall at, bool is_loss) const;
-  void note_outage();
-  void forget_common_silences();
-  void forget_interrupted_reads();
-  void note_shares();
+  Track make_track(const Instance& instance) const;
+  void update_track(Track& track, const Instance& instance) const;
+  void record_restarts(Track& track, const Instance& instance) const;
+  void record_silence(Track& track) const;
+  void add_termination(Track& track, Timestamp at, bool is_loss) const;
+  void detect_outage();
+  void discard_common_silences();
+  void discard_interrupted_reads();
+  void update_shares();
   void admit_successors();
 
   bool is_awaited(const Track& track) const;
-  bool has_content(const Track& track) const { return track.last.content == subject_.content; }
+  bool has_content(const Track& track) const { return track.last.content_id == subject_.content_id; }
   bool has_other_gray(const Track& track) const;
   bool is_present(const Track& track) const;
   bool is_proven(const Cohort& cohort) const;
   bool counts_as_proof(const Track& track) const;
   std::vector<Cohort> cohorts() const;
   // `assumes_worst`: exposed instances that are silent now count as lost.
-  std::optional<Finding> judge_losses(const Cohort& cohort, bool assumes_worst) const;
+  std::optional<Finding> evaluate_losses(const Cohort& cohort, bool assumes_worst) const;
   std::vector<const Instance*> find_looping(const Cohort& cohort) const;
-  std::optional<Finding> judge(const Cohort& cohort) const;
+  std::optional<Finding> evaluate(const Cohort& cohort) const;
 
   Subject subject_;
   Round round_{};
-  std::optional<Wall> began_{};  // earlier ends have nothing to do with the content
-  Wall outage_until_{};
-  bool began_while_filling_ = false;
+  std::optional<Timestamp> started_at_{};  // earlier ends have nothing to do with the content
+  Timestamp outage_until_{};
+  bool started_during_warmup_ = false;
   bool has_trusted_waiter_ = false;                              // a witness with a credential
   std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::member_name() and sender
-  std::map<std::string, Wall> first_newcomer_;                   // by owner
+  std::map<std::string, Timestamp> first_newcomer_;                   // by owner
   std::size_t replaced_ = 0;  // the witnesses that were lost when successors were last admitted
 };
 

@@ -23,42 +23,42 @@ class CanaryAnalysisTest : public testing::Test {
   void add(int count, const std::string& owner = "key:shop") {
     for (int i = 0; i < count; ++i) {
       const std::string name = "shop-" + std::to_string(fleet_.size());
-      const Wall since = has_begun_ ? now_ : now_ - std::chrono::hours(1) + seconds(fleet_.size());
-      fleet_.push_back({.key = "prod/shop/default/a.yaml",
+      const Timestamp since = has_begun_ ? now_ : now_ - std::chrono::hours(1) + seconds(fleet_.size());
+      fleet_.push_back({.address = "prod/shop/default/a.yaml",
                         .name = name,
-                        .who = identify(name, "", ""),
+                        .identity = make_instance_identity(name, "", ""),
                         .owner = owner,
                         .is_anonymous = owner == "network",
-                        .key_application = owner.starts_with("key:") ? owner.substr(4) : "",
-                        .content = kOld,
-                        .got = since,
-                        .known_since = has_begun_ ? kNew : kOld,
-                        .first_seen = since,
-                        .is_waiter = true,
+                        .access_key_application = owner.starts_with("key:") ? owner.substr(4) : "",
+                        .content_id = kOld,
+                        .received_at = since,
+                        .first_seen_revision = has_begun_ ? kNew : kOld,
+                        .first_seen_at = since,
+                        .is_watcher = true,
                         .is_waiting = true,
-                        .pause = kPause,
+                        .max_poll_gap = kPause,
                         .state = InstanceState::running});
     }
   }
   void give(std::size_t i) {
-    fleet_.at(i).content = kNew;
-    fleet_.at(i).got = now_;
+    fleet_.at(i).content_id = kNew;
+    fleet_.at(i).received_at = now_;
   }
   void end(std::size_t i) {
     fleet_.at(i).is_waiting = false;
-    fleet_.at(i).alive = fleet_.at(i).last_break = now_;
+    fleet_.at(i).last_alive_at = fleet_.at(i).last_disconnect_at = now_;
   }
   void restart(std::size_t i) {
-    fleet_.at(i).restarts.push_back(fleet_.at(i).fresh_read = now_);
+    fleet_.at(i).restarts.push_back(fleet_.at(i).last_cold_read_at = now_);
     fleet_.at(i).is_waiting = true;
   }
   // Remembers the first harm.
   void pass(milliseconds time) {
     has_begun_ = true;
-    for (const Wall until = now_ + time; now_ < until;) {
+    for (const Timestamp until = now_ + time; now_ < until;) {
       now_ += milliseconds(250);
-      analysis_.observe(fleet_, {.now = now_, .step = kStep, .has_missing_nodes = has_missing_nodes_});
-      if (!harm_) harm_ = analysis_.harm();
+      analysis_.observe(fleet_, {.now = now_, .step_duration = kStep, .has_missing_nodes = has_missing_nodes_});
+      if (!failure_) failure_ = analysis_.find_failure();
     }
   }
   void give_and_end(std::size_t i) {
@@ -67,50 +67,50 @@ class CanaryAnalysisTest : public testing::Test {
     end(i);
     pass(kPause + milliseconds(500));
   }
-  // The first `notified` instances get the content. Before they read it, the waits of the first `broken` break off.
-  void give_and_break(std::size_t notified, std::size_t broken) {
+  // The first `notified` instances get the content. Before they read it, the waits of the first `disconnected` break off.
+  void notify_and_disconnect(std::size_t notified, std::size_t disconnected) {
     pass(seconds(1));
-    for (std::size_t i = 0; i < broken; ++i) {
+    for (std::size_t i = 0; i < disconnected; ++i) {
       if (i < notified) give(i);
       end(i);
     }
     pass(seconds(1));
-    for (std::size_t i = 0; i < broken; ++i) {
+    for (std::size_t i = 0; i < disconnected; ++i) {
       if (i < notified) restart(i);
       fleet_.at(i).is_waiting = true;
     }
     pass(seconds(1));
   }
-  static GrayMatcher rule_of(std::vector<std::string> members) { return {{.members = std::move(members)}, "key"}; }
+  static GrayMatcher make_rule(std::vector<std::string> members) { return {{.members = std::move(members)}, "key"}; }
 
-  Wall now_{std::chrono::hours(1000)};
+  Timestamp now_{std::chrono::hours(1000)};
   bool has_begun_ = false, has_missing_nodes_ = false;
   std::vector<Instance> fleet_;
-  CanaryAnalysis analysis_{{.content = kNew, .since = kNew}};
-  std::optional<Harm> harm_;
+  CanaryAnalysis analysis_{{.content_id = kNew, .since_revision = kNew}};
+  std::optional<CanaryFailure> failure_;
 };
 
 TEST_F(CanaryAnalysisTest, AllowsTheNextStepWhenAMemberHasRunWithTheContent) {
   add(3);
   pass(seconds(1));
-  ASSERT_THAT(analysis_.choose(rule_of({}), 1, {}, {}), ElementsAre("shop-0")) << "the oldest";
+  ASSERT_THAT(analysis_.select_members(make_rule({}), 1, {}, {}), ElementsAre("shop-0")) << "the oldest";
   give(0);
   pass(kStep / 2);
-  EXPECT_TRUE(analysis_.obstacle(rule_of({"shop-0"}), false));
+  EXPECT_TRUE(analysis_.find_blocker(make_rule({"shop-0"}), false));
   pass(kStep / 2);
-  EXPECT_FALSE(analysis_.obstacle(rule_of({"shop-0"}), false));
+  EXPECT_FALSE(analysis_.find_blocker(make_rule({"shop-0"}), false));
 }
 
 TEST_F(CanaryAnalysisTest, OneRefusalIsHarmHoweverManyApply) {
   add(50);
   for (std::size_t i = 0; i < 50; ++i) {
     give(i);
-    fleet_[i].report = i == 7 ? Report::refused : Report::applied;
+    fleet_[i].reported_state = i == 7 ? ReportedState::refused : ReportedState::applied;
   }
   pass(seconds(1));
-  ASSERT_TRUE(harm_);
-  EXPECT_EQ(harm_->summary, "shop-7 refused it");
-  EXPECT_TRUE(harm_->is_conclusive);
+  ASSERT_TRUE(failure_);
+  EXPECT_EQ(failure_->summary, "shop-7 refused it");
+  EXPECT_TRUE(failure_->is_conclusive);
 }
 
 TEST_F(CanaryAnalysisTest, IgnoresInstancesThatWereAddedLater) {
@@ -119,58 +119,58 @@ TEST_F(CanaryAnalysisTest, IgnoresInstancesThatWereAddedLater) {
   add(5, "key:liar");
   for (std::size_t i = 3; i < 8; ++i) {
     give(i);
-    fleet_[i].report = Report::refused;
+    fleet_[i].reported_state = ReportedState::refused;
   }
   pass(kStep);
-  EXPECT_FALSE(harm_);
-  EXPECT_THAT(analysis_.choose(rule_of({}), 9, {}, {}), testing::SizeIs(3));
+  EXPECT_FALSE(failure_);
+  EXPECT_THAT(analysis_.select_members(make_rule({}), 9, {}, {}), testing::SizeIs(3));
 }
 
 TEST_F(CanaryAnalysisTest, AnonymousCallersOnlyPauseAndAPersonCanDismissThem) {
   add(3, "network");
   give(0);
-  fleet_[0].report = Report::refused;
+  fleet_[0].reported_state = ReportedState::refused;
   pass(seconds(1));
-  ASSERT_TRUE(harm_);
-  EXPECT_FALSE(harm_->is_conclusive);
-  analysis_.dismiss();
+  ASSERT_TRUE(failure_);
+  EXPECT_FALSE(failure_->is_conclusive);
+  analysis_.dismiss_evidence();
   pass(seconds(1));
-  EXPECT_FALSE(analysis_.harm());
+  EXPECT_FALSE(analysis_.find_failure());
 }
 
 TEST_F(CanaryAnalysisTest, NeedsTwoApplicationsAgainstASharedConfig) {
-  analysis_ = CanaryAnalysis({.content = kNew, .since = kNew, .is_shared = true});
+  analysis_ = CanaryAnalysis({.content_id = kNew, .since_revision = kNew, .is_shared = true});
   add(2, "key:shop");
   add(1, "key:bank");
   for (std::size_t i = 0; i < 3; ++i) {
     give(i);
-    fleet_[i].report = Report::refused;
+    fleet_[i].reported_state = ReportedState::refused;
     pass(seconds(1));
-    EXPECT_EQ(analysis_.harm().value().is_conclusive, i == 2);
+    EXPECT_EQ(analysis_.find_failure().value().is_conclusive, i == 2);
   }
 }
 
 TEST_F(CanaryAnalysisTest, AUserIsNoSecondApplication) {
   for (const bool is_shared : {true, false}) {
-    analysis_ = CanaryAnalysis({.content = kNew, .since = kNew, .is_shared = is_shared});
+    analysis_ = CanaryAnalysis({.content_id = kNew, .since_revision = kNew, .is_shared = is_shared});
     has_begun_ = false;
     fleet_.clear();
     add(1, "alice");
     add(1, is_shared ? "key:shop" : "bob");
     for (std::size_t i = 0; i < 2; ++i) {
       give(i);
-      fleet_[i].report = Report::refused;
+      fleet_[i].reported_state = ReportedState::refused;
     }
     pass(seconds(1));
-    EXPECT_EQ(analysis_.harm().value().is_conclusive, !is_shared);
+    EXPECT_EQ(analysis_.find_failure().value().is_conclusive, !is_shared);
   }
 }
 
 TEST_F(CanaryAnalysisTest, ChoosesWhatMayBeSeveralProgramsLast) {
   add(2);
-  fleet_[0].may_be_several = true;
+  fleet_[0].has_concurrent_watches = true;
   pass(seconds(1));
-  EXPECT_THAT(analysis_.choose(rule_of({}), 2, {}, {}), ElementsAre("shop-1", "shop-0"));
+  EXPECT_THAT(analysis_.select_members(make_rule({}), 2, {}, {}), ElementsAre("shop-1", "shop-0"));
 }
 
 TEST_F(CanaryAnalysisTest, RepeatedEndsOfOneInstanceAreHarm) {
@@ -178,22 +178,22 @@ TEST_F(CanaryAnalysisTest, RepeatedEndsOfOneInstanceAreHarm) {
   give(0);
   for (int round = 0; round < 2; ++round) {
     pass(milliseconds(500));
-    EXPECT_FALSE(harm_);
+    EXPECT_FALSE(failure_);
     end(0);
     pass(seconds(2));
     restart(0);
   }
   pass(milliseconds(250));
-  ASSERT_TRUE(harm_);
-  EXPECT_THAT(harm_->summary, HasSubstr("shop-0 ended again and again"));
+  ASSERT_TRUE(failure_);
+  EXPECT_THAT(failure_->summary, HasSubstr("shop-0 ended again and again"));
 }
 
 TEST_F(CanaryAnalysisTest, AReadThatAProxyInterruptedAndThenADeploymentAreNoLoop) {
   add(10);
-  give_and_break(1, 10);
+  notify_and_disconnect(1, 10);
   end(0);
   pass(std::chrono::minutes(2));
-  EXPECT_FALSE(harm_);
+  EXPECT_FALSE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, AnInterruptedReadMayReachTheNodesSecondsAfterTheNotification) {
@@ -202,26 +202,26 @@ TEST_F(CanaryAnalysisTest, AnInterruptedReadMayReachTheNodesSecondsAfterTheNotif
   for (std::size_t i = 0; i < 5; ++i)
     end(i);
   pass(kPause - seconds(1));
-  for (Instance& each : fleet_)
-    each.is_waiting = true;
+  for (Instance& instance : fleet_)
+    instance.is_waiting = true;
   give(0);
   restart(0);
   pass(seconds(1));
   end(0);
   pass(std::chrono::minutes(2));
-  EXPECT_FALSE(harm_);
+  EXPECT_FALSE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, OneOfTwoProxiesMayInterruptTheReadsOfAWholeStep) {
   add(200);
-  give_and_break(20, 100);
-  EXPECT_FALSE(harm_);
+  notify_and_disconnect(20, 100);
+  EXPECT_FALSE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, AFewBrokenWaitsExcuseNoRestarts) {
   add(200);
-  give_and_break(20, 40);
-  EXPECT_TRUE(harm_);
+  notify_and_disconnect(20, 40);
+  EXPECT_TRUE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, CrashesDoNotExcuseEachOther) {
@@ -238,31 +238,31 @@ TEST_F(CanaryAnalysisTest, CrashesDoNotExcuseEachOther) {
   for (std::size_t i = 0; i < 20; ++i)
     restart(i);
   pass(seconds(1));
-  EXPECT_TRUE(harm_);
+  EXPECT_TRUE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, BrokenWaitsOfAnotherCredentialExcuseNoRestart) {
   add(1);
   add(20, "key:liar");
   add(2);
-  give_and_break(1, 21);
+  notify_and_disconnect(1, 21);
   end(0);
   pass(kPause + seconds(1));
-  EXPECT_TRUE(harm_);
+  EXPECT_TRUE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, FindsALoopAlthoughAllWaitsBreakOffAgainAndAgain) {
   add(10);
-  give_and_break(1, 10);
+  notify_and_disconnect(1, 10);
   for (int round = 0; round < 2; ++round) {
     pass(seconds(1));
-    for (Instance& each : fleet_)
-      each.last_break = now_;
+    for (Instance& instance : fleet_)
+      instance.last_disconnect_at = now_;
     pass(seconds(1));
     restart(0);
   }
   pass(seconds(1));
-  EXPECT_TRUE(harm_);
+  EXPECT_TRUE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, DoesNotBlameTheContentForALoopThatBeganBeforeIt) {
@@ -272,20 +272,20 @@ TEST_F(CanaryAnalysisTest, DoesNotBlameTheContentForALoopThatBeganBeforeIt) {
     pass(seconds(2));
     restart(0);
   }
-  EXPECT_FALSE(harm_);
+  EXPECT_FALSE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, ASingleLossLeadsToAnotherInstanceAndASecondToHarm) {
   add(3);
   give_and_end(0);
-  EXPECT_EQ(analysis_.state_of_member("shop-0", now_), CanaryAnalysis::Member::gone);
-  EXPECT_FALSE(analysis_.is_suspected());
-  ASSERT_THAT(analysis_.choose(rule_of({}), 1, {}, {"shop-0"}), ElementsAre("shop-2")) << "the youngest";
+  EXPECT_EQ(analysis_.member_state("shop-0", now_), CanaryAnalysis::MemberState::lost);
+  EXPECT_FALSE(analysis_.is_failure_suspected());
+  ASSERT_THAT(analysis_.select_members(make_rule({}), 1, {}, {"shop-0"}), ElementsAre("shop-2")) << "the youngest";
   give_and_end(2);
-  EXPECT_TRUE(analysis_.is_suspected());
+  EXPECT_TRUE(analysis_.is_failure_suspected());
   pass(seconds(6));
-  ASSERT_TRUE(harm_);
-  EXPECT_EQ(harm_->summary, "shop-0, shop-2 ended after getting it, and 1 without it did not");
+  ASSERT_TRUE(failure_);
+  EXPECT_EQ(failure_->summary, "shop-0, shop-2 ended after getting it, and 1 without it did not");
 }
 
 TEST_F(CanaryAnalysisTest, TwoLossesAreNoHarmIfADeploymentReplacesTheThirdInstanceToo) {
@@ -298,8 +298,8 @@ TEST_F(CanaryAnalysisTest, TwoLossesAreNoHarmIfADeploymentReplacesTheThirdInstan
   end(1);
   add(1);
   pass(std::chrono::minutes(2));
-  EXPECT_FALSE(harm_);
-  EXPECT_THAT(analysis_.choose(rule_of({}), 1, {}, {"shop-0", "shop-2"}), ElementsAre("shop-5")) << "a successor";
+  EXPECT_FALSE(failure_);
+  EXPECT_THAT(analysis_.select_members(make_rule({}), 1, {}, {"shop-0", "shop-2"}), ElementsAre("shop-5")) << "a successor";
 }
 
 TEST_F(CanaryAnalysisTest, AnotherCredentialCannotHideLossesBehindItsOwn) {
@@ -308,10 +308,10 @@ TEST_F(CanaryAnalysisTest, AnotherCredentialCannotHideLossesBehindItsOwn) {
   give_and_end(0);
   for (std::size_t i = 3; i < 15; ++i)
     end(i);
-  ASSERT_THAT(analysis_.choose(rule_of({}), 1, {}, {"shop-0"}), ElementsAre("shop-2"));
+  ASSERT_THAT(analysis_.select_members(make_rule({}), 1, {}, {"shop-0"}), ElementsAre("shop-2"));
   give_and_end(2);
   pass(seconds(6));
-  EXPECT_TRUE(harm_);
+  EXPECT_TRUE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, FindsAContentThatEndsOnlySomeWhileADeploymentRuns) {
@@ -324,7 +324,7 @@ TEST_F(CanaryAnalysisTest, FindsAContentThatEndsOnlySomeWhileADeploymentRuns) {
     end(100 + i);
   }
   pass(kPause + seconds(1));
-  EXPECT_TRUE(harm_);
+  EXPECT_TRUE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, ADeploymentInAnyOrderIsNoHarm) {
@@ -342,7 +342,7 @@ TEST_F(CanaryAnalysisTest, ADeploymentInAnyOrderIsNoHarm) {
     if (fleet_.size() % 2 == 0) give(fleet_.size() - 1);
   }
   pass(kStep);
-  EXPECT_FALSE(harm_);
+  EXPECT_FALSE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, InstancesOfANodeThatDoesNotAnswerAreNotLost) {
@@ -352,13 +352,13 @@ TEST_F(CanaryAnalysisTest, InstancesOfANodeThatDoesNotAnswerAreNotLost) {
   pass(seconds(1));
   fleet_.pop_back();  // only that node knew it
   end(8);
-  fleet_[8].alive -= seconds(30);  // what another node remembers
+  fleet_[8].last_alive_at -= seconds(30);  // what another node remembers
   pass(std::chrono::minutes(2));
-  EXPECT_FALSE(harm_);
+  EXPECT_FALSE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, ThePromotionWaitsForTheInstancesOfAHungNode) {
-  const GrayMatcher all({.slots = {{.begin = 0, .end = kSlots}}}, "key");
+  const GrayMatcher all({.slots = {{.begin = 0, .end = kGraySlotCount}}}, "key");
   add(3);
   pass(seconds(1));
   const Instance hidden = fleet_.back();
@@ -367,14 +367,14 @@ TEST_F(CanaryAnalysisTest, ThePromotionWaitsForTheInstancesOfAHungNode) {
   give(0);
   give(1);
   pass(4 * kStep);
-  EXPECT_FALSE(analysis_.obstacle(all, false));
-  EXPECT_TRUE(analysis_.obstacle(all, true));
+  EXPECT_FALSE(analysis_.find_blocker(all, false));
+  EXPECT_TRUE(analysis_.find_blocker(all, true));
   fleet_.push_back(hidden);
   give(2);
   pass(kStep / 2);
-  EXPECT_TRUE(analysis_.obstacle(all, true));
+  EXPECT_TRUE(analysis_.find_blocker(all, true));
   pass(kStep / 2);
-  EXPECT_FALSE(analysis_.obstacle(all, true));
+  EXPECT_FALSE(analysis_.find_blocker(all, true));
 }
 
 TEST_F(CanaryAnalysisTest, NobodyIsLostInAnOutageOfTheLoadBalancer) {
@@ -385,25 +385,25 @@ TEST_F(CanaryAnalysisTest, NobodyIsLostInAnOutageOfTheLoadBalancer) {
   for (std::size_t i = 0; i < 10; ++i)
     end(i);
   pass(seconds(20));
-  EXPECT_EQ(analysis_.state_of_member("shop-0", now_), CanaryAnalysis::Member::good);
+  EXPECT_EQ(analysis_.member_state("shop-0", now_), CanaryAnalysis::MemberState::healthy);
   for (std::size_t i = 10; i-- > 0; pass(milliseconds(500))) {
     fleet_[i].is_waiting = true;
-    fleet_[i].fresh_read = now_;
+    fleet_[i].last_cold_read_at = now_;
   }
   pass(std::chrono::minutes(2));
-  EXPECT_FALSE(harm_);
+  EXPECT_FALSE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, RemembersAReportThatTheNodesHaveLost) {
   add(3);
   give(0);
-  fleet_[0].report = Report::expected;
+  fleet_[0].reported_state = ReportedState::pending;
   pass(kStep);
-  EXPECT_TRUE(analysis_.obstacle(rule_of({"shop-0"}), false));
-  for (const Report report : {Report::applied, Report::expected}) {
-    fleet_[0].report = report;
+  EXPECT_TRUE(analysis_.find_blocker(make_rule({"shop-0"}), false));
+  for (const ReportedState report : {ReportedState::applied, ReportedState::pending}) {
+    fleet_[0].reported_state = report;
     pass(seconds(1));
-    EXPECT_FALSE(analysis_.obstacle(rule_of({"shop-0"}), false));
+    EXPECT_FALSE(analysis_.find_blocker(make_rule({"shop-0"}), false));
   }
 }
 
@@ -414,7 +414,7 @@ TEST_F(CanaryAnalysisTest, ALossIsForgottenIfTheInstanceGoesOnWithoutARestart) {
   pass(seconds(1));
   end(0);  // a second end would be harm
   pass(std::chrono::minutes(2));
-  EXPECT_FALSE(harm_);
+  EXPECT_FALSE(failure_);
 }
 
 TEST_F(CanaryAnalysisTest, AControlThatWasOnlyBusyExcusesNoLoss) {
@@ -427,7 +427,7 @@ TEST_F(CanaryAnalysisTest, AControlThatWasOnlyBusyExcusesNoLoss) {
   give_and_end(0);
   give_and_end(1);
   pass(std::chrono::minutes(2));
-  EXPECT_TRUE(harm_);
+  EXPECT_TRUE(failure_);
 }
 
 }  // namespace

@@ -16,7 +16,7 @@
 
 namespace cc::node {
 
-struct LdapChecking {
+struct LdapSyncDependencies {
   ldap::Client& client;
   consensus::Log& log;
   const state::Queries& queries;
@@ -25,6 +25,6 @@ struct LdapChecking {
   std::atomic<bool>& failing;          // gets whether the last round had an error; false when the job ends
 };
 // Runs until a stop is requested.
-void check_ldap_users(const LdapChecking& checking, const std::stop_token& stop);
+void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::stop_token& stop);
 
 }  // namespace cc::node

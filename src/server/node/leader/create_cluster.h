@@ -19,7 +19,7 @@ struct CreateClusterOptions {
   consensus::Log& log;
   Path data_dir;
   const Clock& clock;
-  GivenPassword given_password;
+  InitialAdminPassword admin_password;
   std::function<std::string()> cluster_id;   // the cluster id in this node's state, or ""; thread-safe
   std::vector<std::string> encryption_keys;  // encrypt the keyring; at least one
   std::vector<Mapping> mappings;
@@ -29,13 +29,13 @@ struct CreateClusterOptions {
 // a given password it generates one and stores it in data_dir/admin-password, mode 0600, to be shown once. Several
 // leaders may try this one after the other: the first committed command decides, and the passwords of the others are
 // deleted.
-Result<> create_cluster(const CreateClusterOptions& start, const std::stop_token& stop);
+Result<> create_cluster(const CreateClusterOptions& options, const std::stop_token& stop);
 
 // Deletes the stored password of another cluster, whose creation was not committed.
-void forget_other_password(const Path& data_dir, std::string_view cluster_id);
+void remove_stale_admin_password(const Path& data_dir, std::string_view cluster_id);
 
 // The generated password, until it has been shown.
-std::optional<std::string> password_to_show(const Path& data_dir);
-void password_was_shown(const Path& data_dir);
+std::optional<std::string> read_pending_admin_password(const Path& data_dir);
+void mark_admin_password_shown(const Path& data_dir);
 
 }  // namespace cc::node

@@ -21,68 +21,68 @@ class CreateClusterTest : public testing::Test {
     EXPECT_TRUE(log_->flush());
     return state_->position().cluster_id;
   }
-  Result<> create(const char* given = "", const std::stop_token& stop = {}) {
+  Result<> create(const char* configured_password = "", const std::stop_token& stop = {}) {
     return create_cluster({.log = *log_,
                            .data_dir = data_,
                            .clock = clock_,
-                           .given_password = {.text = given},
+                           .admin_password = {.text = configured_password},
                            .cluster_id = [this] { return cluster_id(); },
                            .encryption_keys = keys_},
                           stop);
   }
-  Result<std::string> kept() { return read_file(data_ / "admin-password"); }
+  Result<std::string> stored_password() { return read_file(data_ / "admin-password"); }
 
-  TempDirectory folder_;
-  const Path data_ = folder_.path() / "data";
+  TempDirectory directory_;
+  const Path data_ = directory_.path() / "data";
   const std::vector<std::string> keys_{"an encryption key that is long enough for tests"};
   ManualClock clock_;
   Counters counters_;
-  EventNotifier committed_;
-  std::unique_ptr<state::State> state_ = state::State::open(folder_.path() / "state.db").value();
-  StateMachine machine_{*state_, counters_, committed_, identity::Policy{}, keys_};
+  EventNotifier commit_notifier_;
+  std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
+  StateMachine state_machine_{*state_, counters_, commit_notifier_, identity::AuthPolicy{}, keys_};
   std::unique_ptr<consensus::Log> log_ =
-      consensus::Log::open({.directory = folder_.path() / "raft", .min_free_disk = 0}, machine_).value();
+      consensus::Log::open({.directory = directory_.path() / "raft", .min_free_bytes = 0}, state_machine_).value();
 };
 
 TEST_F(CreateClusterTest, CreatesTheClusterAndStoresThePasswordToShow) {
   ASSERT_TRUE(create());
   EXPECT_NE(cluster_id(), "");
-  EXPECT_THAT(password_to_show(data_), testing::Optional(SizeIs(20)));
-  password_was_shown(data_);
-  EXPECT_EQ(password_to_show(data_), std::nullopt);
-  EXPECT_TRUE(kept());
+  EXPECT_THAT(read_pending_admin_password(data_), testing::Optional(SizeIs(20)));
+  mark_admin_password_shown(data_);
+  EXPECT_EQ(read_pending_admin_password(data_), std::nullopt);
+  EXPECT_TRUE(stored_password());
 }
 
 TEST_F(CreateClusterTest, CreatesTheKeyringWithTheFirstCommand) {
   ASSERT_TRUE(create());
   ASSERT_NE(cluster_id(), "");
   EXPECT_EQ(state_->position().revision, 1u);
-  EXPECT_TRUE(sealing::Keyring::unwrap(state::keyring_in(folder_.path() / "state.db").value(), keys_));
+  EXPECT_TRUE(sealing::Keyring::unwrap(state::read_file_keyring(directory_.path() / "state.db").value(), keys_));
 }
 
 TEST_F(CreateClusterTest, KeepsAnExistingCluster) {
   ASSERT_TRUE(create("the password that was given"));
-  const std::string made = cluster_id();
+  const std::string created_id = cluster_id();
   ASSERT_TRUE(create());
-  EXPECT_EQ(cluster_id(), made);
-  EXPECT_FALSE(kept()) << "there is none to keep";
+  EXPECT_EQ(cluster_id(), created_id);
+  EXPECT_FALSE(stored_password()) << "there is none to keep";
 }
 
 TEST_F(CreateClusterTest, DeletesThePasswordOfAClusterFromAnotherNode) {
   // This node stores its password and proposes; the command of another node is committed first.
-  bool asked = false;
-  const auto done =
+  bool called = false;
+  const auto result =
       create_cluster({.log = *log_,
                       .data_dir = data_,
                       .clock = clock_,
-                      .given_password = {},
+                      .admin_password = {},
                       .cluster_id = [&]() -> std::string {
-                        if (std::exchange(asked, true)) return cluster_id();
-                        const Path elsewhere = folder_.path() / "elsewhere";
+                        if (std::exchange(called, true)) return cluster_id();
+                        const Path elsewhere = directory_.path() / "elsewhere";
                         EXPECT_TRUE(create_cluster({.log = *log_,
                                                     .data_dir = elsewhere,
                                                     .clock = clock_,
-                                                    .given_password = {.text = "the password of another node"},
+                                                    .admin_password = {.text = "the password of another node"},
                                                     .cluster_id = [] { return std::string(); },
                                                     .encryption_keys = keys_},
                                                    {}));
@@ -90,26 +90,26 @@ TEST_F(CreateClusterTest, DeletesThePasswordOfAClusterFromAnotherNode) {
                       },
                       .encryption_keys = keys_},
                      {});
-  EXPECT_TRUE(done);
-  EXPECT_FALSE(kept());
-  EXPECT_EQ(password_to_show(data_), std::nullopt);
+  EXPECT_TRUE(result);
+  EXPECT_FALSE(stored_password());
+  EXPECT_EQ(read_pending_admin_password(data_), std::nullopt);
 }
 
 TEST_F(CreateClusterTest, DeletesAnUnusedPasswordAndKeepsTheValidOne) {
   ASSERT_TRUE(create());
-  forget_other_password(data_, cluster_id());
-  EXPECT_TRUE(kept());
-  EXPECT_NE(password_to_show(data_), std::nullopt);
-  forget_other_password(data_, "another cluster");
-  EXPECT_FALSE(kept());
-  EXPECT_EQ(password_to_show(data_), std::nullopt);
+  remove_stale_admin_password(data_, cluster_id());
+  EXPECT_TRUE(stored_password());
+  EXPECT_NE(read_pending_admin_password(data_), std::nullopt);
+  remove_stale_admin_password(data_, "another cluster");
+  EXPECT_FALSE(stored_password());
+  EXPECT_EQ(read_pending_admin_password(data_), std::nullopt);
 }
 
 TEST_F(CreateClusterTest, KeepsAPasswordThatWasShown) {
   ASSERT_TRUE(create());
-  password_was_shown(data_);
-  forget_other_password(data_, cluster_id());
-  EXPECT_TRUE(kept());
+  mark_admin_password_shown(data_);
+  remove_stale_admin_password(data_, cluster_id());
+  EXPECT_TRUE(stored_password());
 }
 
 TEST_F(CreateClusterTest, RetriesWithTheSameClusterAndPassword) {
@@ -118,7 +118,7 @@ TEST_F(CreateClusterTest, RetriesWithTheSameClusterAndPassword) {
   const auto first = create_cluster({.log = *log_,
                                      .data_dir = data_,
                                      .clock = clock_,
-                                     .given_password = {},
+                                     .admin_password = {},
                                      .cluster_id =
                                          [&] {
                                            stop.request_stop();
@@ -127,16 +127,16 @@ TEST_F(CreateClusterTest, RetriesWithTheSameClusterAndPassword) {
                                      .encryption_keys = keys_},
                                     stop.get_token());
   EXPECT_TRUE(first || first.error().code == Code::unavailable);
-  const std::string before = kept().value();
+  const std::string before = stored_password().value();
   ASSERT_TRUE(create());
-  EXPECT_EQ(kept().value(), before);
+  EXPECT_EQ(stored_password().value(), before);
   EXPECT_EQ(read_file(data_ / "admin-password-to-show").value(), cluster_id() + "\n");
 }
 
 TEST_F(CreateClusterTest, RejectsAnInvalidPassword) {
-  const auto refused = create("short");
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Code::invalid_argument);
+  const auto rejected = create("short");
+  ASSERT_FALSE(rejected);
+  EXPECT_EQ(rejected.error().code, Code::invalid_argument);
   EXPECT_EQ(cluster_id(), "");
 }
 

@@ -18,10 +18,10 @@ namespace cc::node {
 // One CanaryAnalysis for each config of the group. Not thread-safe.
 class GrayFleet {
  public:
-  using Survey = std::function<service::Fleet(const std::string& key)>;
+  using FleetQuery = std::function<service::FleetSnapshot(const std::string& key)>;
 
-  struct Sources {
-    const Survey& survey;
+  struct Dependencies {
+    const FleetQuery& query_fleet;
     const Clock& clock;
     std::string_view shared_application;
     const std::map<std::string, std::vector<Revision>>& gray_contents;  // of all gray releases, by key
@@ -29,23 +29,23 @@ class GrayFleet {
 
   // Asks for the instances of each config. A new content begins a new analysis, and so does a person who resumes.
   // requires: `group` is not empty. All const functions require a call of this one.
-  void observe(std::span<const GrayRelease> group, const Sources& sources);
+  void observe(std::span<const GrayRelease> group, const Dependencies& dependencies);
   // In place of observe(), while the gray release is paused and nothing happens.
-  void note_pause() { common_.held = true; }
+  void mark_paused() { common_.paused = true; }
 
-  std::optional<Harm> harm() const;
-  // Whether service::Fleet::is_empty() holds for all the configs.
+  std::optional<CanaryFailure> find_failure() const;
+  // Whether service::FleetSnapshot::is_empty() holds for all the configs.
   bool is_empty() const { return is_empty_; }
   // Whether an end of its instances would be noticed.
-  bool is_watched() const;
-  // `promotes`: the next step is the promotion.
-  std::optional<Obstacle> obstacle(bool promotes) const;
+  bool is_observable() const;
+  // `is_promotion`: the next step is the promotion.
+  std::optional<StepBlocker> find_blocker(bool is_promotion) const;
 
   // The members that remain, if the content must be taken back from others, or from its whole percentage.
   std::optional<std::vector<std::string>> remaining_members() const;
   // In a first step: the instances that must become members, so that each config has one that can show whether it
   // works.
-  std::vector<std::string> further_members() const;
+  std::vector<std::string> select_extra_members() const;
 
  private:
   struct Config {
@@ -53,15 +53,15 @@ class GrayFleet {
     CanaryAnalysis analysis;
     GrayMatcher rule;
   };
-  bool is_to_keep(const std::string& member) const;
+  bool should_keep(const std::string& member) const;
 
   std::map<std::string, Config> configs_;  // by key
   GrayRelease common_{};                   // one of the group, for what all have in common
-  std::map<std::string, Wall> chosen_;     // since when it is known to be a member
-  Wall began_{}, now_{};
+  std::map<std::string, Timestamp> selected_at_;     // since when it is known to be a member
+  Timestamp started_at_{}, now_{};
   bool is_empty_ = false;
-  bool is_cut_off_ = false;      // see service::Fleet
-  bool may_return_ = false;      // instances that are not listed as running
+  bool is_truncated_ = false;      // see service::FleetSnapshot
+  bool can_return_ = false;      // instances that are not listed as running
   bool has_taken_over_ = false;  // from another leader
 };
 

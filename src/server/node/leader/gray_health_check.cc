@@ -13,14 +13,14 @@ namespace {
 
 namespace json = boost::json;
 
-using notifications::OutgoingAnswer;
+using notifications::OutboundResponse;
 
-notifications::OutgoingOptions options_for_guards(const notifications::Options& all) {
-  constexpr std::chrono::seconds kTimeoutWithGuards{5};
-  notifications::OutgoingOptions options = all.outgoing;
-  options.timeout = kTimeoutWithGuards;
+notifications::OutboundOptions make_guard_options(const notifications::Options& notification_options) {
+  constexpr std::chrono::seconds kGuardTimeout{5};
+  notifications::OutboundOptions options = notification_options.outbound;
+  options.timeout = kGuardTimeout;
   // A listed host can be this machine, for example with the Prometheus of a small deployment.
-  if (!trim(all.guard_hosts).empty()) options.address_policy = notifications::AddressPolicy::everywhere;
+  if (!trim(notification_options.allowed_guard_hosts).empty()) options.address_policy = notifications::AddressPolicy::allow_loopback;
   return options;
 }
 
@@ -38,22 +38,22 @@ std::string query_url(const std::string& address, const std::string& query) {
 }  // namespace
 
 GuardClient::GuardClient(const notifications::Options& options)
-    : hosts_(options.guard_hosts), outgoing_(options_for_guards(options)) {}
+    : allowed_hosts_(options.allowed_guard_hosts), outgoing_(make_guard_options(options)) {}
 
-Result<Verdict> GuardClient::ask(const GrayRelease& release, const service::GuardAccess& guard,
+Result<GuardVerdict> GuardClient::query(const GrayRelease& release, const service::GuardCredentials& guard,
                                  const std::stop_token& stop) {
-  TRYV(service::check_guard_host(hosts_, guard.url));  // the list may have changed since the steps were set
-  return release.steps.prometheus.empty() ? ask_webhook(release, guard, stop)
-                                          : ask_prometheus(release.steps, guard, stop);
+  TRYV(service::check_guard_host(allowed_hosts_, guard.url));  // the list may have changed since the steps were set
+  return release.steps.prometheus_url.empty() ? query_webhook(release, guard, stop)
+                                          : query_prometheus(release.steps, guard, stop);
 }
 
-Result<Verdict> GuardClient::ask_prometheus(const GraySteps& steps, const service::GuardAccess& guard,
+Result<GuardVerdict> GuardClient::query_prometheus(const GraySteps& steps, const service::GuardCredentials& guard,
                                             const std::stop_token& stop) {
-  TRY(const OutgoingAnswer answer, outgoing_.get(query_url(guard.url, steps.query), stop, guard.token));
-  if (answer.status != 200) return fail(errors::GuardPrometheusBadStatus{.status = answer.status});
-  boost::system::error_code broken;
-  const json::value body = json::parse(answer.body, broken);
-  const json::object* const object = broken ? nullptr : body.if_object();
+  TRY(const OutboundResponse response, outgoing_.get(query_url(guard.url, steps.query), stop, guard.token));
+  if (response.status != 200) return fail(errors::GuardPrometheusBadStatus{.status = response.status});
+  boost::system::error_code parse_error;
+  const json::value body = json::parse(response.body, parse_error);
+  const json::object* const object = parse_error ? nullptr : body.if_object();
   const json::value* const data = object == nullptr ? nullptr : object->if_contains("data");
   const json::value* const result =
       data == nullptr || !data->is_object() ? nullptr : data->get_object().if_contains("result");
@@ -67,23 +67,23 @@ Result<Verdict> GuardClient::ask_prometheus(const GraySteps& steps, const servic
   const json::value* const warnings = object->if_contains("warnings");
   if (series == 0 && warnings != nullptr && warnings->is_array() && !warnings->get_array().empty())
     return fail(errors::GuardResultHasWarnings{});
-  if (series == 0) return Verdict{};
-  return Verdict{.bad = true,
+  if (series == 0) return GuardVerdict{};
+  return GuardVerdict{.unhealthy = true,
                  .reason = fmt::format("the Prometheus query has {} result{}", series, series == 1 ? "" : "s")};
 }
 
-Result<Verdict> GuardClient::ask_webhook(const GrayRelease& release, const service::GuardAccess& guard,
+Result<GuardVerdict> GuardClient::query_webhook(const GrayRelease& release, const service::GuardCredentials& guard,
                                          const std::stop_token& stop) {
-  json::object body{{"key", release.key}, {"name", release.name}, {"percent", percent_text(release.rule.share())}};
+  json::object body{{"key", release.address}, {"name", release.name}, {"percent", format_slot_percent(release.rule.slot_count())}};
   if (release.rule.group != 0) body["change_request"] = release.rule.group;
-  if (!release.steps.shares.empty()) body["next_percent"] = percent_text(release.steps.shares.front());
-  notifications::Post request{
+  if (!release.steps.shares.empty()) body["next_percent"] = format_slot_percent(release.steps.shares.front());
+  notifications::PostRequest request{
       .url = guard.url, .headers = {{"Content-Type", "application/json"}}, .body = json::serialize(body)};
   if (!guard.token.empty()) request.headers.emplace_back("Authorization", "Bearer " + guard.token);
-  TRY(const OutgoingAnswer answer, outgoing_.post(request, stop));
-  if (answer.status == 200) return Verdict{};
-  if (answer.status == 409) return Verdict{.bad = true, .reason = "the webhook reports a problem"};
-  return fail(errors::GuardWebhookBadStatus{.status = answer.status});
+  TRY(const OutboundResponse response, outgoing_.post(request, stop));
+  if (response.status == 200) return GuardVerdict{};
+  if (response.status == 409) return GuardVerdict{.unhealthy = true, .reason = "the webhook reports a problem"};
+  return fail(errors::GuardWebhookBadStatus{.status = response.status});
 }
 
 }  // namespace cc::node

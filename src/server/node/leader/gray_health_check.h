@@ -12,8 +12,8 @@
 
 namespace cc::node {
 
-struct Verdict {
-  bool bad = false;
+struct GuardVerdict {
+  bool unhealthy = false;
   std::string reason;
 };
 // Not thread-safe.
@@ -25,16 +25,16 @@ class GuardClient {
 
   // Returns an error if there is no valid response within 5 seconds, or if the guard's address is not allowed.
   // requires: steps.has_guard()
-  Result<Verdict> ask(const GrayRelease& release, const service::GuardAccess& guard, const std::stop_token& stop);
+  Result<GuardVerdict> query(const GrayRelease& release, const service::GuardCredentials& guard, const std::stop_token& stop);
 
  private:
-  Result<Verdict> ask_prometheus(const GraySteps& steps, const service::GuardAccess& guard,
+  Result<GuardVerdict> query_prometheus(const GraySteps& steps, const service::GuardCredentials& guard,
                                  const std::stop_token& stop);
-  Result<Verdict> ask_webhook(const GrayRelease& release, const service::GuardAccess& guard,
+  Result<GuardVerdict> query_webhook(const GrayRelease& release, const service::GuardCredentials& guard,
                               const std::stop_token& stop);
 
-  const std::string hosts_;
-  notifications::Outgoing outgoing_;
+  const std::string allowed_hosts_;
+  notifications::OutboundClient outgoing_;
 };
 
 }  // namespace cc::node

@@ -22,16 +22,16 @@
 
 namespace cc::node {
 
-struct GrayStepping {
+struct GrayStepperDependencies {
   consensus::Log& log;
   const state::Queries& queries;
   const Clock& clock;
   // Whether the new content causes problems; an error if the guard does not respond. Called by several threads.
-  std::function<Result<Verdict>(const GrayRelease&)> ask_guard;
+  std::function<Result<GuardVerdict>(const GrayRelease&)> query_guard;
   // service::check_gray_step(). Blocks.
   std::function<Result<Revision>(const GrayRelease&)> check_step;
-  GrayFleet::Survey survey;                                   // service::survey_fleet()
-  std::function<std::vector<std::string>()> changed_configs;  // service::survey_changed_configs()
+  GrayFleet::FleetQuery query_fleet;                                   // service::query_fleet()
+  std::function<std::vector<std::string>()> changed_configs;  // service::query_changed_configs()
   std::string shared_application{};
 };
 
@@ -39,7 +39,7 @@ struct GrayStepping {
 // are handled as one. Not thread-safe.
 class GrayStepper {
  public:
-  GrayStepper(const GrayStepping& of, const std::stop_token& stop);
+  GrayStepper(const GrayStepperDependencies& dependencies, const std::stop_token& stop);
 
   // Asks about the instances, and stops what harms them, or takes the content back from those that are lost.
   //
@@ -54,65 +54,65 @@ class GrayStepper {
 
  private:
   // What this leader remembers about a gray release in addition to the state. Reset when the gray release changes.
-  struct Watched {
+  struct RolloutState {
     Revision revision = 0;          // revision of the gray release
-    Wall due{};                     // changes without a revision at the end of the last step
-    std::optional<Mono> asked{};    // time of the last response of the guard
-    std::optional<Mono> tried{};    // time of the last attempt of a step
-    std::optional<Mono> blocked{};  // since when the instances or a silent guard hold up a step that is due
-    Mono excused{};                 // when that was last expected to take long
+    Timestamp due{};                     // changes without a revision at the end of the last step
+    std::optional<SteadyTime> guard_responded_at{};    // time of the last response of the guard
+    std::optional<SteadyTime> last_attempt_at{};    // time of the last attempt of a step
+    std::optional<SteadyTime> blocked_since{};  // since when the instances or a silent guard hold up a step that is due
+    SteadyTime excused_at{};                 // when that was last expected to take long
     bool is_frozen = false;         // `step_problem` is a freeze time, which ends by itself
-    bool is_good = false;           // the last response of the guard
+    bool guard_passed = false;           // the last response of the guard
     std::string guard_problem{}, step_problem{}, fleet_problem{};
     std::string public_step_problem{};  // `step_problem` without values of the config
-    std::set<std::string> reported{};  // values of Step::waits_for: a guard that comes and goes is reported once a step
+    std::set<std::string> reported{};  // values of StepOptions::wait_reason: a guard that comes and goes is reported once a step
   };
   // A request to a guard.
-  struct Question {
+  struct GuardQuery {
     Revision revision = 0;  // of the gray release when the guard was asked
-    std::future<Result<Verdict>> answer;
+    std::future<Result<GuardVerdict>> response;
   };
-  static bool has_answer(const Question& question) {
-    return question.answer.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+  static bool has_response(const GuardQuery& query) {
+    return query.response.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
   }
-  struct Step {
+  struct StepOptions {
     bool hold = false, wait = false;
     std::string problem{};
-    std::string waits_for{};  // see log::StepGrayRelease
+    std::string wait_reason{};  // see log::StepGrayRelease
     Revision schemas = 0;
     std::optional<std::vector<std::string>> members{};  // see log::StepGrayRelease
   };
 
   // Whether instances have recently got a content of these configs, or refused one.
-  bool has_news(const std::vector<GrayRelease>& group);
+  bool has_recent_activity(const std::vector<GrayRelease>& group);
   // Returns whether the gray release is stopped, or has ended.
-  bool stop_if_harmful(const GrayRelease& release, const GrayFleet& fleet);
+  bool stop_if_failing(const GrayRelease& release, const GrayFleet& fleet);
   // Returns whether it has other members now, or needs none.
-  bool adjust_members(const GrayRelease& release, const GrayFleet& fleet, Watched& watched);
+  bool adjust_members(const GrayRelease& release, const GrayFleet& fleet, RolloutState& rollout);
   // Returns false if the guard must be asked first.
   bool update(const GrayRelease& release, const GrayFleet& fleet);
   // Returns whether a step that is due must wait. Pauses the steps if it has waited too long.
-  bool is_held_up(const GrayRelease& release, const GrayFleet& fleet, Watched& watched);
-  void store_problem(const GrayRelease& release, Watched& watched);
-  void take_answer(const GrayRelease& release, Watched& watched);
-  void act_on(const Result<Verdict>& verdict, const GrayRelease& release, Watched& watched);
-  void ask_guards(std::vector<const GrayRelease*> releases);
+  bool is_blocked(const GrayRelease& release, const GrayFleet& fleet, RolloutState& rollout);
+  void store_problem(const GrayRelease& release, RolloutState& rollout);
+  void poll_guard_response(const GrayRelease& release, RolloutState& rollout);
+  void handle_verdict(const Result<GuardVerdict>& verdict, const GrayRelease& release, RolloutState& rollout);
+  void query_guards(std::vector<const GrayRelease*> releases);
   // `promotion`: the reason for it, if this is one; otherwise the next step is taken, or `members` are set.
-  void take_step(const GrayRelease& release, Watched& watched, const std::string& promotion, Step how);
-  Result<> step(const GrayRelease& release, const Step& how);
-  Result<> end(const GrayRelease& release, bool promote, const std::string& reason, Revision schemas = 0);
-  Result<> propose_step(log::Command command);
+  void take_step(const GrayRelease& release, RolloutState& rollout, const std::string& promotion, StepOptions options);
+  Result<> propose_step(const GrayRelease& release, const StepOptions& options);
+  Result<> propose_end(const GrayRelease& release, bool promote, const std::string& reason, Revision schemas = 0);
+  Result<> check_and_propose(log::Command command);
 
-  const GrayStepping& of_;
+  const GrayStepperDependencies& dependencies_;
   const std::stop_token& stop_;
-  std::map<std::string, Watched> watched_;     // by id_of()
-  std::map<std::string, Question> questions_;  // by id_of()
+  std::map<std::string, RolloutState> rollouts_;     // by id_of()
+  std::map<std::string, GuardQuery> guard_queries_;  // by id_of()
   std::map<std::string, GrayFleet> fleets_;    // by id_of()
-  std::set<std::string> changed_;              // GrayStepping::changed_configs
-  std::optional<Mono> changed_at_;
+  std::set<std::string> changed_;              // GrayStepperDependencies::changed_configs
+  std::optional<SteadyTime> changed_at_;
 };
 
 // Runs until a stop is requested.
-void step_gray_releases(const GrayStepping& stepping, const std::stop_token& stop);
+void run_gray_stepper(const GrayStepperDependencies& dependencies, const std::stop_token& stop);
 
 }  // namespace cc::node

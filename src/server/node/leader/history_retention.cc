@@ -13,97 +13,97 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::size_t kAtOnce = 1000;  // limited, since applying the command blocks the log thread
+constexpr std::size_t kPurgeBatchSize = 1000;  // limited, since applying the command blocks the log thread
 constexpr std::chrono::seconds kRetentionTimeout{10};
-constexpr std::chrono::minutes kElapsedEvery{10};
+constexpr std::chrono::minutes kClusterClockInterval{10};
 
 // The cluster clock: the last value in the state plus the time that this leader has measured since.
-class Elapsed {
+class ElapsedTimeTracker {
  public:
-  Elapsed(const Clock& clock, milliseconds every) : clock_(clock), every_(every), since_(clock.now()) {}
+  ElapsedTimeTracker(const Clock& clock, milliseconds interval) : clock_(clock), interval_(interval), since_(clock.now()) {}
 
   // The current value; nothing if the difference is too small for a command.
-  std::optional<milliseconds> due(milliseconds in_state) {
-    if (!shown_) shown_ = in_state;
+  std::optional<milliseconds> pending_update(milliseconds stored) {
+    if (!stored_) stored_ = stored;
     const auto passed = std::chrono::duration_cast<milliseconds>(clock_.now() - since_);
-    return passed < every_ ? std::nullopt : std::optional(*shown_ + passed);
+    return passed < interval_ ? std::nullopt : std::optional(*stored_ + passed);
   }
-  void reported(milliseconds elapsed) {
-    since_ += elapsed - *shown_;
-    shown_ = elapsed;
+  void mark_stored(milliseconds elapsed) {
+    since_ += elapsed - *stored_;
+    stored_ = elapsed;
   }
 
  private:
   const Clock& clock_;
-  const milliseconds every_;
-  Mono since_;  // time at which it had the value `shown_`
-  std::optional<milliseconds> shown_;
+  const milliseconds interval_;
+  SteadyTime since_;  // time at which it had the value `stored_`
+  std::optional<milliseconds> stored_;
 };
 
-log::Command command_of(const state::Queries::Forgettable& old, const state::ArchiveProgress& archived, Wall now) {
+log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, const state::ArchiveProgress& archived, Timestamp now) {
   log::Command command;
   command.set_time_ms(now.time_since_epoch().count());
   command.set_actor("system");
-  log::ForgetHistory& what = *command.mutable_forget_history();
-  what.set_archive_used(archived.used);
-  what.set_archived_release(archived.release);
-  what.set_archived_audit(archived.audit);
-  for (const std::uint64_t id : old.releases)
-    what.add_releases(id);
-  for (const std::uint64_t id : old.tombstones)
-    what.add_tombstones(id);
-  for (const std::uint64_t number : old.change_requests)
-    what.add_change_requests(number);
-  what.set_audit_until(old.audit_until);
-  for (const std::string& token : old.tokens)
-    what.add_tokens(token);
-  for (const std::string& key : old.keys)
-    what.add_keys(key);
+  log::PurgeHistory& operation = *command.mutable_purge_history();
+  operation.set_archive_enabled(archived.enabled);
+  operation.set_archived_release(archived.release_id);
+  operation.set_archived_audit(archived.audit_id);
+  for (const std::uint64_t id : expired.release_ids)
+    operation.add_releases(id);
+  for (const std::uint64_t id : expired.tombstone_ids)
+    operation.add_tombstones(id);
+  for (const std::uint64_t number : expired.change_requests)
+    operation.add_change_requests(number);
+  operation.set_max_audit_id(expired.max_audit_id);
+  for (const std::string& token : expired.tokens)
+    operation.add_tokens(token);
+  for (const std::string& key : expired.access_keys)
+    operation.add_access_keys(key);
   return command;
 }
 
-// Returns whether there is more to delete. `from`: the key at which it continues with the configs.
-Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, std::string& from, const std::stop_token& stop) {
-  const Wall now = retention.clock.wall();
-  TRY(auto old, retention.queries.forgettable(retention.keep, now, kAtOnce, from));
-  from = old.next;
-  state::ArchiveProgress archived{.used = retention.archive != nullptr};
-  if (archived.used) {
-    const auto at = retention.archive->position();
-    archived.release = at ? at->release : old.archived.release;
-    archived.audit = at ? at->audit : old.archived.audit;
+// Returns whether there is more to delete. `cursor`: the key at which it continues with the configs.
+Result<bool> purge_batch(const RetentionJobOptions& options, ElapsedTimeTracker& elapsed, std::string& cursor, const std::stop_token& stop) {
+  const Timestamp now = options.clock.wall_time();
+  TRY(auto expired, options.queries.find_purge_candidates(options.policy, now, kPurgeBatchSize, cursor));
+  cursor = expired.next_address;
+  state::ArchiveProgress archived{.enabled = options.archive != nullptr};
+  if (archived.enabled) {
+    const auto position = options.archive->position();
+    archived.release_id = position ? position->release_id : expired.archived.release_id;
+    archived.audit_id = position ? position->audit_id : expired.archived.audit_id;
     // The database may have been lost after everything was archived. Then the node writes the archive again.
-    const state::FeedPosition there = at.value_or(state::FeedPosition{});
-    for (auto* const ids : {&old.releases, &old.tombstones})
-      std::erase_if(*ids, [&](std::uint64_t id) { return id > there.release; });
-    old.audit_until = std::min(old.audit_until, there.audit);
+    const state::FeedPosition archive_position = position.value_or(state::FeedPosition{});
+    for (auto* const ids : {&expired.release_ids, &expired.tombstone_ids})
+      std::erase_if(*ids, [&](std::uint64_t id) { return id > archive_position.release_id; });
+    expired.max_audit_id = std::min(expired.max_audit_id, archive_position.audit_id);
   }
-  const bool nothing = old.releases.empty() && old.tombstones.empty() && old.change_requests.empty() &&
-                       old.audit_until == 0 && old.tokens.empty() && old.keys.empty();
-  const auto moved = elapsed.due(old.elapsed);
-  if (nothing && archived == old.archived && !moved) return false;
+  const bool is_empty = expired.release_ids.empty() && expired.tombstone_ids.empty() && expired.change_requests.empty() &&
+                       expired.max_audit_id == 0 && expired.tokens.empty() && expired.access_keys.empty();
+  const auto clock_update = elapsed.pending_update(expired.elapsed);
+  if (is_empty && archived == expired.archived && !clock_update) return false;
 
-  log::Command command = command_of(old, archived, now);
-  command.mutable_forget_history()->set_outcomes_age_ms(static_cast<std::uint64_t>(retention.keep.age.count()));
-  if (moved) command.mutable_forget_history()->set_elapsed_ms(static_cast<std::uint64_t>(moved->count()));
-  LogFuture<std::string> answer;
-  retention.log.propose(command.SerializeAsString(), kRetentionTimeout, answer.callback());
-  TRYV(answer.get(stop));
-  if (moved) elapsed.reported(*moved);
-  return !nothing;
+  log::Command command = make_purge_command(expired, archived, now);
+  command.mutable_purge_history()->set_outcome_ttl_ms(static_cast<std::uint64_t>(options.policy.history_ttl.count()));
+  if (clock_update) command.mutable_purge_history()->set_elapsed_ms(static_cast<std::uint64_t>(clock_update->count()));
+  LogFuture<std::string> future;
+  options.log.propose(command.SerializeAsString(), kRetentionTimeout, future.callback());
+  TRYV(future.get(stop));
+  if (clock_update) elapsed.mark_stored(*clock_update);
+  return !is_empty;
 }
 
 }  // namespace
 
-void forget_history(const Retention& retention, const std::stop_token& stop) {
-  const milliseconds max = kElapsedEvery;
-  const milliseconds shortest_age = std::min(retention.keep.audit, retention.keep.age);
-  Elapsed elapsed(retention.clock, std::clamp(shortest_age / 50, std::min(retention.every, max), max));
-  std::string from;
+void run_history_retention(const RetentionJobOptions& options, const std::stop_token& stop) {
+  const milliseconds max = kClusterClockInterval;
+  const milliseconds min_age = std::min(options.policy.audit_ttl, options.policy.history_ttl);
+  ElapsedTimeTracker elapsed(options.clock, std::clamp(min_age / 50, std::min(options.interval, max), max));
+  std::string cursor;
   while (!stop.stop_requested()) {
-    const auto more = forget_some(retention, elapsed, from, stop);
+    const auto more = purge_batch(options, elapsed, cursor, stop);
     if (!more && !stop.stop_requested()) kLog.warn("cannot delete old history; retrying", {{"reason", more.error()}});
-    interruptible_sleep(more && *more ? milliseconds(100) : retention.every, stop);
+    interruptible_sleep(more && *more ? milliseconds(100) : options.interval, stop);
   }
 }
 

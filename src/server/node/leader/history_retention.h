@@ -12,18 +12,18 @@
 
 namespace cc::node {
 
-struct Retention {
+struct RetentionJobOptions {
   consensus::Log& log;
   const state::Queries& queries;
   const archive::Archive* archive;  // null without an archive
   const Clock& clock;
-  state::Queries::Keep keep;
-  std::chrono::milliseconds every{2'000};
+  state::Queries::RetentionPolicy policy;
+  std::chrono::milliseconds interval{2'000};
 };
 
 // Periodically, until a stop is requested: stores the position of the archive in the state, and deletes history that
 // is older than the retention and was archived at the previous run. The age is measured by the cluster clock
 // (store/state/cluster_clock.h), which this job advances.
-void forget_history(const Retention& retention, const std::stop_token& stop);
+void run_history_retention(const RetentionJobOptions& options, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -24,31 +24,31 @@
 namespace cc::node {
 namespace {
 
-Result<Verdict> ask_guard_of(const JobContext& context, const GrayRelease& release, const std::stop_token& stop) {
+Result<GuardVerdict> query_release_guard(const JobContext& context, const GrayRelease& release, const std::stop_token& stop) {
   const sealing::KeyringPtr keyring = context.keyring();
-  TRY(const service::GuardAccess guard, service::open_guard(keyring ? *keyring : sealing::Keyring(), release.steps));
-  return GuardClient(notification_options(context.settings)).ask(release, guard, stop);
+  TRY(const service::GuardCredentials guard, service::decrypt_guard(keyring ? *keyring : sealing::Keyring(), release.steps));
+  return GuardClient(notification_options(context.settings)).query(release, guard, stop);
 }
 
 }  // namespace
 
 void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
   jobs.add("maintain the keyring",
-           [context](const std::stop_token& stop, consensus::Term) { maintain_keyring(context, stop); });
+           [context](const std::stop_token& stop, consensus::Term) { run_keyring_job(context, stop); });
   jobs.add("store the keys of tokens",
-           [context](const std::stop_token& stop, consensus::Term) { store_token_keys(context, stop); });
+           [context](const std::stop_token& stop, consensus::Term) { sync_token_keys(context, stop); });
   jobs.add("name a new timeline",
-           [context](const std::stop_token& stop, consensus::Term) { name_new_timeline(context, stop); });
+           [context](const std::stop_token& stop, consensus::Term) { assign_timeline_id(context, stop); });
   jobs.add("raise the version of the cluster", [context](const std::stop_token& stop, consensus::Term) {
-    raise_version(context.log, context.clock, context.cluster_id, stop);
+    upgrade_cluster_version(context.log, context.clock, context.cluster_id, stop);
   });
   if (archive::Archive* archive = context.archive) {
     jobs.add("write the archive", [archive](const std::stop_token& stop, consensus::Term) {
       set_background_priority();
-      archive->write(stop);
+      archive->run_writer(stop);
     });
   }
-  if (ScheduledBackups* backups = context.backups) {
+  if (BackupScheduler* backups = context.backups) {
     jobs.add("backups", [backups, idle = context.settings.backup.priority == "idle"](const std::stop_token& stop,
                                                                                      consensus::Term) {
       if (idle) set_idle_priority();
@@ -56,58 +56,58 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
     });
   }
   jobs.add("forget history", [context](const std::stop_token& stop, consensus::Term) {
-    forget_history({.log = context.log,
+    run_history_retention({.log = context.log,
                     .queries = context.queries,
                     .archive = context.archive,
                     .clock = context.clock,
-                    .keep = {.versions = context.settings.history.releases,
-                             .audit = context.settings.history.audit,
-                             .age = context.settings.history.age,
-                             .tokens = std::max<std::chrono::milliseconds>(context.settings.security.jwt_expiration,
+                    .policy = {.max_releases = context.settings.history.releases,
+                             .audit_ttl = context.settings.history.audit,
+                             .history_ttl = context.settings.history.age,
+                             .revoked_token_ttl = std::max<std::chrono::milliseconds>(context.settings.security.jwt_expiration,
                                                                            std::chrono::hours(24))}},
                    stop);
   });
   jobs.add("scheduled changes", [context](const std::stop_token& stop, consensus::Term) {
-    publish_scheduled({.queries = context.queries, .clock = context.clock, .thread = context.thread}, stop);
+    run_scheduled_changes({.queries = context.queries, .clock = context.clock, .io_thread = context.io_thread}, stop);
   });
   jobs.add("steps of gray releases", [context](const std::stop_token& stop, consensus::Term) {
-    const auto ask_guard = [&](const GrayRelease& release) { return ask_guard_of(context, release, stop); };
+    const auto query_guard = [&](const GrayRelease& release) { return query_release_guard(context, release, stop); };
     const auto check_step = [&](const GrayRelease& release) {
       LogFuture<Revision> checked;
-      context.thread.check_gray_step(release.key, release.name, checked.callback());
+      context.io_thread.check_gray_step(release.address, release.name, checked.callback());
       return checked.get(stop);
     };
-    step_gray_releases({.log = context.log,
+    run_gray_stepper({.log = context.log,
                         .queries = context.queries,
                         .clock = context.clock,
-                        .ask_guard = ask_guard,
+                        .query_guard = query_guard,
                         .check_step = check_step,
-                        .survey = [&](const std::string& key) { return service::survey_fleet(context.survey, key); },
-                        .changed_configs = [&] { return service::survey_changed_configs(context.survey); },
+                        .query_fleet = [&](const std::string& address) { return service::query_fleet(context.fan_out, address); },
+                        .changed_configs = [&] { return service::query_changed_configs(context.fan_out); },
                         .shared_application = context.settings.security.shared_application},
                        stop);
   });
   jobs.add("watch changes for all", [context](const std::stop_token& stop, consensus::Term) {
-    watch_publishes({.log = context.log,
+    run_publish_watcher({.log = context.log,
                      .queries = context.queries,
                      .clock = context.clock,
                      .shared_application = context.settings.security.shared_application,
-                     .changed_configs = [&] { return service::survey_changed_configs(context.survey); },
-                     .fleet = [&](const std::string& key) { return service::survey_fleet(context.survey, key); }},
+                     .changed_configs = [&] { return service::query_changed_configs(context.fan_out); },
+                     .query_fleet = [&](const std::string& address) { return service::query_fleet(context.fan_out, address); }},
                     stop);
   });
   jobs.add("watch access keys", [context](const std::stop_token& stop, consensus::Term) {
-    const auto survey_uses = [&](const std::vector<std::string>& ids) {
-      service::Survey survey(context.survey, Deadline{});
-      survey.give_up_unreachable();
-      return service::survey_key_uses(survey, ids);
+    const auto query_last_used = [&](const std::vector<std::string>& ids) {
+      service::FanOut fan_out(context.fan_out, Deadline{});
+      fan_out.skip_unreachable();
+      return service::query_cluster_key_usage(fan_out, ids);
     };
-    watch_access_keys(
-        {.log = context.log, .queries = context.queries, .clock = context.clock, .survey_uses = survey_uses}, stop);
+    run_access_key_monitor(
+        {.log = context.log, .queries = context.queries, .clock = context.clock, .query_last_used = query_last_used}, stop);
   });
   if (context.ldap != nullptr) {
     jobs.add("check the users of the directory", [context](const std::stop_token& stop, consensus::Term) {
-      check_ldap_users({.client = *context.ldap,
+      run_ldap_user_sync({.client = *context.ldap,
                         .log = context.log,
                         .queries = context.queries,
                         .clock = context.clock,
@@ -122,9 +122,9 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
       sender->run(stop);
     });
   }
-  if (context.edge != nullptr) {
+  if (context.edge_copy != nullptr) {
     jobs.add("edge copy",
-             [edge = context.edge](const std::stop_token& stop, consensus::Term term) { edge->write(stop, term); });
+             [edge_copy = context.edge_copy](const std::stop_token& stop, consensus::Term term) { edge_copy->run_writer(stop, term); });
   }
 }
 

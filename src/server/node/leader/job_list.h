@@ -27,13 +27,13 @@ struct JobContext {
   const Clock& clock;
   consensus::Log& log;
   const state::Queries& queries;
-  IoThread& thread;                         // publishes scheduled changes, and checks steps of gray releases
+  IoThread& io_thread;                         // publishes scheduled changes, and checks steps of gray releases
   std::function<std::string()> cluster_id;  // "" until there is a cluster; thread-safe
   archive::Archive* archive;                // null without an archive
-  ScheduledBackups* backups;                // null if scheduled backups are disabled
-  notifications::RetryingSender& notifications;
-  redis::EdgeCopy* edge;  // null without Redis
-  service::SurveySources survey;
+  BackupScheduler* backups;                // null if scheduled backups are disabled
+  notifications::Dispatcher& notifications;
+  redis::EdgeCopy* edge_copy;  // null without Redis
+  service::FanOutSources fan_out;
   Counters& counters;
   std::function<sealing::KeyringPtr()> keyring{};  // StateMachine::keyring()
   ldap::Client* ldap = nullptr;                    // null without a directory

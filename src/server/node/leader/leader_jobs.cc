@@ -37,30 +37,30 @@ void LeaderJobs::start() {
 
 void LeaderJobs::run(const Runner& runner) {
   ::pthread_setname_np(::pthread_self(), "cc-leader-job");
-  consensus::Term done = 0;
+  consensus::Term last_run_term = 0;
   std::unique_lock lock(mutex_);
   for (;;) {
-    changed_.wait(lock, [&] { return stopping_ || (term_ != 0 && term_ != done); });
+    changed_.wait(lock, [&] { return stopping_ || (term_ != 0 && term_ != last_run_term); });
     if (stopping_) return;
-    done = term_;
-    const std::stop_token stop = stop_term_.get_token();
+    last_run_term = term_;
+    const std::stop_token stop = term_stop_source_.get_token();
     lock.unlock();
-    run_once(runner.name, runner.job, stop, done);
+    run_once(runner.name, runner.job, stop, last_run_term);
     lock.lock();
   }
 }
 
-void LeaderJobs::lead(bool leads, consensus::Term term) {
-  replace_term(leads ? term : 0);
+void LeaderJobs::on_leadership_changed(bool is_leader, consensus::Term term) {
+  set_term(is_leader ? term : 0);
 }
 
-void LeaderJobs::replace_term(consensus::Term term) {
+void LeaderJobs::set_term(consensus::Term term) {
   std::stop_source before;
   {
     const std::lock_guard lock(mutex_);
     if (term == term_) return;
     term_ = term;
-    before = std::exchange(stop_term_, std::stop_source());
+    before = std::exchange(term_stop_source_, std::stop_source());
   }
   before.request_stop();  // runs the callbacks that jobs have registered: not under the lock
   changed_.notify_all();
@@ -71,7 +71,7 @@ void LeaderJobs::stop() {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
   }
-  replace_term(0);
+  set_term(0);
   changed_.notify_all();
   for (Runner& runner : runners_) {
     if (runner.thread.joinable()) runner.thread.join();

@@ -35,9 +35,9 @@ class LeaderJobs {
   void add(std::string name, Job job);  // call it before start()
   void start();                         // no job runs before this call; call it once
 
-  // As consensus::LogCallbacks::leads. Thread-safe; does not wait for jobs. A job of an earlier term ends before it
+  // As consensus::LogCallbacks::is_leader. Thread-safe; does not wait for jobs. A job of an earlier term ends before it
   // starts in this term, so a job never runs twice at the same time on a node.
-  void lead(bool leads, consensus::Term term);
+  void on_leadership_changed(bool is_leader, consensus::Term term);
 
   void stop();  // requests all jobs to stop, permanently, and waits for them
 
@@ -49,12 +49,12 @@ class LeaderJobs {
   };
 
   void run(const Runner& runner);
-  void replace_term(consensus::Term term);
+  void set_term(consensus::Term term);
 
   std::mutex mutex_;
   std::condition_variable changed_;
   consensus::Term term_ = 0;    // the term in which this node leads; 0 if it does not lead. Guarded by mutex_
-  std::stop_source stop_term_;  // for the jobs of term_; guarded by mutex_
+  std::stop_source term_stop_source_;  // for the jobs of term_; guarded by mutex_
   bool stopping_ = false;       // guarded by mutex_
   std::list<Runner> runners_;
 };

@@ -25,77 +25,77 @@ namespace {
 constexpr std::chrono::seconds kKeyringTimeout{10};
 constexpr std::chrono::milliseconds kKeyringInterval{200};  // a new observer is not ready for so long
 // Requests that began before a rotation are refused after the retirement. Nearly all end within this time.
-constexpr std::chrono::seconds kBeforeRetirement{1};
-constexpr std::chrono::seconds kAfterKeyringFailure{2};
-constexpr std::size_t kReencryptedAtOnce = 256u << 10;  // bytes
+constexpr std::chrono::seconds kKeyRetirementDelay{1};
+constexpr std::chrono::seconds kKeyringRetryDelay{2};
+constexpr std::size_t kReencryptBatchBytes = 256u << 10;  // bytes
 
 class KeyringJob {
  public:
   KeyringJob(const JobContext& context, const std::stop_token& stop) : context_(context), stop_(stop) {
     for (const std::string& key : encryption_keys_)
-      keys_of_voters_.push_back(sealing::public_key_of(key));
+      voter_public_keys_.push_back(sealing::derive_public_key(key));
   }
 
   // Costs nearly nothing while there is nothing to do.
   Result<> step() const {
     const sealing::KeyringPtr known = context_.keyring();
-    if (known && known->size() == 1 && known->observers() == observers_for(*known)) return {};
-    LogFuture<void> delivered;  // waits for the commands of earlier leaders
-    context_.log.read_barrier(kKeyringTimeout, delivered.callback());
-    TRYV(delivered.get(stop_));
-    TRY(const state::Sealing stored, context_.queries.sealing());
-    if (stored.number == 0) return {};  // the first command of the cluster contains the keyring
-    if (stored.wrapped.empty()) return put(stored, sealing::Keyring::create(), AuditAction::encryption_begin, {});
+    if (known && known->size() == 1 && known->observers() == desired_observers(*known)) return {};
+    LogFuture<void> barrier;  // waits for the commands of earlier leaders
+    context_.log.read_barrier(kKeyringTimeout, barrier.callback());
+    TRYV(barrier.get(stop_));
+    TRY(const state::StoredKeyring stored, context_.queries.get_keyring());
+    if (stored.generation == 0) return {};  // the first command of the cluster contains the keyring
+    if (stored.wrapped.empty()) return store_keyring(stored, sealing::Keyring::create(), AuditAction::encryption_begin, {});
     TRY(const sealing::Keyring keyring, sealing::Keyring::unwrap(stored.wrapped, encryption_keys_));
-    if (const auto observers = observers_for(keyring); observers != keyring.observers()) {
+    if (const auto observers = desired_observers(keyring); observers != keyring.observers()) {
       boost::json::object details;
-      for (const sealing::Observer& each : observers)
-        details[each.node] = boost::json::array(each.environments.begin(), each.environments.end());
-      return put(stored, keyring.with_observers(observers), AuditAction::encryption_share, {{"observers", details}});
+      for (const sealing::ObserverGrant& observer : observers)
+        details[observer.node] = boost::json::array(observer.environments.begin(), observer.environments.end());
+      return store_keyring(stored, keyring.with_observers(observers), AuditAction::encryption_share, {{"observers", details}});
     }
     return keyring.size() > 1 ? retire_old_keys(stored, keyring) : Result<>();
   }
 
  private:
   // One that is not connected keeps its public key.
-  std::vector<sealing::Observer> observers_for(const sealing::Keyring& keyring) const {
-    std::vector<sealing::Observer> observers;
-    for (const consensus::Status::Server& server : context_.log.status().servers) {
+  std::vector<sealing::ObserverGrant> desired_observers(const sealing::Keyring& keyring) const {
+    std::vector<sealing::ObserverGrant> observers;
+    for (const consensus::Status::MemberStatus& server : context_.log.status().members) {
       if (server.membership != consensus::Membership::observer) continue;
-      const auto known = std::ranges::find(keyring.observers(), server.id.text(), &sealing::Observer::node);
+      const auto known = std::ranges::find(keyring.observers(), server.id.text(), &sealing::ObserverGrant::node);
       const std::string key =
-          server.settings_id.empty() && known != keyring.observers().end() ? known->public_key : server.settings_id;
+          server.encryption_public_key.empty() && known != keyring.observers().end() ? known->public_key : server.encryption_public_key;
       // A part for a previous key of the voters would outlast its retirement.
-      if (key.size() != keys_of_voters_.front().size() || std::ranges::count(keys_of_voters_, key) != 0) continue;
+      if (key.size() != voter_public_keys_.front().size() || std::ranges::count(voter_public_keys_, key) != 0) continue;
       observers.push_back(
           {.node = server.id.text(),
            .public_key = key,
-           .environments = environments_of_observer(context_.settings.raft.observer_environments, server.id)});
+           .environments = observer_environments(context_.settings.raft.observer_environments, server.id)});
     }
     return observers;
   }
 
   // The keys are deleted only after a pass has found nothing that needs them. If a command with an old key is applied
   // during that pass, the keyring gets another number, and the log refuses the deletion.
-  Result<> retire_old_keys(const state::Sealing& stored, const sealing::Keyring& keyring) const {
+  Result<> retire_old_keys(const state::StoredKeyring& stored, const sealing::Keyring& keyring) const {
     TRY(const std::uint64_t replaced, reencrypt_state(keyring));
     if (replaced != 0) {
       kLog.info("encrypted stored data with the new key", {{"items", replaced}});
-      interruptible_sleep(kBeforeRetirement, stop_);
+      interruptible_sleep(kKeyRetirementDelay, stop_);
       return {};
     }
     if (context_.archive != nullptr) {
       const auto renew = [&](EncryptedItem& item) -> Result<> {
-        TRY(auto bytes, keyring.renew(item));
+        TRY(auto bytes, keyring.reencrypt(item));
         if (bytes) item.bytes = *std::move(bytes);
         return {};
       };
-      TRYV(context_.archive->encrypted_items(renew, true, until_stop()));
+      TRYV(context_.archive->for_each_encrypted_item(renew, true, stop_deadline()));
     }
     boost::json::array retired;
     for (std::size_t i = 0; i + 1 < keyring.size(); ++i)
-      retired.emplace_back(to_hex(keyring.id(i)));
-    return put(stored, keyring.without_old_keys(), AuditAction::encryption_retire, {{"keys", retired}});
+      retired.emplace_back(to_hex(keyring.key_id(i)));
+    return store_keyring(stored, keyring.without_old_keys(), AuditAction::encryption_retire, {{"keys", retired}});
   }
 
   // One pass over one state. Returns the number of items that needed an old key.
@@ -107,65 +107,65 @@ class KeyringJob {
       bytes = 0;
       return propose(std::exchange(batch, {}));
     };
-    TRYV(context_.queries.until(until_stop()).encrypted_items([&](const EncryptedItem& item) -> Result<> {
-      TRY(auto renewed, keyring.renew(item));
+    TRYV(context_.queries.with_deadline(stop_deadline()).for_each_encrypted_item([&](const EncryptedItem& item) -> Result<> {
+      TRY(auto renewed, keyring.reencrypt(item));
       if (!renewed) return {};
       ++count;
       bytes += renewed->size();
-      log::Reencrypt::One& one = *batch.mutable_reencrypt()->add_items();
-      one.set_kind(std::to_underlying(item.kind));
-      one.set_key(item.key);
-      one.set_name(item.name);
-      one.set_number(item.number);
-      one.set_before(sha256(item.bytes));
-      one.set_content(*std::move(renewed));
-      return bytes >= kReencryptedAtOnce ? send() : Result<>();
+      log::Reencrypt::Item& entry = *batch.mutable_reencrypt()->add_items();
+      entry.set_kind(std::to_underlying(item.kind));
+      entry.set_address(item.key);
+      entry.set_name(item.name);
+      entry.set_number(item.number);
+      entry.set_old_sha256(sha256(item.bytes));
+      entry.set_content(*std::move(renewed));
+      return bytes >= kReencryptBatchBytes ? send() : Result<>();
     }));
     if (batch.has_reencrypt()) TRYV(send());
     return count;
   }
 
   // Only a rotation changes which encryption keys unwrap it.
-  Result<> put(const state::Sealing& before, const sealing::Keyring& keyring, AuditAction action,
+  Result<> store_keyring(const state::StoredKeyring& before, const sealing::Keyring& keyring, AuditAction action,
                const boost::json::object& details) const {
     std::vector<std::string> keys = encryption_keys_;
     if (!before.wrapped.empty())
       std::erase_if(keys, [&](const std::string& key) { return !sealing::can_unwrap(before.wrapped, key); });
     log::Command command;
-    log::PutKeyring& what = *command.mutable_put_keyring();
-    what.set_wrapped(keyring.wrap(keys));
-    what.set_after(before.number);
-    what.set_action(std::string(to_string(action)));
-    if (!details.empty()) what.set_details(boost::json::serialize(details));
+    log::PutKeyring& operation = *command.mutable_put_keyring();
+    operation.set_wrapped_keyring(keyring.wrap(keys));
+    operation.set_expected_generation(before.generation);
+    operation.set_action(std::string(to_string(action)));
+    if (!details.empty()) operation.set_details(boost::json::serialize(details));
     return propose(std::move(command));
   }
 
   Result<> propose(log::Command command) const {
     command.set_request_id(random_id());
-    command.set_time_ms(context_.clock.wall().time_since_epoch().count());
+    command.set_time_ms(context_.clock.wall_time().time_since_epoch().count());
     command.set_actor("system");
     return propose_and_wait(context_.log, command.SerializeAsString(), kKeyringTimeout, stop_);
   }
 
-  Deadline until_stop() const { return {context_.clock, Mono::max(), stop_}; }
+  Deadline stop_deadline() const { return {context_.clock, SteadyTime::max(), stop_}; }
 
   const JobContext& context_;
   const std::stop_token stop_;
   const std::vector<std::string> encryption_keys_ = encryption_keys(context_.settings);
-  std::vector<std::string> keys_of_voters_;  // the public keys of encryption_keys_
+  std::vector<std::string> voter_public_keys_;  // the public keys of encryption_keys_
 };
 
 }  // namespace
 
-void maintain_keyring(const JobContext& context, const std::stop_token& stop) {
+void run_keyring_job(const JobContext& context, const std::stop_token& stop) {
   const KeyringJob job(context, stop);
   std::string reported;
   while (!stop.stop_requested()) {
-    const Result<> done = job.step();
-    const std::string reason = done ? "" : done.error().message;
-    if (std::exchange(reported, reason) != reason && !done && !stop.stop_requested())
-      kLog.warn("cannot update the keyring yet; retrying", {{"reason", done.error()}});
-    interruptible_sleep(done ? kKeyringInterval : kAfterKeyringFailure, stop);
+    const Result<> result = job.step();
+    const std::string reason = result ? "" : result.error().message;
+    if (std::exchange(reported, reason) != reason && !result && !stop.stop_requested())
+      kLog.warn("cannot update the keyring yet; retrying", {{"reason", result.error()}});
+    interruptible_sleep(result ? kKeyringInterval : kKeyringRetryDelay, stop);
   }
 }
 

@@ -8,21 +8,21 @@
 
 namespace cc::node {
 
-void name_new_timeline(const JobContext& context, const std::stop_token& stop) {
-  constexpr std::chrono::seconds kNamingTimeout{10};
+void assign_timeline_id(const JobContext& context, const std::stop_token& stop) {
+  constexpr std::chrono::seconds kTimeout{10};
   for (Backoff backoff; !stop.stop_requested(); backoff.wait(stop)) {
     if (context.cluster_id().empty()) continue;
-    const auto timeline = state::timeline_in(context.settings.state_file());
+    const auto timeline = state::read_file_timeline(context.settings.state_file());
     if (!timeline) continue;
     if (!timeline->id.empty()) return;
     // Any command names it. This one changes nothing else, and has a random part.
     log::Command command;
-    command.set_time_ms(context.clock.wall().time_since_epoch().count());
+    command.set_time_ms(context.clock.wall_time().time_since_epoch().count());
     command.set_actor("system");
     command.mutable_write_probe()->set_id(random_id());
-    LogFuture<std::string> answer;
-    context.log.propose(command.SerializeAsString(), kNamingTimeout, answer.callback());
-    if (answer.get(stop)) return;
+    LogFuture<std::string> future;
+    context.log.propose(command.SerializeAsString(), kTimeout, future.callback());
+    if (future.get(stop)) return;
   }
 }
 

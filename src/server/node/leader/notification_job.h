@@ -18,8 +18,8 @@ namespace cc::node {
 notifications::Options notification_options(const Settings& settings);
 
 // `log` and `queries` must outlive it. `cluster_id` returns "" until there is a cluster; it must be thread-safe.
-std::unique_ptr<notifications::RetryingSender> make_retrying_sender(const Settings& settings, const Path& state_file,
-                                                                    EventNotifier& committed, consensus::Log& log,
+std::unique_ptr<notifications::Dispatcher> make_retrying_sender(const Settings& settings, const Path& state_file,
+                                                                    EventNotifier& commit_notifier, consensus::Log& log,
                                                                     const state::Queries& queries,
                                                                     std::function<std::string()> cluster_id,
                                                                     const Clock& clock);

@@ -14,124 +14,124 @@
 namespace cc::node {
 namespace {
 
-using FailureMark = state::PublishedContent::Mark;
+using FailureMark = state::PublishedContent::FailureMark;
 
-constexpr std::chrono::seconds kLookForHarm{1}, kTimeoutOfMark{5};
-constexpr std::chrono::milliseconds kTimeForSurveys{250};  // in a round
-constexpr std::size_t kLookUpsInRound = 1000;
-constexpr std::uint64_t kKeptAnalyses = 100;  // each has memory for every instance
+constexpr std::chrono::seconds kFailurePollInterval{1}, kMarkFailedTimeout{5};
+constexpr std::chrono::milliseconds kCheckTimeBudget{250};  // in a round
+constexpr std::size_t kMaxLookupsPerRound = 1000;
+constexpr std::uint64_t kMaxCachedAnalyses = 100;  // each has memory for every instance
 // A config stays for so long after the nodes have named it last: one may not answer, and a loss takes time to show.
-constexpr std::chrono::seconds kStaysWatched{30};
+constexpr std::chrono::seconds kWatchedConfigTtl{30};
 
 }  // namespace
 
 void PublishWatcher::run_once() {
-  const Mono began = of_.clock.now();
-  for (std::string& key : of_.changed_configs()) {
-    Mono& until = watched_[std::move(key)].until;
-    until = std::max<Mono>(until, began + kStaysWatched);
+  const SteadyTime started_at = dependencies_.clock.now();
+  for (std::string& address : dependencies_.changed_configs()) {
+    SteadyTime& expires_at = watched_[std::move(address)].expires_at;
+    expires_at = std::max<SteadyTime>(expires_at, started_at + kWatchedConfigTtl);
   }
-  std::erase_if(watched_, [&](const auto& each) { return each.second.until < began; });
+  std::erase_if(watched_, [&](const auto& entry) { return entry.second.expires_at < started_at; });
   if (watched_.empty()) return;
-  look_up_releases();
-  const Mono end = of_.clock.now() + kTimeForSurveys;
-  for (WatchedConfig* const config : next_turns()) {
-    if (stop_.stop_requested() || of_.clock.now() > end) break;
-    survey(*config);
+  refresh_releases();
+  const SteadyTime end = dependencies_.clock.now() + kCheckTimeBudget;
+  for (WatchedConfig* const config : select_next_batch()) {
+    if (stop_.stop_requested() || dependencies_.clock.now() > end) break;
+    check_config(*config);
   }
-  for (auto& [key, config] : watched_) {
-    if (config.turn + kKeptAnalyses <= turns_) config.analysis.reset();
+  for (auto& [address, config] : watched_) {
+    if (config.last_check + kMaxCachedAnalyses <= check_count_) config.analysis.reset();
   }
 }
 
-void PublishWatcher::look_up_releases() {
-  std::vector<std::string> keys;
-  for (auto next = watched_.upper_bound(looked_up_); keys.size() < std::min(kLookUpsInRound, watched_.size()); ++next) {
+void PublishWatcher::refresh_releases() {
+  std::vector<std::string> addresses;
+  for (auto next = watched_.upper_bound(refresh_cursor_); addresses.size() < std::min(kMaxLookupsPerRound, watched_.size()); ++next) {
     if (next == watched_.end()) next = watched_.begin();
-    keys.push_back(next->first);
+    addresses.push_back(next->first);
   }
-  looked_up_ = keys.back();
-  auto found = of_.queries.published_contents(keys);
+  refresh_cursor_ = addresses.back();
+  auto found = dependencies_.queries.get_published_contents(addresses);
   if (!found) return;  // the state is being replaced or cannot be read, which is reported elsewhere
   for (state::PublishedContent& published : *found) {
-    WatchedConfig& config = watched_.at(published.key);
+    WatchedConfig& config = watched_.at(published.address);
     if (published.revision == config.published.revision) {
-      published.mark = std::max(config.published.mark, published.mark);  // the own one may not be committed yet
+      published.failure_mark = std::max(config.published.failure_mark, published.failure_mark);  // the own one may not be committed yet
       config.published = std::move(published);
     } else {
-      config = {.until = config.until, .published = std::move(published), .turn = config.turn};
+      config = {.expires_at = config.expires_at, .published = std::move(published), .last_check = config.last_check};
     }
   }
 }
 
 // First one config of each revision, then a second one of each, and so on. So an import does not hide a single publish.
-std::vector<PublishWatcher::WatchedConfig*> PublishWatcher::next_turns() {
-  const Wall oldest = of_.clock.wall() - kOldestRelease;
+std::vector<PublishWatcher::WatchedConfig*> PublishWatcher::select_next_batch() {
+  const Timestamp oldest = dependencies_.clock.wall_time() - kMaxReleaseAge;
   std::vector<std::pair<std::size_t, WatchedConfig*>> ranked;
-  for (auto& [key, config] : watched_) {
+  for (auto& [address, config] : watched_) {
     const state::PublishedContent& published = config.published;
     // Instances that return from a gray release get the published content anew, and may still suffer from the other.
     if (published.has_newer_gray) continue;
-    if (published.revision != 0 && published.time >= oldest && published.mark != FailureMark::conclusive)
+    if (published.revision != 0 && published.time >= oldest && published.failure_mark != FailureMark::conclusive)
       ranked.emplace_back(0, &config);
   }
   std::ranges::sort(ranked, {},
-                    [](const auto& each) { return std::tie(each.second->turn, each.second->published.key); });
+                    [](const auto& entry) { return std::tie(entry.second->last_check, entry.second->published.address); });
   std::map<Revision, std::size_t> seen;
   for (auto& [rank, config] : ranked)
     rank = seen[config->published.revision]++;
   std::ranges::sort(
-      ranked, {}, [](const auto& each) { return std::tie(each.first, each.second->turn, each.second->published.key); });
-  std::vector<WatchedConfig*> turns;
-  for (const auto& each : ranked | std::views::take(kSurveysInRound))
-    turns.push_back(each.second);
-  return turns;
+      ranked, {}, [](const auto& entry) { return std::tie(entry.first, entry.second->last_check, entry.second->published.address); });
+  std::vector<WatchedConfig*> batch;
+  for (const auto& entry : ranked | std::views::take(kMaxChecksPerRound))
+    batch.push_back(entry.second);
+  return batch;
 }
 
-void PublishWatcher::survey(WatchedConfig& config) {
+void PublishWatcher::check_config(WatchedConfig& config) {
   state::PublishedContent& published = config.published;
-  config.turn = ++turns_;
-  const Wall now = of_.clock.wall();
-  const service::Fleet fleet = of_.fleet(published.key);
-  const bool is_applying = std::ranges::any_of(fleet.instances, [&](const Instance& each) {
-    return each.content == published.content && each.report == Report::applying;
+  config.last_check = ++check_count_;
+  const Timestamp now = dependencies_.clock.wall_time();
+  const service::FleetSnapshot fleet = dependencies_.query_fleet(published.address);
+  const bool is_applying = std::ranges::any_of(fleet.instances, [&](const Instance& instance) {
+    return instance.content_id == published.content_id && instance.reported_state == ReportedState::applying;
   });
   if (is_applying) {
     config.was_applying = true;
-    config.until = of_.clock.now() + CanaryAnalysis::kWatchedFor;
+    config.expires_at = dependencies_.clock.now() + CanaryAnalysis::kObservationWindow;
   }
   if (!config.analysis) {
     config.analysis = std::make_unique<CanaryAnalysis>(
-        CanaryAnalysis::Subject{.content = published.content,
-                                .since = published.content,
-                                .is_shared = parts_of(published.key).application == of_.shared_application});
+        CanaryAnalysis::Subject{.content_id = published.content_id,
+                                .since_revision = published.content_id,
+                                .is_shared = split_address(published.address).application == dependencies_.shared_application});
   }
   config.analysis->observe(fleet.instances,
                            {.now = now,
-                            .watched_for = config.was_applying ? kOldestRelease : CanaryAnalysis::kWatchedFor,
-                            .is_filling = fleet.is_filling});
-  if (const std::optional<Harm> harm = config.analysis->harm()) mark(published, *harm);
+                            .observation_window = config.was_applying ? kMaxReleaseAge : CanaryAnalysis::kObservationWindow,
+                            .is_warming_up = fleet.is_warming_up});
+  if (const std::optional<CanaryFailure> failure = config.analysis->find_failure()) mark_failed(published, *failure);
 }
 
 // If the proposal fails, the next turn repeats it.
-void PublishWatcher::mark(state::PublishedContent& published, const Harm& harm) {
-  const FailureMark wanted = harm.is_conclusive ? FailureMark::conclusive : FailureMark::inconclusive;
-  if (published.mark >= wanted) return;
-  log::Command command = system_command(of_.clock.wall());
-  log::RecordFailure& what = *command.mutable_record_failure();
-  service::put(ConfigKey::of(parts_of(published.key)), *what.mutable_key());
-  what.set_revision(published.revision);
-  what.set_reason(harm.summary);
-  what.set_inconclusive(!harm.is_conclusive);
-  if (!propose_and_wait(of_.log, command.SerializeAsString(), kTimeoutOfMark, stop_)) return;
-  published.mark = wanted;
+void PublishWatcher::mark_failed(state::PublishedContent& published, const CanaryFailure& failure) {
+  const FailureMark new_mark = failure.is_conclusive ? FailureMark::conclusive : FailureMark::inconclusive;
+  if (published.failure_mark >= new_mark) return;
+  log::Command command = make_system_command(dependencies_.clock.wall_time());
+  log::RecordFailure& operation = *command.mutable_record_failure();
+  service::to_proto(ConfigAddress::from_parts(split_address(published.address)), *operation.mutable_address());
+  operation.set_revision(published.revision);
+  operation.set_reason(failure.summary);
+  operation.set_inconclusive(!failure.is_conclusive);
+  if (!propose_and_wait(dependencies_.log, command.SerializeAsString(), kMarkFailedTimeout, stop_)) return;
+  published.failure_mark = new_mark;
   kLog.warn("instances fail with a published release",
-            {{"key", published.key}, {"revision", published.revision}, {"reason", harm.summary}});
+            {{"key", published.address}, {"revision", published.revision}, {"reason", failure.summary}});
 }
 
-void watch_publishes(const PublishWatching& watching, const std::stop_token& stop) {
-  PublishWatcher watcher(watching, stop);
-  for (; !stop.stop_requested(); interruptible_sleep(kLookForHarm, stop))
+void run_publish_watcher(const PublishWatcherDependencies& dependencies, const std::stop_token& stop) {
+  PublishWatcher watcher(dependencies, stop);
+  for (; !stop.stop_requested(); interruptible_sleep(kFailurePollInterval, stop))
     watcher.run_once();
 }
 

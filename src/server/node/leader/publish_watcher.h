@@ -22,49 +22,49 @@
 
 namespace cc::node {
 
-struct PublishWatching {
+struct PublishWatcherDependencies {
   consensus::Log& log;
   const state::Queries& queries;
   const Clock& clock;
   std::string shared_application;                               // "": there is none
-  std::function<std::vector<std::string>()> changed_configs;    // service::survey_changed_configs()
-  std::function<service::Fleet(const std::string& key)> fleet;  // service::survey_fleet()
+  std::function<std::vector<std::string>()> changed_configs;    // service::query_changed_configs()
+  std::function<service::FleetSnapshot(const std::string& address)> query_fleet;  // service::query_fleet()
 };
 
 class PublishWatcher {
  public:
   // Each survey is work for all nodes. If more configs have changed, they take turns.
-  static constexpr std::size_t kSurveysInRound = 10;
+  static constexpr std::size_t kMaxChecksPerRound = 10;
   // What happens later is no longer held against a release, even if an instance still applies it.
-  static constexpr std::chrono::minutes kOldestRelease{30};
+  static constexpr std::chrono::minutes kMaxReleaseAge{30};
 
   // Both arguments must outlive it.
-  PublishWatcher(const PublishWatching& of, const std::stop_token& stop) : of_(of), stop_(stop) {}
+  PublishWatcher(const PublishWatcherDependencies& dependencies, const std::stop_token& stop) : dependencies_(dependencies), stop_(stop) {}
 
   void run_once();
 
  private:
   struct WatchedConfig {
-    Mono until{};
+    SteadyTime expires_at{};
     state::PublishedContent published{};  // revision 0: not known yet
-    std::uint64_t turn = 0;               // the number of its last survey among all
+    std::uint64_t last_check = 0;               // the number of its last survey among all
     bool was_applying = false;            // an instance has said so
     std::unique_ptr<CanaryAnalysis> analysis{};
   };
 
-  void look_up_releases();
-  std::vector<WatchedConfig*> next_turns();
-  void survey(WatchedConfig& config);
-  void mark(state::PublishedContent& published, const Harm& harm);
+  void refresh_releases();
+  std::vector<WatchedConfig*> select_next_batch();
+  void check_config(WatchedConfig& config);
+  void mark_failed(state::PublishedContent& published, const CanaryFailure& failure);
 
-  const PublishWatching& of_;
+  const PublishWatcherDependencies& dependencies_;
   const std::stop_token& stop_;
   std::map<std::string, WatchedConfig> watched_;  // by key
-  std::string looked_up_;                         // the key after which look_up_releases() continues
-  std::uint64_t turns_ = 0;
+  std::string refresh_cursor_;                         // the key after which refresh_releases() continues
+  std::uint64_t check_count_ = 0;
 };
 
 // Runs a PublishWatcher every second, until a stop is requested.
-void watch_publishes(const PublishWatching& watching, const std::stop_token& stop);
+void run_publish_watcher(const PublishWatcherDependencies& dependencies, const std::stop_token& stop);
 
 }  // namespace cc::node

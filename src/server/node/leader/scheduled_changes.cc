@@ -7,25 +7,25 @@
 namespace cc::node {
 namespace {
 
-constexpr std::chrono::milliseconds kLookForDueChanges = std::chrono::seconds(1);
+constexpr std::chrono::milliseconds kDueChangePollInterval = std::chrono::seconds(1);
 
-Result<> publish_what_is_due(const ScheduledChanges& changes, const std::stop_token& stop) {
-  TRY(const auto due, changes.queries.due_change_requests(changes.clock.wall()));
-  for (const state::DueChangeRequest& each : due) {
-    LogFuture<void> done;
-    changes.thread.publish(each, done.callback());
-    TRYV(done.get(stop));
+Result<> publish_due_changes(const ScheduledChangeDependencies& dependencies, const std::stop_token& stop) {
+  TRY(const auto due, dependencies.queries.list_due_change_requests(dependencies.clock.wall_time()));
+  for (const state::DueChangeRequest& request : due) {
+    LogFuture<void> result;
+    dependencies.io_thread.publish_scheduled_change(request, result.callback());
+    TRYV(result.get(stop));
   }
   return {};
 }
 
 }  // namespace
 
-void publish_scheduled(const ScheduledChanges& changes, const std::stop_token& stop) {
+void run_scheduled_changes(const ScheduledChangeDependencies& dependencies, const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    if (const auto done = publish_what_is_due(changes, stop); !done && !stop.stop_requested())
-      kLog.warn("scheduled change requests could not be published; retrying", {{"reason", done.error()}});
-    interruptible_sleep(kLookForDueChanges, stop);
+    if (const auto result = publish_due_changes(dependencies, stop); !result && !stop.stop_requested())
+      kLog.warn("scheduled change requests could not be published; retrying", {{"reason", result.error()}});
+    interruptible_sleep(kDueChangePollInterval, stop);
   }
 }
 

@@ -10,12 +10,12 @@
 
 namespace cc::node {
 
-struct ScheduledChanges {
+struct ScheduledChangeDependencies {
   const state::Queries& queries;
   const Clock& clock;
-  IoThread& thread;  // publishes them
+  IoThread& io_thread;  // publishes them
 };
 // Runs until a stop is requested.
-void publish_scheduled(const ScheduledChanges& changes, const std::stop_token& stop);
+void run_scheduled_changes(const ScheduledChangeDependencies& dependencies, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -13,20 +13,20 @@ namespace {
 
 Result<> replace_token_keys(const JobContext& context, const std::stop_token& stop) {
   constexpr std::chrono::seconds kTimeout{10};
-  LogFuture<void> delivered;  // the commands of earlier leaders
-  context.log.read_barrier(kTimeout, delivered.callback());
-  TRYV(delivered.get(stop));
-  TRY(const std::vector<std::string> stored, context.queries.token_keys());
-  const std::vector<std::string> own = token_keys(context.settings);
-  if (stored == own) return {};
-  log::Command command = system_command(context.clock.wall());
-  command.mutable_put_token_keys()->mutable_public_keys()->Add(own.begin(), own.end());
+  LogFuture<void> barrier;  // the commands of earlier leaders
+  context.log.read_barrier(kTimeout, barrier.callback());
+  TRYV(barrier.get(stop));
+  TRY(const std::vector<std::string> stored, context.queries.list_token_keys());
+  const std::vector<std::string> configured = token_keys(context.settings);
+  if (stored == configured) return {};
+  log::Command command = make_system_command(context.clock.wall_time());
+  command.mutable_put_token_keys()->mutable_public_keys()->Add(configured.begin(), configured.end());
   return propose_and_wait(context.log, command.SerializeAsString(), kTimeout, stop);
 }
 
 }  // namespace
 
-void store_token_keys(const JobContext& context, const std::stop_token& stop) {
+void sync_token_keys(const JobContext& context, const std::stop_token& stop) {
   for (Backoff backoff; !stop.stop_requested(); backoff.wait(stop)) {
     if (!context.cluster_id().empty() && replace_token_keys(context, stop)) return;
   }

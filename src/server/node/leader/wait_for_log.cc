@@ -6,7 +6,7 @@
 
 namespace cc::node {
 
-log::Command system_command(Wall now) {
+log::Command make_system_command(Timestamp now) {
   log::Command command;
   command.set_request_id(random_id());
   command.set_time_ms(now.time_since_epoch().count());
@@ -16,12 +16,12 @@ log::Command system_command(Wall now) {
 
 Result<> propose_and_wait(consensus::Log& log, std::string command, std::chrono::milliseconds timeout,
                           const std::stop_token& stop) {
-  LogFuture<std::string> answer;
-  log.propose(std::move(command), timeout, answer.callback());
-  TRY(const std::string bytes, answer.get(stop, timeout));
+  LogFuture<std::string> future;
+  log.propose(std::move(command), timeout, future.callback());
+  TRY(const std::string bytes, future.get(stop, timeout));
   log::Outcome outcome;
   if (!outcome.ParseFromString(bytes)) return fail(Code::internal, "cannot parse the result of a command");
-  if (outcome.code() != 0) return fail(state::refusal_of(outcome));
+  if (outcome.code() != 0) return fail(state::outcome_to_error(outcome));
   return {};
 }
 

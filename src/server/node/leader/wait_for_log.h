@@ -27,40 +27,40 @@ template <class T>
 class LogFuture {
  public:
   auto callback() {  // the callback to pass to the log
-    return [shared = shared_](Result<T> answer) {
+    return [shared = shared_](Result<T> result) {
       {
         const std::lock_guard lock(shared->mutex);
-        shared->answer = std::move(answer);
+        shared->result = std::move(result);
       }
-      shared->there.notify_all();
+      shared->ready.notify_all();
     };
   }
   Result<T> get(const std::stop_token& stop) {
     std::unique_lock lock(shared_->mutex);
-    if (!shared_->there.wait(lock, stop, [&] { return shared_->answer.has_value(); }))
+    if (!shared_->ready.wait(lock, stop, [&] { return shared_->result.has_value(); }))
       return fail(errors::NodeNoLongerLeads{});
-    return *std::move(shared_->answer);
+    return *std::move(shared_->result);
   }
   // For a thread that has other work: a log thread that hangs does not report the end of `timeout`.
   Result<T> get(const std::stop_token& stop, std::chrono::milliseconds timeout) {
     constexpr std::chrono::seconds kGrace{1};  // the error of the log has the reason
     std::unique_lock lock(shared_->mutex);
-    if (shared_->there.wait_for(lock, stop, timeout + kGrace, [&] { return shared_->answer.has_value(); }))
-      return *std::move(shared_->answer);
+    if (shared_->ready.wait_for(lock, stop, timeout + kGrace, [&] { return shared_->result.has_value(); }))
+      return *std::move(shared_->result);
     return fail(stop.stop_requested() ? Error(errors::NodeNoLongerLeads{}) : Error(errors::LogNotAnsweredInTime{}));
   }
 
  private:
-  struct Shared {
+  struct SharedState {
     std::mutex mutex;
-    std::condition_variable_any there;
-    std::optional<Result<T>> answer;
+    std::condition_variable_any ready;
+    std::optional<Result<T>> result;
   };
-  std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
+  std::shared_ptr<SharedState> shared_ = std::make_shared<SharedState>();
 };
 
 // An empty command of the server itself, with a new id.
-log::Command system_command(Wall now);
+log::Command make_system_command(Timestamp now);
 
 // Proposes a log::Command. Returns the error if it is refused.
 Result<> propose_and_wait(consensus::Log& log, std::string command, std::chrono::milliseconds timeout,

@@ -12,51 +12,51 @@
 namespace cc::node {
 namespace {
 
-Result<> propose_about_keys(const KeyWatching& watching, const log::Command& command, const std::stop_token& stop) {
-  return propose_and_wait(watching.log, command.SerializeAsString(), std::chrono::seconds(10), stop);
+Result<> propose_key_command(const AccessKeyMonitorDependencies& dependencies, const log::Command& command, const std::stop_token& stop) {
+  return propose_and_wait(dependencies.log, command.SerializeAsString(), std::chrono::seconds(10), stop);
 }
 
-Result<> store_key_uses(const KeyWatching& watching, const std::vector<state::KeyTimes>& keys,
+Result<> store_key_usage(const AccessKeyMonitorDependencies& dependencies, const std::vector<state::AccessKeyTimes>& keys,
                         const std::stop_token& stop) {
   std::vector<std::string> ids;
   ids.reserve(keys.size());
-  for (const state::KeyTimes& key : keys)
+  for (const state::AccessKeyTimes& key : keys)
     ids.push_back(key.id);
-  const std::vector<Wall> used = watching.survey_uses(ids);
+  const std::vector<Timestamp> used = dependencies.query_last_used(ids);
   // All new uses are stored together, so that they are next due together.
-  log::Command command = system_command(watching.clock.wall());
+  log::Command command = make_system_command(dependencies.clock.wall_time());
   bool is_due = false;
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (used[i] <= keys[i].last_used) continue;
-    is_due = is_due || used[i] - keys[i].last_used >= std::chrono::hours(1);
+    if (used[i] <= keys[i].last_used_at) continue;
+    is_due = is_due || used[i] - keys[i].last_used_at >= std::chrono::hours(1);
     log::RecordKeyUses::Use& use = *command.mutable_record_key_uses()->add_uses();
     use.set_id(keys[i].id);
     use.set_time_ms(used[i].time_since_epoch().count());
   }
-  return is_due ? propose_about_keys(watching, command, stop) : Result<>();
+  return is_due ? propose_key_command(dependencies, command, stop) : Result<>();
 }
 
 }  // namespace
 
-Result<> check_access_keys(const KeyWatching& watching, const std::stop_token& stop) {
-  const Wall now = watching.clock.wall();
-  TRY(const std::vector<state::KeyTimes> keys, watching.queries.key_times(now));
-  TRYV(store_key_uses(watching, keys, stop));
-  for (const state::KeyTimes& key : keys) {
-    if (key.warned || !expires_soon(key.created, key.expires, now)) continue;
-    log::Command command = system_command(watching.clock.wall());
-    command.mutable_warn_of_key_expiry()->set_id(key.id);
-    TRYV(propose_about_keys(watching, command, stop));
+Result<> check_access_keys(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop) {
+  const Timestamp now = dependencies.clock.wall_time();
+  TRY(const std::vector<state::AccessKeyTimes> keys, dependencies.queries.list_access_key_times(now));
+  TRYV(store_key_usage(dependencies, keys, stop));
+  for (const state::AccessKeyTimes& key : keys) {
+    if (key.expiry_warned || !expires_soon(key.created_at, key.expires_at, now)) continue;
+    log::Command command = make_system_command(dependencies.clock.wall_time());
+    command.mutable_warn_key_expiry()->set_id(key.id);
+    TRYV(propose_key_command(dependencies, command, stop));
   }
   return {};
 }
 
-void watch_access_keys(const KeyWatching& watching, const std::stop_token& stop) {
+void run_access_key_monitor(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop) {
   for (;;) {
     interruptible_sleep(std::chrono::minutes(1), stop);
     if (stop.stop_requested()) return;
-    if (const auto done = check_access_keys(watching, stop); !done && !stop.stop_requested())
-      kLog.warn("the times of access keys could not be stored; retrying", {{"reason", done.error()}});
+    if (const auto result = check_access_keys(dependencies, stop); !result && !stop.stop_requested())
+      kLog.warn("the times of access keys could not be stored; retrying", {{"reason", result.error()}});
   }
 }
 

@@ -14,17 +14,17 @@
 namespace cc::node {
 
 // These must outlive the job.
-struct KeyWatching {
+struct AccessKeyMonitorDependencies {
   consensus::Log& log;
   const state::Queries& queries;
   const Clock& clock;
-  std::function<std::vector<Wall>(const std::vector<std::string>& ids)> survey_uses;  // service::survey_key_uses()
+  std::function<std::vector<Timestamp>(const std::vector<std::string>& ids)> query_last_used;  // service::query_cluster_key_usage()
 };
 
 // Stores the uses only if one of them is the first of its access key, or an hour later than the stored one.
-Result<> check_access_keys(const KeyWatching& watching, const std::stop_token& stop);
+Result<> check_access_keys(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop);
 
 // Does that once a minute, until a stop is requested.
-void watch_access_keys(const KeyWatching& watching, const std::stop_token& stop);
+void run_access_key_monitor(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop);
 
 }  // namespace cc::node

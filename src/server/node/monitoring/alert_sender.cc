@@ -20,19 +20,19 @@ namespace {
 using namespace std::chrono_literals;
 
 const Logger kAlertingLog{"alerting"};
-constexpr std::size_t kLargestQueue = 200;  // maximum number of unsent notifications per webhook
+constexpr std::size_t kMaxQueuedAlerts = 200;  // maximum number of unsent notifications per webhook
 constexpr auto kWebhookTimeout = 5s;
 
 // Labels that identify this node.
-monitor::LabelMap own_labels(const std::string& address) {
+monitor::LabelMap node_labels(const std::string& address) {
   return {{"host", local_host_name()}, {"instance", address}};
 }
 
 // The URL of this node for the readers of an alert.
-std::string own_url(const Settings& settings, std::uint16_t port) {
+std::string node_url(const Settings& settings, std::uint16_t port) {
   const std::string& host = settings.server.host;
   return fmt::format("{}://{}", settings.server.tls_certificate_file.empty() ? "http" : "https",
-                     host_and_port(host == "0.0.0.0" || host == "::" ? local_host_name() : host, port));
+                     format_host_and_port(host == "0.0.0.0" || host == "::" ? local_host_name() : host, port));
 }
 
 // A rule with the name of one of the product's alerts links to its runbook, unless it has another link.
@@ -45,33 +45,33 @@ monitor::AlertRules with_runbooks(monitor::AlertRules rules, const std::string& 
 }
 
 // The operator configures the webhooks, so their addresses are not checked.
-const notifications::OutgoingOptions kWebhookOptions{.address_policy = notifications::AddressPolicy::unchecked,
+const notifications::OutboundOptions kWebhookOptions{.address_policy = notifications::AddressPolicy::unchecked,
                                                      .ca_file = {},
                                                      .proxy = {},
                                                      .no_proxy = {},
                                                      .timeout = kWebhookTimeout};
 
-using WebhookAnswer = Result<notifications::OutgoingAnswer>;
+using WebhookResult = Result<notifications::OutboundResponse>;
 
 // Whether a retry can succeed. Like Alertmanager: other 4xx responses are permanent.
-bool is_retryable(const WebhookAnswer& answer) {
-  return !answer || answer->status >= 500 || answer->status == 429;
+bool is_retryable(const WebhookResult& response) {
+  return !response || response->status >= 500 || response->status == 429;
 }
 
-std::string reason_of(const WebhookAnswer& answer) {
-  return answer ? fmt::format("the response has status {}", answer->status) : answer.error().message;
+std::string describe_failure(const WebhookResult& response) {
+  return response ? fmt::format("the response has status {}", response->status) : response.error().message;
 }
 
 }  // namespace
 
-Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settings) {
-  const std::string& given = settings.monitoring.alert_rules;
-  if (given.empty()) return std::nullopt;
-  const bool is_list = given.starts_with('[');
-  const std::string origin = is_list ? "monitoring.alert_rules" : "monitoring.alert_rules: " + given;
-  auto content = is_list ? Result<std::string>(given) : read_file(given);
+Result<std::optional<monitor::AlertRules>> load_alert_rules(const Settings& settings) {
+  const std::string& configured = settings.monitoring.alert_rules;
+  if (configured.empty()) return std::nullopt;
+  const bool is_list = configured.starts_with('[');
+  const std::string origin = is_list ? "monitoring.alert_rules" : "monitoring.alert_rules: " + configured;
+  auto content = is_list ? Result<std::string>(configured) : read_file(configured);
   if (!content) return fail(Code::invalid_argument, std::move(content).error().with_context("monitoring.alert_rules"));
-  auto rules = monitor::parse_alert_rules(*content, is_list ? "" : given);
+  auto rules = monitor::parse_alert_rules(*content, is_list ? "" : configured);
   if (!rules) return fail(std::move(rules).error().with_context("monitoring.alert_rules"));
   std::string addresses = settings.monitoring.alert_webhooks;
   std::ranges::replace(addresses, ',', '\n');
@@ -84,17 +84,17 @@ Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settin
     if (!trim(line).empty()) rules->webhooks.emplace_back(trim(line));
   }
   for (const std::string& url : rules->webhooks) {
-    if (auto usable = notifications::check_url(kWebhookOptions, url); !usable)
+    if (auto usable = notifications::validate_url(kWebhookOptions, url); !usable)
       return fail(std::move(usable).error().with_context(origin + ": webhook"));
   }
   return rules;
 }
 
-Alerting::Alerting(monitor::AlertRules rules, const Settings& settings, std::uint16_t port,
-                   std::function<std::string()> page, const Clock& clock)
-    : url_(own_url(settings, port)),
-      alerts_(with_runbooks(std::move(rules), url_), own_labels(host_and_port(settings.server.host, port))),
-      page_(std::move(page)),
+AlertSender::AlertSender(monitor::AlertRules rules, const Settings& settings, std::uint16_t port,
+                   std::function<std::string()> scrape_metrics, const Clock& clock)
+    : url_(node_url(settings, port)),
+      alerts_(with_runbooks(std::move(rules), url_), node_labels(format_host_and_port(settings.server.host, port))),
+      scrape_metrics_(std::move(scrape_metrics)),
       clock_(clock) {
   if (alerts_.rules().webhooks.empty())
     kAlertingLog.warn("alerts are only written to the log: set monitoring.alert_webhooks to send them");
@@ -106,24 +106,24 @@ Alerting::Alerting(monitor::AlertRules rules, const Settings& settings, std::uin
   evaluation_thread_ = std::jthread([this](const std::stop_token& stop) { evaluate_rules(stop); });
 }
 
-Alerting::~Alerting() {
+AlertSender::~AlertSender() {
   stop_evaluating();
-  for (WebhookQueue& each : queues_)
-    each.thread.request_stop();
+  for (WebhookQueue& queue : queues_)
+    queue.thread.request_stop();
 }
 
-void Alerting::stop_evaluating() {
+void AlertSender::stop_evaluating() {
   evaluation_thread_.request_stop();
   if (evaluation_thread_.joinable()) evaluation_thread_.join();
 }
 
-void Alerting::evaluate_rules(const std::stop_token& stop) {
+void AlertSender::evaluate_rules(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    for (const monitor::Notification& each :
-         alerts_.evaluate(monitor::parse_page(page_()), clock_.now(), clock_.wall())) {
-      kAlertingLog.warn(each.firing() ? "alert firing" : "alert resolved",
-                        {{"alert", each.rule}, {"series", each.alerts.size()}});
-      const std::string notification = to_json(each, url_);
+    for (const monitor::Notification& alert :
+         alerts_.evaluate(monitor::parse_exposition(scrape_metrics_()), clock_.now(), clock_.wall_time())) {
+      kAlertingLog.warn(alert.is_firing() ? "alert firing" : "alert resolved",
+                        {{"alert", alert.rule}, {"series", alert.alerts.size()}});
+      const std::string notification = to_json(alert, url_);
       for (WebhookQueue& queue : queues_)
         enqueue(queue, notification);
     }
@@ -131,42 +131,42 @@ void Alerting::evaluate_rules(const std::stop_token& stop) {
   }
 }
 
-void Alerting::enqueue(WebhookQueue& queue, const std::string& notification) {
+void AlertSender::enqueue(WebhookQueue& queue, const std::string& notification) {
   {
     const std::lock_guard lock(queue.mutex);
-    if (queue.waiting.size() == kLargestQueue) {
+    if (queue.pending.size() == kMaxQueuedAlerts) {
       kAlertingLog.error("the queue of a webhook is full: discarded the oldest notification",
-                         {{"webhook", notifications::server_of(queue.url)}});
-      queue.waiting.pop_front();
+                         {{"webhook", notifications::url_origin(queue.url)}});
+      queue.pending.pop_front();
     }
-    queue.waiting.push_back(notification);
+    queue.pending.push_back(notification);
   }
-  queue.filled.notify_one();
+  queue.not_empty.notify_one();
 }
 
-void Alerting::send_queued(WebhookQueue& queue, const std::stop_token& stop) {
-  notifications::Outgoing outgoing(kWebhookOptions);
-  const std::string server = notifications::server_of(queue.url);  // without the path, which often contains a token
+void AlertSender::send_queued(WebhookQueue& queue, const std::stop_token& stop) {
+  notifications::OutboundClient outgoing(kWebhookOptions);
+  const std::string server = notifications::url_origin(queue.url);  // without the path, which often contains a token
   while (true) {
     std::string notification;
     {
       std::unique_lock lock(queue.mutex);
-      if (!queue.filled.wait(lock, stop, [&] { return !queue.waiting.empty(); })) return;
-      notification = std::move(queue.waiting.front());
-      queue.waiting.pop_front();
+      if (!queue.not_empty.wait(lock, stop, [&] { return !queue.pending.empty(); })) return;
+      notification = std::move(queue.pending.front());
+      queue.pending.pop_front();
     }
-    const notifications::Post post{
+    const notifications::PostRequest post{
         .url = queue.url, .headers = {{"Content-Type", "application/json"}}, .body = std::move(notification)};
-    auto answer = outgoing.post(post, {});  // when the node stops, a request that has started is completed
-    if (is_retryable(answer)) {
-      kAlertingLog.warn("a notification failed and is retried", {{"webhook", server}, {"reason", reason_of(answer)}});
+    auto response = outgoing.post(post, {});  // when the node stops, a request that has started is completed
+    if (is_retryable(response)) {
+      kAlertingLog.warn("a notification failed and is retried", {{"webhook", server}, {"reason", describe_failure(response)}});
     }
-    for (Backoff backoff; is_retryable(answer); answer = outgoing.post(post, {})) {
+    for (Backoff backoff; is_retryable(response); response = outgoing.post(post, {})) {
       backoff.wait(stop);
       if (stop.stop_requested()) return;
     }
-    if (answer->status >= 300)
-      kAlertingLog.error("a webhook rejected a notification", {{"webhook", server}, {"reason", reason_of(answer)}});
+    if (response->status >= 300)
+      kAlertingLog.error("a webhook rejected a notification", {{"webhook", server}, {"reason", describe_failure(response)}});
   }
 }
 

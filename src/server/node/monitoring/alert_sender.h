@@ -19,18 +19,18 @@
 namespace cc::node {
 
 // The rules of the settings or of their file, with all webhooks; nothing if there are none.
-Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settings);
+Result<std::optional<monitor::AlertRules>> load_alert_rules(const Settings& settings);
 
-class Alerting {
+class AlertSender {
  public:
-  // `port`: of the API. `page` returns the metrics; it may wait for the I/O threads. `clock` must outlive this object.
-  Alerting(monitor::AlertRules rules, const Settings& settings, std::uint16_t port, std::function<std::string()> page,
+  // `port`: of the API. `scrape_metrics` returns the metrics; it may wait for the I/O threads. `clock` must outlive this object.
+  AlertSender(monitor::AlertRules rules, const Settings& settings, std::uint16_t port, std::function<std::string()> scrape_metrics,
            const Clock& clock);
-  ~Alerting();  // waits a few seconds at most for a notification that is being sent
-  Alerting(const Alerting&) = delete;
-  Alerting& operator=(const Alerting&) = delete;
+  ~AlertSender();  // waits a few seconds at most for a notification that is being sent
+  AlertSender(const AlertSender&) = delete;
+  AlertSender& operator=(const AlertSender&) = delete;
 
-  // Stops evaluating permanently: `page` is no longer called after this returns.
+  // Stops evaluating permanently: `scrape_metrics` is no longer called after this returns.
   void stop_evaluating();
 
  private:
@@ -39,8 +39,8 @@ class Alerting {
   struct WebhookQueue {
     std::string url;
     std::mutex mutex;
-    std::condition_variable_any filled;
-    std::deque<std::string> waiting;  // guarded by mutex
+    std::condition_variable_any not_empty;
+    std::deque<std::string> pending;  // guarded by mutex
     std::jthread thread;
   };
   void evaluate_rules(const std::stop_token& stop);
@@ -48,8 +48,8 @@ class Alerting {
   static void send_queued(WebhookQueue& queue, const std::stop_token& stop);
 
   const std::string url_;
-  monitor::Alerts alerts_;
-  const std::function<std::string()> page_;
+  monitor::AlertEvaluator alerts_;
+  const std::function<std::string()> scrape_metrics_;
   const Clock& clock_;
   std::deque<WebhookQueue> queues_;
   std::jthread evaluation_thread_;

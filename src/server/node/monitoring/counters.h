@@ -12,8 +12,8 @@
 namespace cc::node {
 
 struct Counters {
-  monitor::Histogram commit, write, apply;  // filled by the log thread
-  std::atomic<std::uint64_t> applied{0};
+  monitor::Histogram commit_latency, write_latency, apply_latency;  // filled by the log thread
+  std::atomic<std::uint64_t> applied_commands{0};
   std::atomic<std::uint64_t> index_lag{1};      // server/node/index_updater.h; not known to be 0 at first
   std::atomic<bool> ldap_check_failing{false};  // server/node/leader/check_ldap_users.h
 

@@ -29,18 +29,18 @@ namespace {
 // like a restart.
 double boot_time() {
   const std::string stat = read_file("/proc/stat").value_or("");
-  const std::size_t at = stat.find("\nbtime ");
-  return at == std::string::npos ? 0 : std::strtod(stat.c_str() + at + 7, nullptr);
+  const std::size_t offset = stat.find("\nbtime ");
+  return offset == std::string::npos ? 0 : std::strtod(stat.c_str() + offset + 7, nullptr);
 }
 
 // Linux reports the number since 6.2. On older kernels the descriptors are counted, which takes a microsecond or
 // more.
-double open_files() {
-  struct stat folder{};
-  if (::stat("/proc/self/fd", &folder) == 0 && folder.st_size > 0) return static_cast<double>(folder.st_size);
+double count_open_files() {
+  struct stat directory{};
+  if (::stat("/proc/self/fd", &directory) == 0 && directory.st_size > 0) return static_cast<double>(directory.st_size);
   std::error_code error;
   double count = 0;
-  for (std::filesystem::directory_iterator at("/proc/self/fd", error), end; !error && at != end; at.increment(error))
+  for (std::filesystem::directory_iterator it("/proc/self/fd", error), end; !error && it != end; it.increment(error))
     ++count;
   return count;
 }
@@ -67,7 +67,7 @@ void add_process(monitor::Exposition& page) {
     page.add("process_threads", number(20));
     page.add("process_start_time_seconds", boot_time() + number(22) / ticks);
   }
-  page.add("process_open_fds", open_files());
+  page.add("process_open_fds", count_open_files());
   rlimit limit{};
   ::getrlimit(RLIMIT_NOFILE, &limit);
   page.add("process_max_fds", static_cast<double>(limit.rlim_cur));
@@ -77,72 +77,72 @@ void add_log(monitor::Exposition& page, const consensus::Status& status) {
   using consensus::Role;
   // A log thread that hangs cannot note that another node leads now.
   const bool was_replaced = status.role == Role::leader && status.stalled && status.left_behind;
-  const Role own = was_replaced ? Role::unavailable : status.role;
+  const Role current_role = was_replaced ? Role::unavailable : status.role;
   for (const Role role : {Role::unavailable, Role::follower, Role::candidate, Role::leader}) {
-    page.add("config_center_raft_role", role == own ? 1 : 0, {{"role", std::string(to_string(role))}});
+    page.add("config_center_raft_role", role == current_role ? 1 : 0, {{"role", std::string(to_string(role))}});
   }
   const auto gauge = [&](std::string_view name, auto value) { page.add(name, static_cast<double>(value)); };
   gauge("config_center_raft_has_leader", status.leader_id.empty() ? 0 : 1);
   gauge("config_center_raft_term", status.term);
-  gauge("config_center_raft_commit_index", status.commit);
-  gauge("config_center_raft_applied_index", status.applied);
-  gauge("config_center_raft_last_index", status.last);
-  gauge("config_center_raft_snapshot_index", status.snapshot);
+  gauge("config_center_raft_commit_index", status.commit_index);
+  gauge("config_center_raft_applied_index", status.applied_index);
+  gauge("config_center_raft_last_index", status.last_index);
+  gauge("config_center_raft_snapshot_index", status.snapshot_index);
   gauge("config_center_raft_elections_total", status.elections);
   gauge("config_center_raft_snapshots_total", status.snapshots_taken);
   gauge("config_center_proposals_total", status.proposals);
   gauge("config_center_proposals_failed_total", status.proposals_failed);
-  gauge("config_center_proposals_pending", status.pending);
+  gauge("config_center_proposals_pending", status.proposals_pending);
   gauge("config_center_log_trouble", !status.error.empty());
-  using Kind = consensus::UnfinishedWork::Kind;
+  using Kind = consensus::PendingWork::Kind;
   for (const Kind kind : {Kind::write, Kind::apply, Kind::commit}) {
-    const bool is_oldest = status.oldest_work && status.oldest_work->kind == kind;
+    const bool is_oldest = status.oldest_pending_work && status.oldest_pending_work->kind == kind;
     page.add("config_center_oldest_work_seconds",
-             is_oldest ? std::chrono::duration<double>(status.oldest_work->age).count() : 0.0,
+             is_oldest ? std::chrono::duration<double>(status.oldest_pending_work->age).count() : 0.0,
              {{"kind", std::string(to_string(kind))}});
   }
   gauge("config_center_stalled", status.stalled);
   gauge("config_center_slow", status.slow);
   gauge("config_center_left_behind", status.left_behind);
-  gauge("config_center_state_differing_nodes", status.other_states.size());
+  gauge("config_center_state_differing_nodes", status.diverged_members.size());
   gauge("config_center_log_bytes", status.log_bytes);
   gauge("config_center_raft_snapshot_bytes", status.snapshot_bytes);
 }
 
-void add_group(monitor::Exposition& page, const consensus::Status& status, bool stale) {
+void add_cluster(monitor::Exposition& page, const consensus::Status& status, bool stale) {
   using consensus::Membership;
   page.add("config_center_stale", stale ? 1 : 0);
-  const auto clock = std::ranges::find(status.clocks, status.node_id, &consensus::ClockDifference::node);
+  const auto clock = std::ranges::find(status.clock_skews, status.node_id, &consensus::ClockSkew::node);
   page.add("config_center_clock_ahead_seconds",
-           clock == status.clocks.end() ? 0.0 : std::chrono::duration<double>(clock->ahead).count());
+           clock == status.clock_skews.end() ? 0.0 : std::chrono::duration<double>(clock->offset).count());
   page.add("config_center_raft_leader_id", static_cast<double>(status.leader_id.number()));
   if (!status.leader_id.empty()) page.add("config_center_raft_leader", 1, {{"leader", status.leader_id.text()}});
   for (const Membership membership : {Membership::voter, Membership::observer, Membership::joining}) {
-    const auto count = std::ranges::count(status.servers, membership, &consensus::Status::Server::membership);
+    const auto count = std::ranges::count(status.members, membership, &consensus::Status::MemberStatus::membership);
     page.add("config_center_raft_members", static_cast<double>(count),
              {{"membership", std::string(to_string(membership))}});
   }
-  if (!service::knows_members(status)) return;
-  const auto voters = std::ranges::count_if(status.servers, [&](const auto& server) {
+  if (!service::has_member_progress(status)) return;
+  const auto voters = std::ranges::count_if(status.members, [&](const auto& server) {
     return server.membership == Membership::voter && (server.reachable || server.id == status.node_id);
   });
   page.add("config_center_raft_voters_reachable", static_cast<double>(voters));
-  for (const auto& server : status.servers) {
+  for (const auto& server : status.members) {
     if (server.id == status.node_id) continue;
     const std::string peer = server.id.text();
     page.add("config_center_raft_peer_reachable", server.reachable ? 1 : 0, {{"peer", peer}});
-    page.add("config_center_raft_peer_lag", static_cast<double>(status.last - std::min(status.last, server.match)),
+    page.add("config_center_raft_peer_lag", static_cast<double>(status.last_index - std::min(status.last_index, server.match_index)),
              {{"peer", peer}});
   }
 }
 
 void add_requests(monitor::Exposition& page, const std::vector<std::unique_ptr<IoThread>>& threads) {
-  std::map<monitor::RequestCounts::Key, std::uint64_t> counts;
-  std::map<std::string, monitor::Histogram::Sample> latencies;
-  monitor::Histogram::Sample histogram_sample;
+  std::map<monitor::RequestStats::Key, std::uint64_t> counts;
+  std::map<std::string, monitor::Histogram::Snapshot> latencies;
+  monitor::Histogram::Snapshot histogram_sample;
   for (const auto& thread : threads) {
-    thread->requests().sample(counts, latencies);
-    histogram_sample += thread->watch_latency().sample();
+    thread->request_counts().merge_into(counts, latencies);
+    histogram_sample += thread->watch_latency().snapshot();
   }
   for (const auto& [key, count] : counts) {
     const auto& [route, method, status] = key;
@@ -154,7 +154,7 @@ void add_requests(monitor::Exposition& page, const std::vector<std::unique_ptr<I
   page.add("config_center_watch_delay_seconds", histogram_sample);
 }
 
-void add_answer_cache(monitor::Exposition& page, const service::AnswerCache::Statistics& cache) {
+void add_response_cache(monitor::Exposition& page, const service::ResponseCache::Stats& cache) {
   page.add("config_center_answer_cache_hits_total", static_cast<double>(cache.hits));
   page.add("config_center_answer_cache_misses_total", static_cast<double>(cache.misses));
   page.add("config_center_answer_cache_evictions_total", static_cast<double>(cache.evictions));
@@ -163,10 +163,10 @@ void add_answer_cache(monitor::Exposition& page, const service::AnswerCache::Sta
 }
 
 void add_counters(monitor::Exposition& page, const Counters& counters) {
-  page.add("config_center_commit_duration_seconds", counters.commit.sample());
-  page.add("config_center_apply_duration_seconds", counters.apply.sample());
-  page.add("config_center_log_write_duration_seconds", counters.write.sample());
-  page.add("config_center_applied_commands_total", static_cast<double>(counters.applied.load()));
+  page.add("config_center_commit_duration_seconds", counters.commit_latency.snapshot());
+  page.add("config_center_apply_duration_seconds", counters.apply_latency.snapshot());
+  page.add("config_center_log_write_duration_seconds", counters.write_latency.snapshot());
+  page.add("config_center_applied_commands_total", static_cast<double>(counters.applied_commands.load()));
 }
 
 // Each environment is exported from the start: Prometheus shows no increase for a series that begins with a value
@@ -174,23 +174,23 @@ void add_counters(monitor::Exposition& page, const Counters& counters) {
 void add_environments(monitor::Exposition& page, const MetricsSources& sources) {
   std::map<std::string, std::uint64_t> reads, publishes, deletes;
   for (const auto& thread : sources.threads)
-    thread->reads().sample(reads);
+    thread->read_counts().merge_into(reads);
   {
     const std::lock_guard lock(sources.counters.mutex);
     publishes = sources.counters.publishes;
     deletes = sources.counters.deletes;
   }
-  for (const Environment& each : sources.queries.environments().value_or(std::vector<Environment>())) {
-    page.add("config_center_reads_total", static_cast<double>(reads[each.name]), {{"environment", each.name}});
-    page.add("config_center_publishes_total", static_cast<double>(publishes[each.name]), {{"environment", each.name}});
-    page.add("config_center_deletes_total", static_cast<double>(deletes[each.name]), {{"environment", each.name}});
+  for (const Environment& environment : sources.queries.list_environments().value_or(std::vector<Environment>())) {
+    page.add("config_center_reads_total", static_cast<double>(reads[environment.name]), {{"environment", environment.name}});
+    page.add("config_center_publishes_total", static_cast<double>(publishes[environment.name]), {{"environment", environment.name}});
+    page.add("config_center_deletes_total", static_cast<double>(deletes[environment.name]), {{"environment", environment.name}});
   }
 }
 
 // `name`: the name of the projection.
 void add_projection(monitor::Exposition& page, std::string_view name, const ProjectionStatus& status) {
-  const auto add = [&](std::string_view what, auto value) {
-    page.add(fmt::format("config_center_{}_{}", name, what), static_cast<double>(value));
+  const auto add = [&](std::string_view suffix, auto value) {
+    page.add(fmt::format("config_center_{}_{}", name, suffix), static_cast<double>(value));
   };
   add("up", status.error.empty());
   add("revision", status.revision);
@@ -199,62 +199,62 @@ void add_projection(monitor::Exposition& page, std::string_view name, const Proj
   add("batches_total", status.batches);
   add("errors_total", status.errors);
   add("connects_total", status.connects);
-  add("went_back_total", status.went_back);
+  add("went_back_total", status.rewinds);
 }
 
 void add_archive(monitor::Exposition& page, const ProjectionStatus& status) {
   add_projection(page, "archive", status);
   const auto gauge = [&](std::string_view name, auto value) { page.add(name, static_cast<double>(value)); };
-  gauge("config_center_archive_writing", status.writing);
+  gauge("config_center_archive_writing", status.is_writer);
   gauge("config_center_archive_connections", status.connections.open);
   gauge("config_center_archive_connections_in_use", status.connections.in_use);
 }
 
 // Unix time; 0 for never.
-double seconds_of(const std::optional<Wall>& at) {
-  return at ? std::chrono::duration<double>(at->time_since_epoch()).count() : 0.0;
+double to_unix_seconds(const std::optional<Timestamp>& time) {
+  return time ? std::chrono::duration<double>(time->time_since_epoch()).count() : 0.0;
 }
 
-void add_maintenance(monitor::Exposition& page, const Maintenance::Status& status) {
-  page.add("config_center_maintenance_last_success_timestamp_seconds", seconds_of(status.success));
+void add_maintenance(monitor::Exposition& page, const MaintenanceScheduler::Status& status) {
+  page.add("config_center_maintenance_last_success_timestamp_seconds", to_unix_seconds(status.last_success_at));
   page.add("config_center_maintenance_success_total", static_cast<double>(status.successes));
   page.add("config_center_maintenance_failures_total", static_cast<double>(status.failures));
 }
 
-void add_backups(monitor::Exposition& page, const ScheduledBackups::Status& status) {
-  const auto add = [&](std::string_view what, double value) {
-    page.add(fmt::format("config_center_backup_{}", what), value);
+void add_backups(monitor::Exposition& page, const BackupScheduler::Status& status) {
+  const auto add = [&](std::string_view suffix, double value) {
+    page.add(fmt::format("config_center_backup_{}", suffix), value);
   };
   // No sample for what has not happened: 0 would be a backup of 1970.
-  if (status.success) add("last_success_timestamp_seconds", seconds_of(status.success));
-  if (status.attempt) add("last_attempt_timestamp_seconds", seconds_of(status.attempt));
-  if (status.verified) add("last_verified_timestamp_seconds", seconds_of(status.verified));
-  if (status.restore_failure) add("last_restore_failure_timestamp_seconds", seconds_of(status.restore_failure));
-  if (status.bytes != 0) add("last_bytes", static_cast<double>(status.bytes));
-  if (status.successes != 0) add("last_duration_seconds", std::chrono::duration<double>(status.took).count());
+  if (status.last_success_at) add("last_success_timestamp_seconds", to_unix_seconds(status.last_success_at));
+  if (status.last_attempt_at) add("last_attempt_timestamp_seconds", to_unix_seconds(status.last_attempt_at));
+  if (status.last_verified_at) add("last_verified_timestamp_seconds", to_unix_seconds(status.last_verified_at));
+  if (status.last_restore_failure_at) add("last_restore_failure_timestamp_seconds", to_unix_seconds(status.last_restore_failure_at));
+  if (status.last_size_bytes != 0) add("last_bytes", static_cast<double>(status.last_size_bytes));
+  if (status.successes != 0) add("last_duration_seconds", std::chrono::duration<double>(status.last_duration).count());
   add("success_total", static_cast<double>(status.successes));
   add("failures_total", static_cast<double>(status.failures));
 }
 
-void add_notifications(monitor::Exposition& page, const notifications::RetryingSender::Status& status) {
+void add_notifications(monitor::Exposition& page, const notifications::Dispatcher::Stats& status) {
   page.add("config_center_notifications_delivered_total", static_cast<double>(status.delivered));
-  page.add("config_center_notifications_refused_total", static_cast<double>(status.refused));
-  page.add("config_center_notifications_given_up_total", static_cast<double>(status.given_up));
-  page.add("config_center_notifications_failing_receivers", static_cast<double>(status.failing));
+  page.add("config_center_notifications_refused_total", static_cast<double>(status.failed_attempts));
+  page.add("config_center_notifications_given_up_total", static_cast<double>(status.abandoned));
+  page.add("config_center_notifications_failing_receivers", static_cast<double>(status.failing_receivers));
 }
 
-void add_disk(monitor::Exposition& page, const Path& folder) {
+void add_disk(monitor::Exposition& page, const Path& directory) {
   std::uint64_t state_bytes = 0;
   for (const char* name : {"state.db", "state.db-wal"}) {
-    std::error_code absent;
-    const auto size = std::filesystem::file_size(folder / name, absent);
-    if (!absent) state_bytes += size;
+    std::error_code error;
+    const auto size = std::filesystem::file_size(directory / name, error);
+    if (!error) state_bytes += size;
   }
   page.add("config_center_state_bytes", static_cast<double>(state_bytes));
-  const Wall replaced = damaged_state_set_aside_at(folder).value_or(Wall{});
+  const Timestamp replaced = last_quarantine_time(directory).value_or(Timestamp{});
   page.add("config_center_state_replaced_timestamp_seconds",
            static_cast<double>(replaced.time_since_epoch().count()) / 1000);
-  if (const auto free = free_space(folder)) page.add("config_center_disk_free_bytes", static_cast<double>(*free));
+  if (const auto free = free_disk_bytes(directory)) page.add("config_center_disk_free_bytes", static_cast<double>(*free));
 }
 
 void add_security(monitor::Exposition& page, const MetricsSources& sources) {
@@ -265,68 +265,68 @@ void add_security(monitor::Exposition& page, const MetricsSources& sources) {
   for (const auto& [outcome, count] : counts.logins)
     page.add("config_center_logins_total", static_cast<double>(count), {{"outcome", outcome}});
   page.add("config_center_permission_denials_total", static_cast<double>(counts.denials));
-  const Wall now = sources.clock.wall();
+  const Timestamp now = sources.clock.wall_time();
   const auto expiring =
-      std::ranges::count_if(sources.queries.key_times(now).value_or(std::vector<state::KeyTimes>()),
-                            [&](const state::KeyTimes& key) { return expires_soon(key.created, key.expires, now); });
+      std::ranges::count_if(sources.queries.list_access_key_times(now).value_or(std::vector<state::AccessKeyTimes>()),
+                            [&](const state::AccessKeyTimes& key) { return expires_soon(key.created_at, key.expires_at, now); });
   page.add("config_center_access_keys_expiring", static_cast<double>(expiring));
   page.add("config_center_ldap_check_failing", sources.counters.ldap_check_failing ? 1 : 0);
   const service::AuditWriter::Status audit = sources.audit.status();
   page.add("config_center_audit_backlog_records", static_cast<double>(audit.backlog));
-  page.add("config_center_audit_blocked", audit.disk_fails ? 1 : 0, {{"at", "disk"}});
-  page.add("config_center_audit_blocked", audit.log_lags ? 1 : 0, {{"at", "cluster"}});
+  page.add("config_center_audit_blocked", audit.is_disk_failing ? 1 : 0, {{"at", "disk"}});
+  page.add("config_center_audit_blocked", audit.is_log_lagging ? 1 : 0, {{"at", "cluster"}});
   if (sources.audit_file != nullptr)
-    page.add("config_center_audit_blocked", sources.audit_file->fails() ? 1 : 0, {{"at", "audit_file"}});
-  const auto add_certificate = [&](std::string_view use, std::optional<Wall> expires) {
+    page.add("config_center_audit_blocked", sources.audit_file->is_failing() ? 1 : 0, {{"at", "audit_file"}});
+  const auto add_certificate = [&](std::string_view use, std::optional<Timestamp> expires) {
     if (!expires) return;
     page.add("config_center_tls_certificate_expiry_timestamp_seconds",
              static_cast<double>(expires->time_since_epoch().count()) / 1000, {{"use", std::string(use)}});
   };
-  if (sources.tls != nullptr) add_certificate("clients", sources.tls->expires());
-  add_certificate("nodes", sources.log.certificate_expires());
+  if (sources.tls != nullptr) add_certificate("clients", sources.tls->expires_at());
+  add_certificate("nodes", sources.log.certificate_expiry());
 }
 
 // Blocks: reads file sizes.
-std::string page_of(const MetricsSources& sources, std::size_t watchers, const IoThread::Statistics& figures) {
+std::string render_metrics(const MetricsSources& sources, std::size_t watchers, const IoThread::Stats& stats) {
   monitor::Exposition page;
   page.add("config_center_info", 1, {{"version", CC_VERSION}, {"node_id", sources.settings.raft.node_id.text()}});
   page.add("config_center_watchers", static_cast<double>(watchers));
-  page.add("config_center_configs", static_cast<double>(figures.configs));
-  page.add("config_center_config_bytes", static_cast<double>(figures.content_bytes));
+  page.add("config_center_configs", static_cast<double>(stats.configs));
+  page.add("config_center_config_bytes", static_cast<double>(stats.content_bytes));
   page.add("config_center_index_lag", static_cast<double>(sources.counters.index_lag.load()));
-  page.add("config_center_revision", static_cast<double>(figures.revision));
+  page.add("config_center_revision", static_cast<double>(stats.revision));
   page.add("config_center_http_connections", static_cast<double>(sources.usage.connections.load()));
   page.add("config_center_http_connections_max", static_cast<double>(sources.usage.max_connections));
-  page.add("config_center_http_body_bytes", static_cast<double>(sources.usage.bodies.used.load()));
-  page.add("config_center_http_answer_bytes", static_cast<double>(sources.usage.answers.used.load()));
-  page.add("config_center_http_answer_max_bytes", static_cast<double>(sources.usage.answers.max));
-  add_answer_cache(page, sources.answer_cache.statistics());
+  page.add("config_center_http_body_bytes", static_cast<double>(sources.usage.request_memory.used_bytes.load()));
+  page.add("config_center_http_answer_bytes", static_cast<double>(sources.usage.response_memory.used_bytes.load()));
+  page.add("config_center_http_answer_max_bytes", static_cast<double>(sources.usage.response_memory.max_bytes));
+  add_response_cache(page, sources.response_cache.stats());
   add_requests(page, sources.threads);
   add_counters(page, sources.counters);
   add_environments(page, sources);
-  if (sources.archive != nullptr) add_archive(page, sources.archive->status(figures.revision));
+  if (sources.archive != nullptr) add_archive(page, sources.archive->status(stats.revision));
   const consensus::Status status = sources.log.status();
   add_log(page, status);
-  add_group(page, status, sources.log.stale());
+  add_cluster(page, status, sources.log.is_stale());
   add_disk(page, sources.settings.data_dir);
   page.add("config_center_disk_free_min_bytes", static_cast<double>(sources.settings.server.min_free_disk));
   add_security(page, sources);
-  if (sources.edge != nullptr) add_projection(page, "edge", sources.edge->status());
+  if (sources.edge_copy != nullptr) add_projection(page, "edge", sources.edge_copy->status());
   if (sources.backups != nullptr) add_backups(page, sources.backups->status());
   if (sources.maintenance != nullptr) add_maintenance(page, sources.maintenance->status());
-  if (sources.notifications != nullptr) add_notifications(page, sources.notifications->status());
+  if (sources.notifications != nullptr) add_notifications(page, sources.notifications->stats());
   add_process(page);
-  return page.text();
+  return page.render();
 }
 
 Task<http::Response> scrape(MetricsSources sources) {
   std::size_t watchers = 0;
-  IoThread::Statistics last;
+  IoThread::Stats last;
   for (const auto& thread : sources.threads) {
-    last = co_await offload(thread->io(), [&] { return thread->statistics(); });
+    last = co_await offload(thread->io(), [&] { return thread->stats(); });
     watchers += last.watchers;
   }
-  std::string page = co_await offload(sources.workers, [&] { return page_of(sources, watchers, last); });
+  std::string page = co_await offload(sources.workers, [&] { return render_metrics(sources, watchers, last); });
   http::Response response(200);
   response.header("Content-Type", "text/plain; version=0.0.4; charset=utf-8").body(std::move(page));
   co_return response;
@@ -334,14 +334,14 @@ Task<http::Response> scrape(MetricsSources sources) {
 
 }  // namespace
 
-std::string metrics_page(const MetricsSources& sources) {
+std::string collect_metrics(const MetricsSources& sources) {
   std::size_t watchers = 0;
-  IoThread::Statistics last;
+  IoThread::Stats last;
   for (const auto& thread : sources.threads) {
-    last = asio::post(thread->io(), asio::use_future([&] { return thread->statistics(); })).get();
+    last = asio::post(thread->io(), asio::use_future([&] { return thread->stats(); })).get();
     watchers += last.watchers;
   }
-  return page_of(sources, watchers, last);
+  return render_metrics(sources, watchers, last);
 }
 
 void add_metrics_route(http::Router& router, const MetricsSources& sources) {

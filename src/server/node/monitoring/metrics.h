@@ -30,18 +30,18 @@ struct MetricsSources {
   const archive::Archive* archive;  // null without an archive
   asio::thread_pool& workers;
   const http::ResourceUsage& usage;
-  const service::AnswerCache& answer_cache;
+  const service::ResponseCache& response_cache;
   const std::vector<std::unique_ptr<IoThread>>& threads;
-  const redis::EdgeCopy* edge = nullptr;      // null without Redis
-  const ScheduledBackups* backups = nullptr;  // null if scheduled backups are disabled
-  const Maintenance* maintenance = nullptr;   // null if scheduled maintenance is disabled
-  const notifications::RetryingSender* notifications = nullptr;
-  const AuditFile* audit_file = nullptr;  // null without log.audit_file
+  const redis::EdgeCopy* edge_copy = nullptr;      // null without Redis
+  const BackupScheduler* backups = nullptr;  // null if scheduled backups are disabled
+  const MaintenanceScheduler* maintenance = nullptr;   // null if scheduled maintenance is disabled
+  const notifications::Dispatcher* notifications = nullptr;
+  const AuditFileWriter* audit_file = nullptr;  // null without log.audit_file
 };
 
 // Returns the page. Blocks until all I/O threads have answered. They must run, and this must not be called on one of
 // them.
-std::string metrics_page(const MetricsSources& sources);
+std::string collect_metrics(const MetricsSources& sources);
 
 // Adds GET <metrics_path>. Its handlers stay on the I/O thread that serves them, and request the values of the others
 // and of a worker.

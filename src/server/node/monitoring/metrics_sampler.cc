@@ -12,61 +12,61 @@
 namespace cc::node {
 namespace {
 
-constexpr double kNothing = std::numeric_limits<double>::quiet_NaN();
+constexpr double kNoValue = std::numeric_limits<double>::quiet_NaN();
 
 // Counters that only increase, and current values.
 struct Totals {
   std::uint64_t requests = 0, errors = 0, publishes = 0;
-  monitor::Histogram::Sample latencies, commits;
-  double watchers = 0, memory = 0, disk_used = 0, disk_free = kNothing;
+  monitor::Histogram::Snapshot latencies, commits;
+  double watchers = 0, memory = 0, disk_used = 0, disk_free = kNoValue;
 };
 
 double resident_bytes() {
   const auto statm = read_file("/proc/self/statm");
-  if (!statm) return kNothing;
+  if (!statm) return kNoValue;
   std::istringstream in(*statm);
   double size = 0, resident = 0;
   in >> size >> resident;
   return resident * static_cast<double>(::sysconf(_SC_PAGESIZE));
 }
 
-std::uint64_t state_bytes(const Path& folder) {
+std::uint64_t state_bytes(const Path& directory) {
   std::uint64_t bytes = 0;
   for (const char* name : {"state.db", "state.db-wal"}) {
-    std::error_code absent;
-    const auto size = std::filesystem::file_size(folder / name, absent);
-    if (!absent) bytes += size;
+    std::error_code error;
+    const auto size = std::filesystem::file_size(directory / name, error);
+    if (!error) bytes += size;
   }
   return bytes;
 }
 
-Totals totals_of(const MetricsSources& sources, std::size_t watchers) {
+Totals collect_totals(const MetricsSources& sources, std::size_t watchers) {
   Totals totals{.watchers = static_cast<double>(watchers), .memory = resident_bytes()};
-  std::map<monitor::RequestCounts::Key, std::uint64_t> counts;
-  std::map<std::string, monitor::Histogram::Sample> latencies;
+  std::map<monitor::RequestStats::Key, std::uint64_t> counts;
+  std::map<std::string, monitor::Histogram::Snapshot> latencies;
   for (const auto& thread : sources.threads)
-    thread->requests().sample(counts, latencies);
+    thread->request_counts().merge_into(counts, latencies);
   for (const auto& [key, count] : counts) {
     totals.requests += count;
     if (std::get<unsigned>(key) >= 500) totals.errors += count;
   }
   for (const auto& [route, sample] : latencies)
     totals.latencies += sample;
-  totals.commits = sources.counters.commit.sample();
+  totals.commits = sources.counters.commit_latency.snapshot();
   {
     const std::lock_guard lock(sources.counters.mutex);
     for (const auto& [environment, count] : sources.counters.publishes)
       totals.publishes += count;
   }
   const consensus::Status log = sources.log.status();
-  const Path& folder = sources.settings.data_dir;
-  totals.disk_used = static_cast<double>(state_bytes(folder) + log.log_bytes + log.snapshot_bytes);
-  if (const auto free = free_space(folder)) totals.disk_free = static_cast<double>(*free);
+  const Path& directory = sources.settings.data_dir;
+  totals.disk_used = static_cast<double>(state_bytes(directory) + log.log_bytes + log.snapshot_bytes);
+  if (const auto free = free_disk_bytes(directory)) totals.disk_free = static_cast<double>(*free);
   return totals;
 }
 
 // Has the order of contract::kMetricSeries.
-service::RecentMetrics::Sample sample_of(const Totals& now, const Totals& before, double seconds) {
+service::RecentMetrics::Sample make_sample(const Totals& now, const Totals& before, double seconds) {
   const auto rate = [&](std::uint64_t Totals::* total) {
     return static_cast<double>(now.*total - before.*total) / seconds;
   };
@@ -87,41 +87,41 @@ service::RecentMetrics::Sample sample_of(const Totals& now, const Totals& before
 
 }  // namespace
 
-double p99_ms(const monitor::Histogram::Sample& now, const monitor::Histogram::Sample& since) {
+double p99_ms(const monitor::Histogram::Snapshot& current, const monitor::Histogram::Snapshot& previous) {
   constexpr double kQuantile = 0.99;
   constexpr auto& kBounds = monitor::Histogram::kBounds;
   std::array<std::uint64_t, kBounds.size() + 1> counts{};
   std::uint64_t total = 0;
   for (std::size_t i = 0; i < counts.size(); ++i)
-    total += counts.at(i) = now.buckets.at(i) - since.buckets.at(i);
-  if (total == 0) return kNothing;
+    total += counts.at(i) = current.buckets.at(i) - previous.buckets.at(i);
+  if (total == 0) return kNoValue;
   const double rank = kQuantile * static_cast<double>(total);
   double below = 0;
   for (std::size_t i = 0; i < kBounds.size(); ++i) {
-    const auto here = static_cast<double>(counts.at(i));
-    if (below + here >= rank) {
+    const auto bucket_count = static_cast<double>(counts.at(i));
+    if (below + bucket_count >= rank) {
       const double from = i == 0 ? 0 : kBounds.at(i - 1);
-      return 1000 * (from + (kBounds.at(i) - from) * (rank - below) / here);
+      return 1000 * (from + (kBounds.at(i) - from) * (rank - below) / bucket_count);
     }
-    below += here;
+    below += bucket_count;
   }
   return 1000 * kBounds.back();
 }
 
-Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& into, const Clock& clock) {
+Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& recent_metrics, const Clock& clock) {
   asio::steady_timer timer(co_await asio::this_coro::executor);
   std::optional<Totals> before;
-  for (Mono last = clock.now();;) {
+  for (SteadyTime last = clock.now();;) {
     std::size_t watchers = 0;
     for (const auto& thread : sources.threads)
-      watchers += (co_await offload(thread->io(), [&] { return thread->statistics(); })).watchers;
-    const Totals totals = co_await offload(sources.workers, [&] { return totals_of(sources, watchers); });
-    const Mono now = clock.now();
-    const double seconds = std::chrono::duration<double>(before ? now - last : service::RecentMetrics::kStep).count();
-    into.add(clock.wall(), sample_of(totals, before.value_or(totals), seconds));
+      watchers += (co_await offload(thread->io(), [&] { return thread->stats(); })).watchers;
+    const Totals totals = co_await offload(sources.workers, [&] { return collect_totals(sources, watchers); });
+    const SteadyTime now = clock.now();
+    const double seconds = std::chrono::duration<double>(before ? now - last : service::RecentMetrics::kSampleInterval).count();
+    recent_metrics.add(clock.wall_time(), make_sample(totals, before.value_or(totals), seconds));
     before = totals;
     last = now;
-    timer.expires_after(service::RecentMetrics::kStep);
+    timer.expires_after(service::RecentMetrics::kSampleInterval);
     co_await timer.async_wait(asio::use_awaitable);
   }
 }

@@ -8,12 +8,12 @@
 
 namespace cc::node {
 
-// In milliseconds, estimated as Prometheus' histogram_quantile() does; NaN without observations. `since` is an
+// In milliseconds, estimated as Prometheus' histogram_quantile() does; NaN without observations. `previous` is an
 // earlier sample of the same histogram.
-double p99_ms(const monitor::Histogram::Sample& now, const monitor::Histogram::Sample& since);
+double p99_ms(const monitor::Histogram::Snapshot& current, const monitor::Histogram::Snapshot& previous);
 
 // Takes a sample now and every RecentMetrics::kStep, on an I/O thread, until it is cancelled. Reads file sizes on a
 // worker. The arguments must outlive the task.
-Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& into, const Clock& clock);
+Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& recent_metrics, const Clock& clock);
 
 }  // namespace cc::node

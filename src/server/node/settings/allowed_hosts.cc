@@ -12,21 +12,21 @@
 
 namespace cc::node {
 
-std::vector<std::string> allowed_hosts_of(const Settings& settings) {
+std::vector<std::string> collect_allowed_hosts(const Settings& settings) {
   auto names = identity::parse_allowed_hosts(settings.security.anonymous_hosts).value_or(std::vector<std::string>());
   names.push_back(local_host_name());
-  const auto add_host_of = [&](const std::string& address) {
+  const auto add_host = [&](const std::string& address) {
     if (auto host = parse_host_and_port(address)) names.push_back(std::move(host->host));
   };
-  add_host_of(settings.raft.address);
+  add_host(settings.raft.address);
   const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
-  if (peers) std::ranges::for_each(*peers, add_host_of, &consensus::Peer::address);
+  if (peers) std::ranges::for_each(*peers, add_host, &consensus::Peer::address);
   for (const std::string& text : {settings.server.url, settings.sso.url}) {
     if (const auto url = http::parse_server_url(text)) names.push_back(url->host);
   }
-  for (const Certificate& each : certificates_of(settings)) {
-    if (!each.setting.starts_with("server.tls")) continue;
-    for (const std::string& name : each.facts.names)
+  for (const Certificate& certificate : load_certificates(settings)) {
+    if (!certificate.setting.starts_with("server.tls")) continue;
+    for (const std::string& name : certificate.info.alt_names)
       names.push_back(name.starts_with("*.") ? name.substr(1) : name);
   }
   return names;

@@ -11,37 +11,37 @@ namespace {
 using testing::HasSubstr;
 using namespace std::chrono_literals;
 
-Certificate certificate_for(std::vector<std::string> names, Wall now) {
+Certificate certificate_for(std::vector<std::string> names, Timestamp now) {
   return {.setting = "server.tls.certificate_file",
           .file = "/etc/server.pem",
-          .facts = {.from = now - 1h, .until = now + 24h * 90, .names = std::move(names)}};
+          .info = {.not_before = now - 1h, .not_after = now + 24h * 90, .alt_names = std::move(names)}};
 }
 
-std::string english_warning(const std::optional<Phrase>& warning) {
-  return warning ? sentence_of(*warning, ErrorLanguage::english) : "";
+std::string english_warning(const std::optional<LocalizedMessage>& warning) {
+  return warning ? format_message(*warning, ErrorLanguage::english) : "";
 }
 
 TEST(Certificates, ReportInvalidAndExpiringCertificates) {
-  const Wall now = SystemClock().wall();
+  const Timestamp now = SystemClock().wall_time();
   Certificate certificate = certificate_for({"app1"}, now);
-  EXPECT_EQ(english_warning(warning_of(certificate, now)), "");
-  EXPECT_THAT(english_warning(warning_of(certificate, now + 24h * 80)), HasReason("warning_certificate_expires"));
-  EXPECT_THAT(english_warning(warning_of(certificate, now + 24h * 91)), HasReason("warning_certificate_expired"));
-  EXPECT_THAT(english_warning(warning_of(certificate, now - 2h)), HasSubstr("clock"));
+  EXPECT_EQ(english_warning(certificate_expiry_warning(certificate, now)), "");
+  EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now + 24h * 80)), HasReason("warning_certificate_expires"));
+  EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now + 24h * 91)), HasReason("warning_certificate_expired"));
+  EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now - 2h)), HasSubstr("clock"));
 }
 
 TEST(Certificates, ReportCertificatesForAnotherHost) {
-  const Wall now = SystemClock().wall();
+  const Timestamp now = SystemClock().wall_time();
   Settings settings{};
   settings.server.host = "127.0.0.1";
   for (const char* own : {"127.0.0.1", "localhost"})
-    EXPECT_EQ(english_warning(warning_of_names(settings, {certificate_for({"elsewhere.invalid", own}, now)})), "")
+    EXPECT_EQ(english_warning(certificate_hostname_warning(settings, {certificate_for({"elsewhere.invalid", own}, now)})), "")
         << own;
-  EXPECT_THAT(english_warning(warning_of_names(settings, {certificate_for({"elsewhere.invalid"}, now)})),
+  EXPECT_THAT(english_warning(certificate_hostname_warning(settings, {certificate_for({"elsewhere.invalid"}, now)})),
               HasSubstr("/etc/server.pem is for elsewhere.invalid"));
-  EXPECT_THAT(english_warning(warning_of_names(settings, {certificate_for({}, now)})),
+  EXPECT_THAT(english_warning(certificate_hostname_warning(settings, {certificate_for({}, now)})),
               HasReason("warning_certificate_no_name"));
-  EXPECT_EQ(english_warning(warning_of_names(settings, {})), "") << "plain HTTP";
+  EXPECT_EQ(english_warning(certificate_hostname_warning(settings, {})), "") << "plain HTTP";
 }
 
 }  // namespace

@@ -17,12 +17,12 @@ constexpr std::string_view kPrefix = "CONFIG_CENTER_";
 
 // Variables of the product that are not settings: for the first start, clients, programs of `watch --exec`, the
 // compose file, and the tests.
-constexpr std::array<std::string_view, 18> kNoSettings = {
+constexpr std::array<std::string_view, 18> kNonSettingVariables = {
     "ADMIN_PASSWORD", "SERVER",  "TOKEN", "TOKEN_FILE", "CA_FILE", "CERT_FILE", "CERT_KEY_FILE", "CONFIG",   "RELEASE",
     "REVISION",       "DELETED", "FILE",  "IMAGE",      "BINARY",  "SANITIZER", "DISK_FAULTS",   "INSTANCE", "LABELS"};
-constexpr std::string_view kOfTests = "TEST_";
+constexpr std::string_view kTestVariablePrefix = "TEST_";
 
-std::vector<std::string> names_of_settings() {
+std::vector<std::string> setting_variable_names() {
   std::vector<std::string> names;
   for (const Setting& setting : all_settings()) {
     for (const std::string& variable : setting.environment_variables()) {
@@ -30,40 +30,40 @@ std::vector<std::string> names_of_settings() {
       if (setting.secret) names.push_back(variable + "_FILE");
     }
   }
-  names.emplace_back(GivenPassword::kFileVariable);
+  names.emplace_back(InitialAdminPassword::kFileVariable);
   return names;
 }
 
 }  // namespace
 
-std::vector<std::string> environment_of_process() {
-  std::vector<std::string> all;
-  for (char** at = environ; *at != nullptr; ++at)
-    all.emplace_back(*at);
-  return all;
+std::vector<std::string> process_environment() {
+  std::vector<std::string> variables;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    variables.emplace_back(*entry);
+  return variables;
 }
 
-bool is_link_to_service(std::string_view variable, std::string_view value) {
+bool is_service_link_variable(std::string_view variable, std::string_view value) {
   return variable.ends_with("SERVICE_HOST") || variable.contains("SERVICE_PORT") || variable.contains("_TCP") ||
          variable.contains("_UDP") || variable.contains("_SCTP") ||
          (variable.ends_with("_PORT") &&
           (value.starts_with("tcp://") || value.starts_with("udp://") || value.starts_with("sctp://")));
 }
 
-Result<> check_variables(const std::vector<std::string>& environment) {
-  const std::vector<std::string> settings = names_of_settings();
-  for (const std::string_view each : environment) {
-    const std::string_view variable = each.substr(0, each.find('='));
+Result<> validate_environment_variables(const std::vector<std::string>& environment) {
+  const std::vector<std::string> settings = setting_variable_names();
+  for (const std::string_view entry : environment) {
+    const std::string_view variable = entry.substr(0, entry.find('='));
     if (!variable.starts_with(kPrefix) || std::ranges::find(settings, variable) != settings.end()) continue;
     const std::string_view name = variable.substr(kPrefix.size());
-    const std::string_view value = each.substr(std::min(each.size(), variable.size() + 1));
-    if (std::ranges::find(kNoSettings, name) != kNoSettings.end() || name.starts_with(kOfTests) ||
-        is_link_to_service(variable, value))
+    const std::string_view value = entry.substr(std::min(entry.size(), variable.size() + 1));
+    if (std::ranges::find(kNonSettingVariables, name) != kNonSettingVariables.end() || name.starts_with(kTestVariablePrefix) ||
+        is_service_link_variable(variable, value))
       continue;
     if (name == "SSO_GRANTS") return fail(Error(errors::SsoGrantsRemoved{}).with_context(variable));
-    const std::string_view near = closest_match(variable, {settings.begin(), settings.end()});
-    return near.empty() ? fail(errors::SettingVariableUnknown{.variable = variable})
-                        : fail(errors::SettingVariableMisspelled{.variable = variable, .near = near});
+    const std::string_view suggestion = find_closest_match(variable, {settings.begin(), settings.end()});
+    return suggestion.empty() ? fail(errors::SettingVariableUnknown{.variable = variable})
+                        : fail(errors::SettingVariableMisspelled{.variable = variable, .near = suggestion});
   }
   return {};
 }

@@ -8,24 +8,24 @@ namespace cc::node {
 
 std::vector<Mapping> initial_mappings(const Settings& settings) {
   const auto& protocols = settings.protocols;
-  std::vector<Mapping> all;
+  std::vector<Mapping> result;
   for (const auto& [kind, text] : {std::pair(MappingKind::nacos_namespace, protocols.nacos_namespaces),
                                    std::pair(MappingKind::nacos_group, protocols.nacos_groups),
                                    std::pair(MappingKind::nacos_data_id, protocols.nacos_data_ids)}) {
-    if (const auto mappings = parse_mappings(kind, text)) all.insert(all.end(), mappings->begin(), mappings->end());
+    if (const auto mappings = parse_mappings(kind, text)) result.insert(result.end(), mappings->begin(), mappings->end());
   }
-  return all;
+  return result;
 }
 
-void warn_of_ignored_mappings(const Settings& settings, const NameMappings& of_cluster) {
-  const Mapping usual{.kind = MappingKind::nacos_namespace, .name = "public", .target = "dev"};
-  for (const Mapping& each : initial_mappings(settings)) {
-    if (each == usual || of_cluster.target_of(each.kind, each.name) == each.target) continue;
+void warn_about_ignored_mappings(const Settings& settings, const NameMappings& cluster_mappings) {
+  const Mapping default_mapping{.kind = MappingKind::nacos_namespace, .name = "public", .target = "dev"};
+  for (const Mapping& mapping : initial_mappings(settings)) {
+    if (mapping == default_mapping || cluster_mappings.resolve(mapping.kind, mapping.name) == mapping.target) continue;
     kLog.warn(
         "a mapping in the settings has no effect, because the cluster exists: remove it, or use config-center app "
         "mapping "
         "set",
-        {{"kind", to_string(each.kind)}, {"name", each.name}, {"target", each.target}});
+        {{"kind", to_string(mapping.kind)}, {"name", mapping.name}, {"target", mapping.target}});
   }
 }
 

@@ -12,6 +12,6 @@ namespace cc::node {
 std::vector<Mapping> initial_mappings(const Settings& settings);
 
 // Logs the mappings of the settings that the cluster does not have, except the default one: they have no effect.
-void warn_of_ignored_mappings(const Settings& settings, const NameMappings& of_cluster);
+void warn_about_ignored_mappings(const Settings& settings, const NameMappings& cluster_mappings);
 
 }  // namespace cc::node

@@ -19,7 +19,7 @@
 namespace cc::node {
 namespace {
 
-constexpr std::size_t kMaxIssuers = 32, kLongestIssuerName = 63;
+constexpr std::size_t kMaxIssuers = 32, kMaxIssuerName = 63;
 
 constexpr std::array<std::pair<std::string_view, std::string IssuerSettings::*>, 7> kIssuerMembers{
     {{"name", &IssuerSettings::name},
@@ -31,7 +31,7 @@ constexpr std::array<std::pair<std::string_view, std::string IssuerSettings::*>,
      {"owner_claim", &IssuerSettings::owner_claim}}};
 
 bool is_issuer_name(std::string_view name) {
-  return !name.empty() && name.size() <= kLongestIssuerName &&
+  return !name.empty() && name.size() <= kMaxIssuerName &&
          std::ranges::all_of(name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; });
 }
 
@@ -42,16 +42,16 @@ Result<IssuerSettings> read_issuer_members(const YAML::Node& item) {
     return issuer;
   }
   if (!item.IsMap()) return fail(errors::IssuerListInvalid{});
-  for (const auto& each : item) {
-    const std::string& name = each.first.Scalar();
+  for (const auto& entry : item) {
+    const std::string& name = entry.first.Scalar();
     if (name == "max_lifetime") {
-      TRY(issuer.max_lifetime, parse_duration(each.second.Scalar()));
+      TRY(issuer.max_lifetime, parse_duration(entry.second.Scalar()));
       continue;
     }
-    const auto* const member = std::ranges::find_if(kIssuerMembers, [&](const auto& one) { return one.first == name; });
-    if (member == kIssuerMembers.end() || !each.second.IsScalar() || !(issuer.*member->second).empty())
+    const auto* const member = std::ranges::find_if(kIssuerMembers, [&](const auto& candidate) { return candidate.first == name; });
+    if (member == kIssuerMembers.end() || !entry.second.IsScalar() || !(issuer.*member->second).empty())
       return fail(errors::IssuerMemberInvalid{.name = name});
-    issuer.*member->second = each.second.Scalar();
+    issuer.*member->second = entry.second.Scalar();
   }
   return issuer;
 }
@@ -62,31 +62,31 @@ Result<IssuerSettings> read_issuer(const YAML::Node& item) {
   if (issuer.url == "github") issuer.url = "https://token.actions.githubusercontent.com";
   if (issuer.url == "gitlab") issuer.url = "https://gitlab.com";
   const bool has_url = !issuer.jwks_url.empty(), has_file = !issuer.jwks_file.empty();
-  issuer.is_own_cluster = issuer.url == "kubernetes";
+  issuer.is_in_cluster = issuer.url == "kubernetes";
   // A token must not be sent to an address from a discovery document.
   if ((has_url && has_file) || (!issuer.token_file.empty() && !has_url) ||
-      (issuer.is_own_cluster && (has_url || has_file || !issuer.ca_file.empty())))
+      (issuer.is_in_cluster && (has_url || has_file || !issuer.ca_file.empty())))
     return fail(errors::IssuerKeySourcesConflict{.name = issuer.name});
-  if (!issuer.is_own_cluster && !has_file) TRYV(check_key_source(has_url ? issuer.jwks_url : issuer.url));
+  if (!issuer.is_in_cluster && !has_file) TRYV(validate_jwks_url(has_url ? issuer.jwks_url : issuer.url));
   return issuer;
 }
 
 // Empty outside of a pod.
-std::string api_server_of_pod() {
+std::string kubernetes_api_server() {
   const char *const host = std::getenv("KUBERNETES_SERVICE_HOST"), *const port = std::getenv("KUBERNETES_SERVICE_PORT");
   if (host == nullptr || port == nullptr) return {};
-  return host_and_port(host, static_cast<std::uint16_t>(parse_uint(port, "port").value_or(0)));
+  return format_host_and_port(host, static_cast<std::uint16_t>(parse_uint(port, "port").value_or(0)));
 }
 
 Result<> complete_issuer(IssuerSettings& issuer) {
-  if (issuer.is_own_cluster)
-    TRYV(locate_own_cluster(issuer, "/var/run/secrets/kubernetes.io/serviceaccount", api_server_of_pod()));
+  if (issuer.is_in_cluster)
+    TRYV(configure_in_cluster_issuer(issuer, "/var/run/secrets/kubernetes.io/serviceaccount", kubernetes_api_server()));
   for (const std::string& file : {issuer.ca_file, issuer.token_file}) {
     if (!file.empty()) TRYV(read_file(file));
   }
   if (issuer.jwks_file.empty()) return {};
   TRY(const std::string keys, read_file(issuer.jwks_file));
-  if (!identity::PublicKey::parse_set(keys)) return fail(errors::IssuerKeysInvalid{.source = issuer.jwks_file});
+  if (!identity::PublicKey::parse_jwks(keys)) return fail(errors::IssuerKeysInvalid{.source = issuer.jwks_file});
   return {};
 }
 
@@ -124,28 +124,28 @@ Result<std::vector<IssuerSettings>> load_issuers(std::string_view text) {
   return issuers;
 }
 
-Result<> locate_own_cluster(IssuerSettings& issuer, const Path& service_account, std::string_view api_server) {
-  issuer.token_file = service_account / "token";
-  issuer.ca_file = service_account / "ca.crt";
+Result<> configure_in_cluster_issuer(IssuerSettings& issuer, const Path& service_account_dir, std::string_view api_server) {
+  issuer.token_file = service_account_dir / "token";
+  issuer.ca_file = service_account_dir / "ca.crt";
   issuer.jwks_url = fmt::format("https://{}/openid/v1/jwks", api_server);
-  const auto claims = identity::part_of_token(trim(read_file(issuer.token_file).value_or("")), 1);
-  issuer.url = claims ? identity::text_member(*claims, "iss") : "";
+  const auto claims = identity::decode_jwt_segment(trim(read_file(issuer.token_file).value_or("")), 1);
+  issuer.url = claims ? identity::get_string_member(*claims, "iss") : "";
   if (api_server.empty() || issuer.url.empty()) return fail(errors::NotInAPod{.file = issuer.token_file});
   return {};
 }
 
-Result<> check_key_source(const std::string& url) {
+Result<> validate_jwks_url(const std::string& url) {
   const auto parsed = curl::parse_url(url);
   const bool is_local = parsed && (parsed->host == "localhost" || parsed->host == "::1" ||
-                                   identity::address_in_range(parsed->host, "127.0.0.0/8"));
+                                   identity::is_ip_in_range(parsed->host, "127.0.0.0/8"));
   if (parsed && (url.starts_with("https://") || is_local)) return {};
   return fail(errors::IssuerNeedsHttps{.url = url});
 }
 
 Result<std::vector<std::string>> parse_audiences(std::string_view text) {
   std::vector<std::string> audiences;
-  for (const std::string_view each : split(text, ','))
-    audiences.emplace_back(trim(each));
+  for (const std::string_view entry : split(text, ','))
+    audiences.emplace_back(trim(entry));
   if (audiences.empty() || std::ranges::any_of(audiences, &std::string::empty)) return fail(errors::AudienceEmpty{});
   return audiences;
 }

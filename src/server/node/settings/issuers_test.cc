@@ -13,7 +13,7 @@ TEST(Issuers, AreNamesOrMappings) {
       parse_issuers("github, {name: b, issuer: kubernetes}, {name: c, issuer: x, jwks_file: k}").value();
   ASSERT_EQ(issuers.size(), 3u);
   EXPECT_EQ(issuers[0].url, "https://token.actions.githubusercontent.com");
-  EXPECT_TRUE(issuers[1].is_own_cluster);
+  EXPECT_TRUE(issuers[1].is_in_cluster);
   EXPECT_EQ(issuers[2].jwks_file, "k");
   EXPECT_EQ(parse_issuers("[gitlab]").value().at(0).url, "https://gitlab.com");
   EXPECT_TRUE(parse_issuers("").value().empty());
@@ -31,9 +31,9 @@ TEST(Issuers, RefuseWhatIsUnclearOrUnsafe) {
 TEST(Issuers, OfTheOwnClusterComeFromTheTokenOfThePod) {
   const TempDirectory account;
   IssuerSettings issuer;
-  EXPECT_TRUE(locate_own_cluster(issuer, account.path(), "10.96.0.1:443").error().is<errors::NotInAPod>());
+  EXPECT_TRUE(configure_in_cluster_issuer(issuer, account.path(), "10.96.0.1:443").error().is<errors::NotInAPod>());
   ASSERT_TRUE(write_file(account.path() / "token", "e30." + to_base64url(R"({"iss":"https://eks.example"})") + ".x\n"));
-  ASSERT_TRUE(locate_own_cluster(issuer, account.path(), "10.96.0.1:443"));
+  ASSERT_TRUE(configure_in_cluster_issuer(issuer, account.path(), "10.96.0.1:443"));
   EXPECT_EQ(issuer.url, "https://eks.example");
   EXPECT_EQ(issuer.jwks_url, "https://10.96.0.1:443/openid/v1/jwks");
 }

@@ -10,28 +10,28 @@
 namespace cc::node {
 
 Result<std::optional<ldap::Options>> ldap_options(const Settings& settings) {
-  const auto& given = settings.ldap;
-  TRY(auto servers, ldap::parse_servers(given.servers));
-  if (servers.empty() || (settings.is_observer() && given.bind_password.empty())) return std::nullopt;
-  if (given.base.empty()) return fail(errors::LdapSettingMissing{.setting = "ldap.base"});
-  if (given.bind_dn.empty()) return fail(errors::LdapSettingMissing{.setting = "ldap.bind_dn"});
-  if (given.bind_password.empty()) return fail(errors::LdapSettingMissing{.setting = "ldap.bind_password"});
-  if (!given.ca_file.empty() && ::access(given.ca_file.c_str(), R_OK) != 0)
-    return fail(Code::invalid_argument, errors::LdapCaFileUnusable{.file = given.ca_file});
+  const auto& config = settings.ldap;
+  TRY(auto servers, ldap::parse_servers(config.servers));
+  if (servers.empty() || (settings.is_observer() && config.bind_password.empty())) return std::nullopt;
+  if (config.base.empty()) return fail(errors::LdapSettingMissing{.setting = "ldap.base"});
+  if (config.bind_dn.empty()) return fail(errors::LdapSettingMissing{.setting = "ldap.bind_dn"});
+  if (config.bind_password.empty()) return fail(errors::LdapSettingMissing{.setting = "ldap.bind_password"});
+  if (!config.ca_file.empty() && ::access(config.ca_file.c_str(), R_OK) != 0)
+    return fail(Code::invalid_argument, errors::LdapCaFileUnusable{.file = config.ca_file});
   return ldap::Options{.servers = std::move(servers),
-                       .active_directory = given.preset == "active-directory",
-                       .base = given.base,
-                       .bind_dn = given.bind_dn,
-                       .bind_password = given.bind_password,
-                       .ca_file = given.ca_file,
-                       .plain_text = given.plain_text,
-                       .user_filter = given.user_filter,
-                       .name_attribute = given.name_attribute,
-                       .id_attribute = given.id_attribute,
-                       .display_name_attribute = given.display_name_attribute,
-                       .group_base = given.group_base,
-                       .group_filter = given.group_filter,
-                       .timeout = given.timeout};
+                       .active_directory = config.preset == "active-directory",
+                       .base_dn = config.base,
+                       .bind_dn = config.bind_dn,
+                       .bind_password = config.bind_password,
+                       .ca_file = config.ca_file,
+                       .allow_plaintext = config.plain_text,
+                       .user_filter = config.user_filter,
+                       .name_attribute = config.name_attribute,
+                       .id_attribute = config.id_attribute,
+                       .display_name_attribute = config.display_name_attribute,
+                       .group_base = config.group_base,
+                       .group_filter = config.group_filter,
+                       .timeout = config.timeout};
 }
 
 }  // namespace cc::node

@@ -14,7 +14,7 @@
 
 namespace cc::node {
 
-Result<> check_address(std::string_view text) {
+Result<> validate_host_port(std::string_view text) {
   TRY(const HostAndPort address, parse_host_and_port(text));
   if (address.port == 0) return fail(errors::RaftAddressNeedsPort{.text = text});
   return {};
@@ -26,7 +26,7 @@ Result<std::vector<consensus::Peer>> parse_peers(std::string_view text, const No
   for (const std::string_view part : split(text, ',')) {
     const std::string_view member = trim(part);
     const std::size_t at = member.find('@');
-    if (at == std::string_view::npos || !check_address(member.substr(at + 1))) {
+    if (at == std::string_view::npos || !validate_host_port(member.substr(at + 1))) {
       return fail(errors::RaftPeerMalformed{.text = member});
     }
     TRY(const NodeId id, NodeId::parse(member.substr(0, at), "raft.peers: a node_id"));
@@ -45,29 +45,29 @@ Result<std::vector<consensus::Peer>> parse_peers(std::string_view text, const No
   return peers;
 }
 
-bool matches_node(std::string_view patterns, const NodeId& node) {
+bool matches_node_pattern(std::string_view patterns, const NodeId& node) {
   return std::ranges::any_of(split(patterns, ','), [&](std::string_view pattern) {
     return ::fnmatch(std::string(trim(pattern)).c_str(), node.text().c_str(), 0) == 0;
   });
 }
 
-Result<> check_observer_environments(std::string_view text) {
+Result<> validate_observer_environments(std::string_view text) {
   for (const std::string_view part : split(text, ';')) {
     if (trim(part).empty()) continue;
     const auto sides = split(part, '=');
     if (sides.size() != 2 || trim(sides[0]).empty())
       return fail(errors::ObserverEnvironmentsMalformed{.text = trim(part)});
     for (const std::string_view environment : split(sides[1], ','))
-      TRYV(check_name(trim(environment), "environment"));
+      TRYV(validate_name(trim(environment), "environment"));
   }
   return {};
 }
 
-std::vector<std::string> environments_of_observer(std::string_view text, const NodeId& node) {
+std::vector<std::string> observer_environments(std::string_view text, const NodeId& node) {
   std::set<std::string> found;
   for (const std::string_view part : split(text, ';')) {
     const auto sides = split(part, '=');
-    if (sides.size() != 2 || !matches_node(sides[0], node)) continue;
+    if (sides.size() != 2 || !matches_node_pattern(sides[0], node)) continue;
     for (const std::string_view environment : split(sides[1], ','))
       found.emplace(trim(environment));
   }

@@ -25,63 +25,63 @@ bool is_mounted_secret(const Path& file) {
 }
 
 // Whether the permissions of a parent folder prevent access by other users.
-bool is_closed_off(const Path& file) {
-  std::error_code gone;
-  for (Path folder = std::filesystem::canonical(file, gone).parent_path(); !folder.empty();
-       folder = folder.parent_path()) {
+bool has_private_ancestor(const Path& file) {
+  std::error_code ignored;
+  for (Path directory = std::filesystem::canonical(file, ignored).parent_path(); !directory.empty();
+       directory = directory.parent_path()) {
     struct stat found{};
-    if (::stat(folder.c_str(), &found) == 0 && (found.st_mode & S_IXOTH) == 0) return true;
-    if (folder == folder.root_path()) break;
+    if (::stat(directory.c_str(), &found) == 0 && (found.st_mode & S_IXOTH) == 0) return true;
+    if (directory == directory.root_path()) break;
   }
   return false;
 }
 
 // Returns 0 for a file that does not exist, that other users cannot reach, or that is mounted as a secret.
-mode_t mode_for_others(const Path& file) {
+mode_t world_permissions(const Path& file) {
   struct stat found{};
   if (::stat(file.c_str(), &found) != 0 || !S_ISREG(found.st_mode)) return 0;
   const mode_t mode = found.st_mode & S_IRWXO;
-  return mode == 0 || is_mounted_secret(file) || is_closed_off(file) ? 0 : mode;
+  return mode == 0 || is_mounted_secret(file) || has_private_ancestor(file) ? 0 : mode;
 }
 
 // Lists all files with secrets, each with the setting that names it.
-std::vector<SecretFile> all_of(const Settings& settings) {
-  std::vector<SecretFile> all = settings.secret_files;
+std::vector<SecretFile> list_secret_files(const Settings& settings) {
+  std::vector<SecretFile> files = settings.secret_files;
   const auto add = [&](std::string_view setting, const std::string& file) {
-    if (!file.empty()) all.push_back({.setting = std::string(setting), .file = file});
+    if (!file.empty()) files.push_back({.setting = std::string(setting), .file = file});
   };
   add("server.tls.key_file", settings.server.tls_key_file);
   add("raft.tls.key_file", settings.raft.tls_key_file);
   add("vault.token_file", settings.vault.token_file);
-  return all;
+  return files;
 }
 
-Error readable_by_all(const SecretFile& secret) {
+Error world_readable_error(const SecretFile& secret) {
   return errors::SecretFileReadableByAll{.setting = secret.setting, .file = secret.file.string()};
 }
 
 }  // namespace
 
-Result<> check_secret_files(const Settings& settings) {
-  for (const SecretFile& each : all_of(settings)) {
-    const mode_t mode = mode_for_others(each.file);
+Result<> check_secret_file_permissions(const Settings& settings) {
+  for (const SecretFile& secret_file : list_secret_files(settings)) {
+    const mode_t mode = world_permissions(secret_file.file);
     if ((mode & S_IWOTH) != 0) {
-      return fail(errors::SecretFileWritableByAll{.setting = each.setting, .file = each.file.string()});
+      return fail(errors::SecretFileWritableByAll{.setting = secret_file.setting, .file = secret_file.file.string()});
     }
-    if ((mode & S_IROTH) != 0 && settings.production()) return fail(readable_by_all(each));
+    if ((mode & S_IROTH) != 0 && settings.is_production()) return fail(world_readable_error(secret_file));
   }
   return {};
 }
 
-std::vector<Error> warnings_of_secret_files(const Settings& settings) {
-  std::vector<Error> all;
+std::vector<Error> secret_file_warnings(const Settings& settings) {
+  std::vector<Error> warnings;
   std::optional<Path> reported;  // reports a settings file only once
-  for (const SecretFile& each : all_of(settings)) {
-    if ((mode_for_others(each.file) & S_IROTH) == 0 || reported == each.file) continue;
-    reported = each.file;
-    all.push_back(readable_by_all(each));
+  for (const SecretFile& secret_file : list_secret_files(settings)) {
+    if ((world_permissions(secret_file.file) & S_IROTH) == 0 || reported == secret_file.file) continue;
+    reported = secret_file.file;
+    warnings.push_back(world_readable_error(secret_file));
   }
-  return all;
+  return warnings;
 }
 
 }  // namespace cc::node

@@ -12,13 +12,13 @@ namespace cc::node {
 struct Settings;
 
 // Whether it is an example from a manual, in upper or lower case. Also knows the two examples of Nacos in Base64.
-bool is_well_known(std::string_view secret);
+bool is_well_known_secret(std::string_view secret);
 
 // Why a secret of 32 bytes or more was probably not generated, as the end of a sentence: "has few different
 // characters or repeats a pattern"; nullopt if it looks random.
-std::optional<Phrase> weakness_of(std::string_view secret);
+std::optional<LocalizedMessage> find_secret_weakness(std::string_view secret);
 
 // In production: a warning for each weak secret, with what to do.
-std::vector<ErrorValue> guessable_secrets(const Settings& settings);
+std::vector<ErrorValue> weak_secret_warnings(const Settings& settings);
 
 }  // namespace cc::node

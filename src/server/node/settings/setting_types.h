@@ -22,13 +22,13 @@
 namespace cc::node {
 
 // Parses and formats a value of each type.
-Result<> read_value(std::string& out, std::string_view text);
-Result<> read_value(Path& out, std::string_view text);
-Result<> read_value(NodeId& out, std::string_view text);
-Result<> read_value(bool& out, std::string_view text);
-Result<> read_value(std::chrono::milliseconds& out, std::string_view text);
+Result<> parse_value(std::string& out, std::string_view text);
+Result<> parse_value(Path& out, std::string_view text);
+Result<> parse_value(NodeId& out, std::string_view text);
+Result<> parse_value(bool& out, std::string_view text);
+Result<> parse_value(std::chrono::milliseconds& out, std::string_view text);
 template <std::unsigned_integral T>
-Result<> read_value(T& out, std::string_view text) {
+Result<> parse_value(T& out, std::string_view text) {
   TRY(const std::uint64_t value, parse_uint(text, errors::SettingValue{}));
   if (value > std::numeric_limits<T>::max()) {
     return fail(errors::SettingTooLarge{.value = value, .limit = std::numeric_limits<T>::max()});
@@ -37,77 +37,77 @@ Result<> read_value(T& out, std::string_view text) {
   return {};
 }
 
-std::string write_value(const std::string& value);
-std::string write_value(const Path& value);
-std::string write_value(const NodeId& value);
-std::string write_value(bool value);
-std::string write_value(std::chrono::milliseconds value);
+std::string format_value(const std::string& value);
+std::string format_value(const Path& value);
+std::string format_value(const NodeId& value);
+std::string format_value(bool value);
+std::string format_value(std::chrono::milliseconds value);
 template <std::unsigned_integral T>
-std::string write_value(T value) {
+std::string format_value(T value) {
   return std::to_string(value);
 }
 
 // A size in bytes, formatted with the largest unit that divides it.
-Result<> read_bytes(std::uint64_t& out, std::string_view text);
-std::string write_bytes(std::uint64_t value);
+Result<> parse_byte_size(std::uint64_t& out, std::string_view text);
+std::string format_byte_size(std::uint64_t value);
 
-template <class Access>
-Setting plain(std::string_view name, std::string_view default_text, std::string_view meaning, Access access) {
+template <class Accessor>
+Setting make_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor) {
   return {.name = name,
-          .default_text = default_text,
-          .meaning = meaning,
-          .set = [access](Settings& s, std::string_view text) { return read_value(access(s), text); },
-          .get = [access](const Settings& s) { return write_value(access(const_cast<Settings&>(s))); }};
+          .default_value = default_value,
+          .description = description,
+          .set = [accessor](Settings& s, std::string_view text) { return parse_value(accessor(s), text); },
+          .get = [accessor](const Settings& s) { return format_value(accessor(const_cast<Settings&>(s))); }};
 }
 
-template <class Access>
-Setting size(std::string_view name, std::string_view default_text, std::string_view meaning, Access access) {
+template <class Accessor>
+Setting size_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor) {
   return {.name = name,
-          .default_text = default_text,
-          .meaning = meaning,
-          .set = [access](Settings& s, std::string_view text) { return read_bytes(access(s), text); },
-          .get = [access](const Settings& s) { return write_bytes(access(const_cast<Settings&>(s))); }};
+          .default_value = default_value,
+          .description = description,
+          .set = [accessor](Settings& s, std::string_view text) { return parse_byte_size(accessor(s), text); },
+          .get = [accessor](const Settings& s) { return format_byte_size(accessor(const_cast<Settings&>(s))); }};
 }
 
-template <class Access>
-Setting secret(std::string_view name, std::string_view meaning, Access access) {
-  Setting setting = plain(name, "", meaning, access);
+template <class Accessor>
+Setting secret_setting(std::string_view name, std::string_view description, Accessor accessor) {
+  Setting setting = make_setting(name, "", description, accessor);
   setting.secret = true;
   return setting;
 }
 
-Setting in_variable(Setting setting, std::string_view variable);
-Setting shown_as(Setting setting, std::string_view default_in_words);
-// Also refuses values that `check` refuses.
-Setting checked(Setting setting, std::function<Result<>(std::string_view)> check);
+Setting with_env_alias(Setting setting, std::string_view variable);
+Setting with_default_description(Setting setting, std::string_view default_description);
+// Also refuses values that `validator` refuses.
+Setting with_validator(Setting setting, std::function<Result<>(std::string_view)> validator);
 // Refuses an empty value, so that an unset variable in a file or a name without a value is not silently
 // misinterpreted.
-Setting not_empty(Setting setting, const Phrase& advice);
+Setting require_non_empty(Setting setting, const LocalizedMessage& advice);
 
 // Refuses values outside [least, most].
-template <class Access, class T>
-Setting bounded(std::string_view name, std::string_view default_text, std::string_view meaning, Access access, T least,
+template <class Accessor, class T>
+Setting range_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor, T min,
                 T max) {
-  Setting setting = plain(name, default_text, meaning, access);
-  setting.set = [access, least, max](Settings& s, std::string_view text) -> Result<> {
-    TRYV(read_value(access(s), text));
-    if (access(s) < least || access(s) > max) {
-      return fail(errors::SettingOutOfRange{.value = text, .least = write_value(least), .max = write_value(max)});
+  Setting setting = make_setting(name, default_value, description, accessor);
+  setting.set = [accessor, min, max](Settings& s, std::string_view text) -> Result<> {
+    TRYV(parse_value(accessor(s), text));
+    if (accessor(s) < min || accessor(s) > max) {
+      return fail(errors::SettingOutOfRange{.value = text, .least = format_value(min), .max = format_value(max)});
     }
     return {};
   };
   return setting;
 }
 
-template <class Access>
-Setting one_of(std::string_view name, std::string_view default_text, std::string_view meaning, Access access,
+template <class Accessor>
+Setting choice_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor,
                std::vector<std::string_view> choices) {
-  Setting setting = plain(name, default_text, meaning, access);
-  setting.set = [access, choices = std::move(choices)](Settings& s, std::string_view text) -> Result<> {
+  Setting setting = make_setting(name, default_value, description, accessor);
+  setting.set = [accessor, choices = std::move(choices)](Settings& s, std::string_view text) -> Result<> {
     if (std::ranges::find(choices, text) == choices.end()) {
       return fail(errors::SettingNotAChoice{.text = text, .choices = choices});
     }
-    access(s) = text;
+    accessor(s) = text;
     return {};
   };
   return setting;

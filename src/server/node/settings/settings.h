@@ -29,7 +29,7 @@ struct SecretFile {
 };
 
 // The first password of the administrator. Both empty: one is generated.
-struct GivenPassword {
+struct InitialAdminPassword {
   static constexpr const char* kVariable = "CONFIG_CENTER_ADMIN_PASSWORD";
   static constexpr const char* kFileVariable = "CONFIG_CENTER_ADMIN_PASSWORD_FILE";
   std::string text{};
@@ -153,30 +153,30 @@ struct Settings {
   } log;
   std::string app_env;  // development, production
   Path data_dir, temp_dir;
-  GivenPassword admin_password;
+  InitialAdminPassword admin_password;
 
   // It needs no security.jwt_secret.
   bool is_observer() const { return raft.join_as == "observer"; }
-  bool production() const { return app_env == "production"; }
+  bool is_production() const { return app_env == "production"; }
   Path state_file() const { return data_dir / "state.db"; }
 
-  std::map<std::string, std::string, std::less<>> origin;  // setting → "default", or its file, variable or flag
+  std::map<std::string, std::string, std::less<>> origins;  // setting → "default", or its file, variable or flag
   std::vector<SecretFile> secret_files;                    // files that were read
 };
 
 // One declared setting.
 struct Setting {
   std::string_view name;  // "server.port", "backup.schedule.cron"
-  std::string_view default_text;
-  std::string_view meaning;                // description in one sentence
+  std::string_view default_value;
+  std::string_view description;                // description in one sentence
   bool secret = false;                     // shown as ***; may come from a file through <name>_file
-  std::string_view variable = {};          // a shorter environment variable: "DATA_DIR"
-  std::string_view default_in_words = {};  // for a default that depends on the machine, such as "cores"
+  std::string_view env_alias = {};          // a shorter environment variable: "DATA_DIR"
+  std::string_view default_description = {};  // for a default that depends on the machine, such as "cores"
   std::function<Result<>(Settings&, std::string_view)> set;
   std::function<std::string(const Settings&)> get;
 
   std::string flag() const;  // "--server-port"
-  // `variable`, if it exists, then "CONFIG_CENTER_SERVER_PORT". The later one has priority.
+  // `env_alias`, if it exists, then "CONFIG_CENTER_SERVER_PORT". The later one has priority.
   std::vector<std::string> environment_variables() const;
 };
 const std::vector<Setting>& all_settings();
@@ -184,10 +184,10 @@ const std::vector<Setting>& all_settings();
 struct SettingSources {
   std::string config_path;                   // "" for CONFIG_PATH, or no file
   std::map<std::string, std::string> flags;  // setting name → text
-  std::function<const char*(const char*)> environment = [](const char* name) -> const char* {
+  std::function<const char*(const char*)> get_env = [](const char* name) -> const char* {
     return std::getenv(name);
   };
-  std::vector<std::string> all_variables = environment_of_process();  // "NAME=value"; refuses unknown settings
+  std::vector<std::string> all_variables = process_environment();  // "NAME=value"; refuses unknown settings
 };
 
 // invalid_argument, with the file and line, the variable or the flag, and the expected value. If raft.address is not
@@ -196,21 +196,21 @@ Result<Settings> load_settings(const SettingSources& sources);
 
 // Refuses short secrets, a missing raft.secret if there are other nodes, and in production missing and well-known
 // secrets. Writes nothing.
-Result<> check_secrets(const Settings& settings);
+Result<> validate_secrets(const Settings& settings);
 // Refuses everything else that would prevent a node from starting with these settings: invalid peers and addresses,
 // and missing or invalid files and secrets. Writes nothing.
-Result<> check_settings(const Settings& settings);
+Result<> validate_settings(const Settings& settings);
 
 // Refuses files with secrets, including the settings file, that every user of the machine can change, and in
 // production also those that every user can read. Accepts files that are mounted into containers. Part of
-// check_settings().
-Result<> check_secret_files(const Settings& settings);
-std::vector<Error> warnings_of_secret_files(const Settings& settings);  // warns of those that every user can read
+// validate_settings().
+Result<> check_secret_file_permissions(const Settings& settings);
+std::vector<Error> secret_file_warnings(const Settings& settings);  // warns of those that every user can read
 
 // In development, adds the missing secrets. With a raft.secret they are derived from it, so all nodes of the group
 // have the same ones. Otherwise they are generated once and stored, mode 0600, under data_dir/secrets. Refuses what
-// check_secrets() refuses. requires: this process has locked the data folder
-Result<> complete_secrets(Settings& settings);
+// validate_secrets() refuses. requires: this process has locked the data folder
+Result<> generate_missing_secrets(Settings& settings);
 
 // security.encryption_key, followed by the previous keys.
 std::vector<std::string> encryption_keys(const Settings& settings);
@@ -219,9 +219,9 @@ std::vector<std::string> token_keys(const Settings& settings);
 
 // Returns YAML that load_settings() can read, with secrets as *** and the origin of each value that is not the
 // default.
-std::string show_settings(const Settings& settings);
+std::string format_settings(const Settings& settings);
 
 // Returns the Markdown tables of docs/reference/settings.md, with default and description of every setting.
-std::string settings_reference();
+std::string render_settings_reference();
 
 }  // namespace cc::node

@@ -40,30 +40,30 @@ Result<> check_host(const std::string& host) {
 
 // Checks whether the folder can be written to, or can be created if it does not exist; changes nothing. unavailable
 // if not: the folder may be mounted later, so a service manager should start the node again.
-Result<> check_data_dir(const Path& folder) {
-  const auto useless = [&](const Path& at, int error) {
-    return at == folder
+Result<> check_data_dir(const Path& directory) {
+  const auto unusable_error = [&](const Path& path, int error) {
+    return path == directory
                ? fail(errors::DataDirNotWritable{
-                     .folder = folder.string(), .path = at.string(), .cause = std::system_category().message(error)})
+                     .folder = directory.string(), .path = path.string(), .cause = std::system_category().message(error)})
                : fail(errors::DataDirNotCreatable{
-                     .folder = folder.string(), .path = at.string(), .cause = std::system_category().message(error)});
+                     .folder = directory.string(), .path = path.string(), .cause = std::system_category().message(error)});
   };
-  std::error_code gone;
-  Path there = std::filesystem::absolute(folder, gone).lexically_normal();
-  if (!there.has_filename()) there = there.parent_path();
-  const Path whole = there;
+  std::error_code ignored;
+  Path ancestor = std::filesystem::absolute(directory, ignored).lexically_normal();
+  if (!ancestor.has_filename()) ancestor = ancestor.parent_path();
+  const Path absolute_path = ancestor;
   struct stat found{};
-  while (::stat(there.c_str(), &found) != 0) {
-    if (errno != ENOENT || !there.has_relative_path()) return useless(there == whole ? folder : there, errno);
-    there = there.parent_path();
+  while (::stat(ancestor.c_str(), &found) != 0) {
+    if (errno != ENOENT || !ancestor.has_relative_path()) return unusable_error(ancestor == absolute_path ? directory : ancestor, errno);
+    ancestor = ancestor.parent_path();
   }
-  const Path& named = there == whole ? folder : there;
-  if (!S_ISDIR(found.st_mode)) return useless(named, ENOTDIR);
-  if (::access(there.c_str(), W_OK | X_OK) != 0) return useless(named, errno);
+  const Path& reported_path = ancestor == absolute_path ? directory : ancestor;
+  if (!S_ISDIR(found.st_mode)) return unusable_error(reported_path, ENOTDIR);
+  if (::access(ancestor.c_str(), W_OK | X_OK) != 0) return unusable_error(reported_path, errno);
   // These file systems permit root to write, and cannot contain our files.
   struct statfs system{};
-  if (::statfs(there.c_str(), &system) == 0 && (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC))
-    return useless(named, EROFS);
+  if (::statfs(ancestor.c_str(), &system) == 0 && (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC))
+    return unusable_error(reported_path, EROFS);
   return {};
 }
 
@@ -79,22 +79,22 @@ Result<> check_name_in_certificate(const Settings& settings) {
   const auto& raft = settings.raft;
   if (raft.tls_certificate_file.empty()) return {};
   TRY(const auto loaded, http::TlsContext::load(raft.tls_certificate_file, raft.tls_key_file));
-  if (loaded->facts().has_name(raft.node_id.text())) return {};
+  if (loaded->current_certificate().has_name(raft.node_id.text())) return {};
   return fail(errors::RaftCertificateLacksNodeId{.file = raft.tls_certificate_file, .node = raft.node_id.text()});
 }
 
 // If raft.address and raft.peers have different addresses for this node, one of them is wrong.
-Result<> check_own_address(const Settings& settings) {
+Result<> check_raft_address(const Settings& settings) {
   const auto& raft = settings.raft;
-  if (raft.join && settings.origin.at("raft.address") == "default") {
+  if (raft.join && settings.origins.at("raft.address") == "default") {
     return fail(errors::RaftJoinNeedsAddress{.address = raft.address});
   }
   TRY(const auto peers, parse_peers(raft.peers, raft.node_id));
   for (const consensus::Peer& peer : peers) {
     if (peer.id == raft.node_id && peer.address != raft.address) {
       return fail(errors::RaftAddressDiffersFromPeers{.address = raft.address,
-                                                      .origin = settings.origin.at("raft.address"),
-                                                      .peers_origin = settings.origin.at("raft.peers"),
+                                                      .origin = settings.origins.at("raft.address"),
+                                                      .peers_origin = settings.origins.at("raft.peers"),
                                                       .peer_address = peer.address,
                                                       .node = peer.id.text()});
     }
@@ -104,12 +104,12 @@ Result<> check_own_address(const Settings& settings) {
 
 }  // namespace
 
-Result<> check_settings(const Settings& settings) {
+Result<> validate_settings(const Settings& settings) {
   TRYV(check_data_directory_version(settings.data_dir));
-  TRYV(check_vault_settings(settings));
-  TRYV(check_secrets(settings));
-  TRYV(check_secret_files(settings));
-  TRYV(check_own_address(settings));
+  TRYV(validate_vault_settings(settings));
+  TRYV(validate_secrets(settings));
+  TRYV(check_secret_file_permissions(settings));
+  TRYV(check_raft_address(settings));
   TRYV(check_data_dir(settings.data_dir));
   TRYV(check_host(settings.server.host));
   const auto& server = settings.server;
@@ -122,7 +122,7 @@ Result<> check_settings(const Settings& settings) {
     if (auto opened = open_storage(settings, clock); !opened)
       return fail(std::move(opened).error().with_context("backup.storage"));
   }
-  TRYV(alert_rules_of(settings));
+  TRYV(load_alert_rules(settings));
   TRYV(ldap_options(settings));
   TRYV(load_issuers(settings.workloads.issuers));
   return {};

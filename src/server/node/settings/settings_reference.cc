@@ -5,22 +5,22 @@
 
 namespace cc::node {
 
-std::string settings_reference() {
+std::string render_settings_reference() {
   std::string out;
   std::string_view section;
   for (const Setting& setting : all_settings()) {
     const std::size_t dot = setting.name.find('.');
-    const std::string_view its = dot == std::string_view::npos ? "the node" : setting.name.substr(0, dot);
-    if (its != section) {
-      section = its;
+    const std::string_view setting_section = dot == std::string_view::npos ? "the node" : setting.name.substr(0, dot);
+    if (setting_section != section) {
+      section = setting_section;
       out += fmt::format("{}## {}\n\n| setting | default | meaning |\n| --- | --- | --- |\n", out.empty() ? "" : "\n",
                          section);
     }
-    const std::string shown = !setting.default_in_words.empty() ? std::string(setting.default_in_words)
-                              : setting.default_text.empty()    ? ""
-                                                                : fmt::format("`{}`", setting.default_text);
-    const std::string variable = setting.variable.empty() ? "" : fmt::format(" (`{}`)", setting.variable);
-    out += fmt::format("| `{}`{} | {} | {}{} |\n", setting.name, variable, shown, setting.meaning,
+    const std::string default_cell = !setting.default_description.empty() ? std::string(setting.default_description)
+                              : setting.default_value.empty()    ? ""
+                                                                : fmt::format("`{}`", setting.default_value);
+    const std::string variable = setting.env_alias.empty() ? "" : fmt::format(" (`{}`)", setting.env_alias);
+    out += fmt::format("| `{}`{} | {} | {}{} |\n", setting.name, variable, default_cell, setting.description,
                        setting.secret ? "; secret" : "");
   }
   return out;

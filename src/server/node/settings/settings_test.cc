@@ -27,27 +27,27 @@ using namespace std::chrono_literals;
 class SettingsTest : public testing::Test {
  protected:
   Result<Settings> load(const std::string& yaml) {
-    const Path file = folder_.path() / "config-center.yaml";
+    const Path file = directory_.path() / "config-center.yaml";
     EXPECT_TRUE(write_file(file, yaml));
     return load_settings(
-        {.config_path = file.string(), .flags = flags_, .environment = [this](const char* name) -> const char* {
+        {.config_path = file.string(), .flags = flags_, .get_env = [this](const char* name) -> const char* {
            const auto found = environment_.find(name);
            return found == environment_.end() ? nullptr : found->second.c_str();
          }});
   }
-  std::string error_of(const std::string& yaml) {
+  std::string load_error(const std::string& yaml) {
     auto settings = load(yaml);
     return settings ? "accepted" : settings.error().message;
   }
 
-  TempDirectory folder_;
+  TempDirectory directory_;
   std::map<std::string, std::string> flags_, environment_;
 };
 
 std::vector<std::string> english_security_warnings(const Settings& settings) {
   std::vector<std::string> all;
   for (const ErrorValue& warning : security_warnings(settings))
-    all.push_back(sentence_of(warning, ErrorLanguage::english));
+    all.push_back(format_message(warning, ErrorLanguage::english));
   return all;
 }
 
@@ -68,12 +68,12 @@ TEST_F(SettingsTest, PrefersVariablesToTheFileAndFlagsToBoth) {
   flags_["server.port"] = "1003";
   const auto settings = load("server: {port: 1001}").value();
   EXPECT_EQ(settings.server.port, 1003);
-  EXPECT_EQ(settings.origin.at("server.port"), "--server-port");
+  EXPECT_EQ(settings.origins.at("server.port"), "--server-port");
 }
 
 TEST_F(SettingsTest, RejectsUnknownVariablesWithASuggestion) {
   const auto error = [](std::string variable) {
-    const auto checked = check_variables({std::move(variable)});
+    const auto checked = validate_environment_variables({std::move(variable)});
     return checked ? "" : checked.error().message;
   };
   EXPECT_THAT(error("CONFIG_CENTER_SERVER_PROT=1"),
@@ -89,33 +89,33 @@ TEST_F(SettingsTest, RejectsUnknownVariablesWithASuggestion) {
 }
 
 TEST_F(SettingsTest, ReportsTheLineOfAnUnknownKeyWithASuggestion) {
-  const std::string message = error_of("server:\n  host: 0.0.0.0\n  prot: 9000\n");
+  const std::string message = load_error("server:\n  host: 0.0.0.0\n  prot: 9000\n");
   EXPECT_THAT(message, HasSubstr("line 3"));
   EXPECT_THAT(message, HasSubstr("server.port"));
-  EXPECT_THAT(error_of("sever: {port: 1}"), HasSubstr("line 1"));
+  EXPECT_THAT(load_error("sever: {port: 1}"), HasSubstr("line 1"));
 }
 
 TEST_F(SettingsTest, ExplainsInvalidValues) {
-  EXPECT_THAT(error_of("server:\n  timeout: 30"), HasSubstr("line 2"));
-  EXPECT_THAT(error_of("server: {timeout: 30}"), HasSubstr("30s"));
-  EXPECT_THAT(error_of("server: {port: 99999}"), HasSubstr("65535"));
-  EXPECT_THAT(error_of("server: {workers: 0}"), HasSubstr("1 to 256"));
-  EXPECT_THAT(error_of("security: {anonymous_read: yes}"), HasSubstr("true"));
-  EXPECT_THAT(error_of("backup: {storage: {type: ftp}}"), HasSubstr("local, s3, azure, gcs"));
-  EXPECT_THAT(error_of("server:\n  port: 1\n  port: 2\n"), HasReason("syntax_duplicate_key"));
-  EXPECT_THAT(error_of("server: [1, 2"), HasSubstr("line 1"));
-  EXPECT_THAT(error_of(",,,, server: {port: 1}"), HasSubstr("line 1"));
-  EXPECT_THAT(error_of("server: {tls: {key_file: a}}"), HasSubstr("certificate_file"));
+  EXPECT_THAT(load_error("server:\n  timeout: 30"), HasSubstr("line 2"));
+  EXPECT_THAT(load_error("server: {timeout: 30}"), HasSubstr("30s"));
+  EXPECT_THAT(load_error("server: {port: 99999}"), HasSubstr("65535"));
+  EXPECT_THAT(load_error("server: {workers: 0}"), HasSubstr("1 to 256"));
+  EXPECT_THAT(load_error("security: {anonymous_read: yes}"), HasSubstr("true"));
+  EXPECT_THAT(load_error("backup: {storage: {type: ftp}}"), HasSubstr("local, s3, azure, gcs"));
+  EXPECT_THAT(load_error("server:\n  port: 1\n  port: 2\n"), HasReason("syntax_duplicate_key"));
+  EXPECT_THAT(load_error("server: [1, 2"), HasSubstr("line 1"));
+  EXPECT_THAT(load_error(",,,, server: {port: 1}"), HasSubstr("line 1"));
+  EXPECT_THAT(load_error("server: {tls: {key_file: a}}"), HasSubstr("certificate_file"));
 }
 
 TEST_F(SettingsTest, RejectsEmptyValuesThatWouldChangeTheMeaning) {
-  EXPECT_THAT(error_of("server:\n  host:\n"), AllOf(HasSubstr("line 2"), HasSubstr("0.0.0.0")));
+  EXPECT_THAT(load_error("server:\n  host:\n"), AllOf(HasSubstr("line 2"), HasSubstr("0.0.0.0")));
   environment_["CONFIG_CENTER_SERVER_HOST"] = "";
-  EXPECT_THAT(error_of(""), AllOf(HasSubstr("CONFIG_CENTER_SERVER_HOST"), HasSubstr("0.0.0.0")));
+  EXPECT_THAT(load_error(""), AllOf(HasSubstr("CONFIG_CENTER_SERVER_HOST"), HasSubstr("0.0.0.0")));
   environment_ = {{"DATA_DIR", ""}};
-  EXPECT_THAT(error_of(""), HasSubstr("DATA_DIR"));
+  EXPECT_THAT(load_error(""), HasSubstr("DATA_DIR"));
   environment_.clear();
-  EXPECT_THAT(error_of("raft: {address: ''}"), HasSubstr("host:port"));
+  EXPECT_THAT(load_error("raft: {address: ''}"), HasSubstr("host:port"));
 }
 
 TEST_F(SettingsTest, HasAVariableForEverySettingAlsoWithAShortName) {
@@ -126,35 +126,35 @@ TEST_F(SettingsTest, HasAVariableForEverySettingAlsoWithAShortName) {
     EXPECT_THAT(setting.environment_variables(), Contains("CONFIG_CENTER_" + name));
   }
   environment_["CONFIG_CENTER_APP_ENV"] = "production";
-  EXPECT_TRUE(load("").value().production());
+  EXPECT_TRUE(load("").value().is_production());
   environment_["APP_ENV"] = "development";
-  EXPECT_TRUE(load("").value().production()) << "the longer name is the more deliberate one";
+  EXPECT_TRUE(load("").value().is_production()) << "the longer name is the more deliberate one";
   environment_["CONFIG_CENTER_LOG_LEVEL"] = "debug";
   EXPECT_EQ(load("").value().log.level, "debug");
 }
 
 TEST_F(SettingsTest, RejectsSeveralDocumentsAndRepeatedSettings) {
-  EXPECT_THAT(error_of("server: {port: 1}\n---\nserver: {port: 2}\n"),
+  EXPECT_THAT(load_error("server: {port: 1}\n---\nserver: {port: 2}\n"),
               AllOf(HasSubstr("line 3"), HasReason("yaml_file_second_document")));
-  EXPECT_THAT(error_of("server.port: 9000\nserver: {port: 9001}\n"), AllOf(HasSubstr("line 2"), HasSubstr("twice")));
-  EXPECT_THAT(error_of("server: {tls.key_file: a, tls: {key_file: b}}\n"), HasSubstr("twice"));
+  EXPECT_THAT(load_error("server.port: 9000\nserver: {port: 9001}\n"), AllOf(HasSubstr("line 2"), HasSubstr("twice")));
+  EXPECT_THAT(load_error("server: {tls.key_file: a, tls: {key_file: b}}\n"), HasSubstr("twice"));
   EXPECT_EQ(load("server.port: 9000\nserver: {workers: 2}\n").value().server.port, 9000);
 }
 
 TEST_F(SettingsTest, ReportsSectionsUsedAsValuesAndValuesUsedAsSections) {
-  EXPECT_THAT(error_of("server:\n  port: {a: 1}\n"), AllOf(HasSubstr("line 2"), HasReason("setting_takes_no_mapping")));
-  EXPECT_THAT(error_of("server: 9000\n"), HasSubstr("section"));
-  EXPECT_THAT(error_of("server: [1, 2]\n"), HasSubstr("section"));
-  EXPECT_THAT(error_of("raft: {peers: [{1: a}]}\n"), HasReason("field_items_not_single", {{"context", "raft.peers"}}));
+  EXPECT_THAT(load_error("server:\n  port: {a: 1}\n"), AllOf(HasSubstr("line 2"), HasReason("setting_takes_no_mapping")));
+  EXPECT_THAT(load_error("server: 9000\n"), HasSubstr("section"));
+  EXPECT_THAT(load_error("server: [1, 2]\n"), HasSubstr("section"));
+  EXPECT_THAT(load_error("raft: {peers: [{1: a}]}\n"), HasReason("field_items_not_single", {{"context", "raft.peers"}}));
 }
 
 TEST_F(SettingsTest, ReportsAllErrorsOfAFile) {
-  EXPECT_THAT(error_of("server:\n  port: x\n  prot: 1\n"), AllOf(HasSubstr("line 2"), HasSubstr("line 3")));
+  EXPECT_THAT(load_error("server:\n  port: x\n  prot: 1\n"), AllOf(HasSubstr("line 2"), HasSubstr("line 3")));
 }
 
 TEST_F(SettingsTest, ValidatesUnusedSettings) {
-  EXPECT_THAT(error_of("backup: {schedule: {cron: nonsense}}"), HasSubstr("five"));
-  EXPECT_THAT(error_of("cache: {sentinels: 'a:26379,b'}"), HasSubstr("host:port"));
+  EXPECT_THAT(load_error("backup: {schedule: {cron: nonsense}}"), HasSubstr("five"));
+  EXPECT_THAT(load_error("cache: {sentinels: 'a:26379,b'}"), HasSubstr("host:port"));
   EXPECT_TRUE(load("cache: {sentinels: ['a:26379', 'b:26379']}"));
 }
 
@@ -162,8 +162,8 @@ TEST_F(SettingsTest, FindsErrorsBeforeTheStart) {
   const auto checked = [&](const std::string& yaml) {
     const auto settings = load(yaml);
     if (!settings) return "not read: " + settings.error().message;
-    const auto fine = check_settings(*settings);
-    return fine ? std::string("fine") : fine.error().message;
+    const auto valid = validate_settings(*settings);
+    return valid ? std::string("fine") : valid.error().message;
   };
   EXPECT_EQ(checked(""), "fine");
   EXPECT_THAT(checked("raft: {peers: junk}"), HasSubstr("raft.peers"));
@@ -211,9 +211,9 @@ TEST_F(SettingsTest, AllowsTheHostNamesInItsSettings) {
                             "raft: {peers: \"1@a.example.net:1,2@b.example.net:1\"}\n"
                             "sso: {url: \"https://console.example.net\"}")
                             .value();
-  EXPECT_THAT(allowed_hosts_of(settings), testing::IsSupersetOf({"config.example.com", ".example.org", "a.example.net",
+  EXPECT_THAT(collect_allowed_hosts(settings), testing::IsSupersetOf({"config.example.com", ".example.org", "a.example.net",
                                                                  "b.example.net", "console.example.net"}));
-  EXPECT_THAT(error_of("security: {anonymous_hosts: \"https://config.example.com\"}"),
+  EXPECT_THAT(load_error("security: {anonymous_hosts: \"https://config.example.com\"}"),
               HasReason("invalid_allowed_host"));
 }
 
@@ -242,17 +242,17 @@ TEST_F(SettingsTest, RequiresTheAddressThatItsPeersUse) {
   const std::string peers = "peers: [1@10.0.0.1:7848, 2@10.0.0.2:7849], secret: " + std::string(40, 's');
   EXPECT_EQ(load("raft: {node_id: 2, " + peers + "}").value().raft.address, "10.0.0.2:7849");
   EXPECT_EQ(load("").value().raft.address, "127.0.0.1:7848");
-  EXPECT_TRUE(check_settings(load("raft: {node_id: 2, address: '10.0.0.2:7849', " + peers + "}").value()));
-  const auto refused = check_settings(load("raft: {node_id: 2, address: '10.0.0.9:7849', " + peers + "}").value());
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Code::invalid_argument);
-  EXPECT_THAT(refused.error().message, AllOf(HasSubstr("10.0.0.9:7849"), HasSubstr("10.0.0.2:7849")));
+  EXPECT_TRUE(validate_settings(load("raft: {node_id: 2, address: '10.0.0.2:7849', " + peers + "}").value()));
+  const auto rejected = validate_settings(load("raft: {node_id: 2, address: '10.0.0.9:7849', " + peers + "}").value());
+  ASSERT_FALSE(rejected);
+  EXPECT_EQ(rejected.error().code, Code::invalid_argument);
+  EXPECT_THAT(rejected.error().message, AllOf(HasSubstr("10.0.0.9:7849"), HasSubstr("10.0.0.2:7849")));
 }
 
 TEST_F(SettingsTest, RequiresASecretForACluster) {
   const auto refusal = [&](const std::string& raft) {
-    const auto fine = check_secrets(load("raft: {" + raft + "}").value());
-    return fine ? std::string("accepted") : fine.error().message;
+    const auto valid = validate_secrets(load("raft: {" + raft + "}").value());
+    return valid ? std::string("accepted") : valid.error().message;
   };
   EXPECT_EQ(refusal(""), "accepted");
   EXPECT_EQ(refusal("peers: 1@a:1"), "accepted") << "there is no other node";
@@ -267,19 +267,19 @@ TEST_F(SettingsTest, RequiresASecretForACluster) {
 
 TEST_F(SettingsTest, RequiresAllTlsFilesBetweenNodes) {
   for (const char* some : {"certificate_file: a", "key_file: a, ca_file: b", "certificate_file: a, key_file: b"})
-    EXPECT_THAT(error_of("raft: {tls: {" + std::string(some) + "}}"), HasReason("raft_tls_settings_incomplete"));
+    EXPECT_THAT(load_error("raft: {tls: {" + std::string(some) + "}}"), HasReason("raft_tls_settings_incomplete"));
   const auto files = load("raft: {tls: {certificate_file: /nowhere, key_file: /nowhere, ca_file: /nowhere}}");
-  const auto refused = check_settings(files.value());
-  ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, AllOf(HasSubstr("raft.tls"), HasSubstr("/nowhere")));
+  const auto rejected = validate_settings(files.value());
+  ASSERT_FALSE(rejected);
+  EXPECT_THAT(rejected.error().message, AllOf(HasSubstr("raft.tls"), HasSubstr("/nowhere")));
 }
 
 TEST_F(SettingsTest, DerivesTheSameTokenSecretOnAllNodesOfACluster) {
   const auto node = [&](const std::string& name, const std::string& raft_secret) {
-    environment_["DATA_DIR"] = (folder_.path() / name).string();
+    environment_["DATA_DIR"] = (directory_.path() / name).string();
     auto settings = load("raft: {secret: " + raft_secret + "}").value();
-    EXPECT_TRUE(complete_secrets(settings));
-    EXPECT_FALSE(std::filesystem::exists(folder_.path() / name)) << "there is nothing to keep";
+    EXPECT_TRUE(generate_missing_secrets(settings));
+    EXPECT_FALSE(std::filesystem::exists(directory_.path() / name)) << "there is nothing to keep";
     return std::pair(settings.security.jwt_secret, settings.security.encryption_key);
   };
   const auto one = node("one", std::string(32, 's'));
@@ -294,34 +294,34 @@ TEST_F(SettingsTest, DerivesTheSameTokenSecretOnAllNodesOfACluster) {
   environment_["APP_ENV"] = "production";
   environment_.erase("CONFIG_CENTER_SECURITY_JWT_SECRET");
   auto production = load("raft: {secret: Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah}").value();
-  EXPECT_FALSE(complete_secrets(production)) << "each secret is given, and can be changed alone";
+  EXPECT_FALSE(generate_missing_secrets(production)) << "each secret is given, and can be changed alone";
 }
 
 TEST_F(SettingsTest, ReadsSecretsFromFilesAndNeverShowsThem) {
-  const Path secret = folder_.path() / "jwt";
+  const Path secret = directory_.path() / "jwt";
   ASSERT_TRUE(write_file(secret, std::string(40, 'k') + "\n", 0600));
   const auto settings = load("security: {jwt_secret_file: " + secret.string() + "}").value();
   EXPECT_EQ(settings.security.jwt_secret, std::string(40, 'k')) << "without the newline";
-  const std::string shown = show_settings(settings);
-  EXPECT_THAT(shown, HasSubstr("***"));
-  EXPECT_EQ(shown.find("kkkk"), std::string::npos);
-  EXPECT_THAT(error_of("security: {jwt_secret_file: /nowhere}"), HasSubstr("/nowhere"));
+  const std::string formatted = format_settings(settings);
+  EXPECT_THAT(formatted, HasSubstr("***"));
+  EXPECT_EQ(formatted.find("kkkk"), std::string::npos);
+  EXPECT_THAT(load_error("security: {jwt_secret_file: /nowhere}"), HasSubstr("/nowhere"));
 }
 
 TEST_F(SettingsTest, RejectsSecretFilesThatOthersCanRead) {
-  environment_["DATA_DIR"] = (folder_.path() / "data").string();
-  const Path secret = folder_.path() / "jwt";
-  const auto open_folder = [&](bool open) {
+  environment_["DATA_DIR"] = (directory_.path() / "data").string();
+  const Path secret = directory_.path() / "jwt";
+  const auto open_directory = [&](bool open) {
     const auto others = std::filesystem::perms::others_exec;
-    std::filesystem::permissions(folder_.path(), others,
+    std::filesystem::permissions(directory_.path(), others,
                                  open ? std::filesystem::perm_options::add : std::filesystem::perm_options::remove);
   };
-  open_folder(true);
+  open_directory(true);
   const auto checked = [&](unsigned mode) {
     EXPECT_TRUE(write_file(secret, "Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah", mode));
     const auto settings = load("security: {jwt_secret_file: " + secret.string() + "}").value();
-    const auto fine = check_secret_files(settings);
-    return fine ? fmt::format("{} warnings", warnings_of_secret_files(settings).size()) : fine.error().message;
+    const auto valid = check_secret_file_permissions(settings);
+    return valid ? fmt::format("{} warnings", secret_file_warnings(settings).size()) : valid.error().message;
   };
   EXPECT_EQ(checked(0640), "0 warnings");
   EXPECT_EQ(checked(0644), "1 warnings");
@@ -330,19 +330,19 @@ TEST_F(SettingsTest, RejectsSecretFilesThatOthersCanRead) {
   environment_["APP_ENV"] = "production";
   EXPECT_EQ(checked(0600), "0 warnings");
   EXPECT_THAT(checked(0644), AllOf(HasReason("secret_file_readable_by_all"), HasSubstr("security.jwt_secret_file")));
-  open_folder(false);
+  open_directory(false);
   EXPECT_EQ(checked(0644), "0 warnings") << "others do not get there";
 }
 
 TEST_F(SettingsTest, RejectsASettingsFileWithSecretsThatOthersCanRead) {
-  environment_["DATA_DIR"] = (folder_.path() / "data").string();
-  std::filesystem::permissions(folder_.path(), std::filesystem::perms::others_exec, std::filesystem::perm_options::add);
+  environment_["DATA_DIR"] = (directory_.path() / "data").string();
+  std::filesystem::permissions(directory_.path(), std::filesystem::perms::others_exec, std::filesystem::perm_options::add);
   const auto checked = [&](const std::string& text, unsigned mode) {
     const auto settings = load(text).value();
-    std::filesystem::permissions(settings.secret_files.empty() ? folder_.path() : settings.secret_files.front().file,
+    std::filesystem::permissions(settings.secret_files.empty() ? directory_.path() : settings.secret_files.front().file,
                                  static_cast<std::filesystem::perms>(mode));
-    const auto fine = check_secret_files(settings);
-    return fine ? fmt::format("{} warnings", warnings_of_secret_files(settings).size()) : fine.error().message;
+    const auto valid = check_secret_file_permissions(settings);
+    return valid ? fmt::format("{} warnings", secret_file_warnings(settings).size()) : valid.error().message;
   };
   const std::string with_secret = "cache: {password: hunter2}";
   EXPECT_EQ(checked(with_secret, 0644), "1 warnings");
@@ -358,13 +358,13 @@ TEST_F(SettingsTest, IgnoresLinksToServicesThatHaveTheNameOfASetting) {
     if (variable.ends_with("_PORT")) {
       environment_[variable] = "tcp://10.96.0.7:8848";
     } else {
-      EXPECT_FALSE(is_link_to_service(variable, "tcp://10.96.0.7:8848")) << variable;
+      EXPECT_FALSE(is_service_link_variable(variable, "tcp://10.96.0.7:8848")) << variable;
     }
-    EXPECT_FALSE(is_link_to_service(variable, "1")) << variable;
+    EXPECT_FALSE(is_service_link_variable(variable, "1")) << variable;
   }
   EXPECT_EQ(load("server: {port: 1001}").value().server.port, 1001);
   environment_["CONFIG_CENTER_SERVER_PORT"] = "http://10.96.0.7:8848";
-  EXPECT_THAT(error_of(""), HasSubstr("CONFIG_CENTER_SERVER_PORT"));
+  EXPECT_THAT(load_error(""), HasSubstr("CONFIG_CENTER_SERVER_PORT"));
 }
 
 TEST_F(SettingsTest, DrainsLongerInKubernetesUnlessItIsSet) {
@@ -375,95 +375,95 @@ TEST_F(SettingsTest, DrainsLongerInKubernetesUnlessItIsSet) {
 }
 
 TEST_F(SettingsTest, ShowsTheResultingTransferMemory) {
-  EXPECT_THAT(show_settings(load("").value()), testing::ContainsRegex("transfer_memory: [0-9]+MiB"));
+  EXPECT_THAT(format_settings(load("").value()), testing::ContainsRegex("transfer_memory: [0-9]+MiB"));
 }
 
 TEST_F(SettingsTest, RefusesMetricsAtThePathOfAHealthCheck) {
-  EXPECT_THAT(error_of("monitoring: {metrics_path: /readyz}"), HasReason("metrics_path_is_a_probe"));
+  EXPECT_THAT(load_error("monitoring: {metrics_path: /readyz}"), HasReason("metrics_path_is_a_probe"));
 }
 
 TEST_F(SettingsTest, ShowsSettingsThatCanBeReadAgain) {
   const auto before = load("server: {port: 1001, timeout: 5s}\nraft: {node_id: 3}").value();
-  const auto after = load(show_settings(before));
-  ASSERT_TRUE(after) << after.error().message << show_settings(before);
+  const auto after = load(format_settings(before));
+  ASSERT_TRUE(after) << after.error().message << format_settings(before);
   EXPECT_EQ(after->server.port, 1001);
   EXPECT_EQ(after->raft.node_id, 3);
 }
 
 TEST_F(SettingsTest, RejectsMissingShortAndWellKnownSecretsInProduction) {
   environment_["APP_ENV"] = "production";
-  environment_["DATA_DIR"] = (folder_.path() / "data").string();
-  const auto refused = [&](const std::string& secret) {
+  environment_["DATA_DIR"] = (directory_.path() / "data").string();
+  const auto rejected = [&](const std::string& secret) {
     environment_["CONFIG_CENTER_SECURITY_JWT_SECRET"] = secret;
     environment_["CONFIG_CENTER_SECURITY_ENCRYPTION_KEY"] = "ehrhu6Wah6ahWe0zoh8Ohgh4ohqu0ahZ-Tei5";
-    const auto fine = check_secrets(load("").value());
-    return fine ? std::string() : fine.error().message;
+    const auto valid = validate_secrets(load("").value());
+    return valid ? std::string() : valid.error().message;
   };
-  EXPECT_THAT(refused(""), HasSubstr("missing"));
-  EXPECT_THAT(refused("short"), HasSubstr("32"));
-  EXPECT_THAT(refused(std::string(40, 'a')), HasReason("secret_is_a_pattern"));
-  EXPECT_THAT(refused("abababab1212121212ababababababababab"), HasReason("secret_is_a_pattern"));
-  EXPECT_THAT(refused("Geheimnis!Geheimnis!Geheimnis!Geheimnis!"), HasReason("secret_is_a_pattern"));
-  EXPECT_THAT(refused("abcdefgh12345678abcdefgh12345678"), HasReason("secret_is_a_pattern"));
-  EXPECT_THAT(refused("abcdefgh12345678abcdefgh12345678x7"), HasReason("secret_is_guessable"));
-  EXPECT_THAT(refused("qwertyuiopasdfghjklzxcvbnm123456"), HasReason("secret_is_guessable"));
-  EXPECT_THAT(refused("ThisIsTheSecretOfOurCompany2026!"), HasReason("secret_is_guessable"));
-  EXPECT_THAT(refused("SecretKey012345678901234567890123456789012345678901234567890123456789"),
+  EXPECT_THAT(rejected(""), HasSubstr("missing"));
+  EXPECT_THAT(rejected("short"), HasSubstr("32"));
+  EXPECT_THAT(rejected(std::string(40, 'a')), HasReason("secret_is_a_pattern"));
+  EXPECT_THAT(rejected("abababab1212121212ababababababababab"), HasReason("secret_is_a_pattern"));
+  EXPECT_THAT(rejected("Geheimnis!Geheimnis!Geheimnis!Geheimnis!"), HasReason("secret_is_a_pattern"));
+  EXPECT_THAT(rejected("abcdefgh12345678abcdefgh12345678"), HasReason("secret_is_a_pattern"));
+  EXPECT_THAT(rejected("abcdefgh12345678abcdefgh12345678x7"), HasReason("secret_is_guessable"));
+  EXPECT_THAT(rejected("qwertyuiopasdfghjklzxcvbnm123456"), HasReason("secret_is_guessable"));
+  EXPECT_THAT(rejected("ThisIsTheSecretOfOurCompany2026!"), HasReason("secret_is_guessable"));
+  EXPECT_THAT(rejected("SecretKey012345678901234567890123456789012345678901234567890123456789"),
               HasSubstr("well-known"));
-  EXPECT_THAT(refused("VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg="), HasSubstr("well-known"));
-  EXPECT_THAT(refused("please-changeme-please-changeme-please"), HasSubstr("well-known"));
-  EXPECT_EQ(refused("Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah"), "");
+  EXPECT_THAT(rejected("VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg="), HasSubstr("well-known"));
+  EXPECT_THAT(rejected("please-changeme-please-changeme-please"), HasSubstr("well-known"));
+  EXPECT_EQ(rejected("Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah"), "");
 }
 
 TEST_F(SettingsTest, AcceptsGeneratedSecrets) {
   for (int i = 0; i < 100; ++i) {
-    EXPECT_FALSE(weakness_of(to_hex(random_bytes(16))));
-    EXPECT_FALSE(weakness_of(to_base64url(random_bytes(24))));
+    EXPECT_FALSE(find_secret_weakness(to_hex(random_bytes(16))));
+    EXPECT_FALSE(find_secret_weakness(to_base64url(random_bytes(24))));
   }
 }
 
 // An upgrade must not prevent the start of a node whose data are encrypted with the weak secret.
 TEST_F(SettingsTest, WarnsOfAGuessableSecretInUse) {
   environment_["APP_ENV"] = "production";
-  environment_["DATA_DIR"] = (folder_.path() / "data").string();
+  environment_["DATA_DIR"] = (directory_.path() / "data").string();
   environment_["CONFIG_CENTER_SECURITY_JWT_SECRET"] = "Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah";
   environment_["CONFIG_CENTER_SECURITY_ENCRYPTION_KEY"] = "abcdefgh12345678abcdefgh12345678";
   const auto settings = load("server: {host: 127.0.0.1}").value();
-  EXPECT_FALSE(check_secrets(settings));
+  EXPECT_FALSE(validate_secrets(settings));
   ASSERT_TRUE(make_directories(settings.data_dir));
   ASSERT_TRUE(write_file(settings.data_dir / "state.db", ""));
-  EXPECT_TRUE(check_secrets(settings));
+  EXPECT_TRUE(validate_secrets(settings));
   EXPECT_THAT(english_security_warnings(settings), testing::ElementsAre(HasSubstr("security.encryption_key")));
 }
 
 TEST_F(SettingsTest, DoesNotReplaceAnUnusableSecret) {
-  environment_["DATA_DIR"] = (folder_.path() / "data").string();
-  const Path kept = folder_.path() / "data/secrets/jwt_secret";
-  ASSERT_TRUE(make_directories(kept));  // a folder cannot be read as a file
+  environment_["DATA_DIR"] = (directory_.path() / "data").string();
+  const Path secret_path = directory_.path() / "data/secrets/jwt_secret";
+  ASSERT_TRUE(make_directories(secret_path));  // a folder cannot be read as a file
   auto settings = load("").value();
-  EXPECT_FALSE(complete_secrets(settings));
-  EXPECT_TRUE(std::filesystem::is_directory(kept));
-  std::filesystem::remove(kept);
-  ASSERT_TRUE(write_file(kept, "short"));
-  const auto refused = complete_secrets(settings);
-  ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("32"));
+  EXPECT_FALSE(generate_missing_secrets(settings));
+  EXPECT_TRUE(std::filesystem::is_directory(secret_path));
+  std::filesystem::remove(secret_path);
+  ASSERT_TRUE(write_file(secret_path, "short"));
+  const auto rejected = generate_missing_secrets(settings);
+  ASSERT_FALSE(rejected);
+  EXPECT_THAT(rejected.error().message, HasSubstr("32"));
 }
 
 TEST_F(SettingsTest, GeneratesSecretsOnceInDevelopment) {
-  environment_["DATA_DIR"] = (folder_.path() / "data").string();
+  environment_["DATA_DIR"] = (directory_.path() / "data").string();
   auto first = load("").value(), second = load("").value();
-  ASSERT_TRUE(complete_secrets(first));
-  ASSERT_TRUE(complete_secrets(second));
+  ASSERT_TRUE(generate_missing_secrets(first));
+  ASSERT_TRUE(generate_missing_secrets(second));
   EXPECT_GE(first.security.jwt_secret.size(), 32u);
   EXPECT_EQ(first.security.jwt_secret, second.security.jwt_secret);
-  const auto mode = std::filesystem::status(folder_.path() / "data/secrets/jwt_secret").permissions();
+  const auto mode = std::filesystem::status(directory_.path() / "data/secrets/jwt_secret").permissions();
   EXPECT_EQ(static_cast<unsigned>(mode), 0600u);
 }
 
 TEST(SettingsReference, MatchesTheDocumentation) {
   const auto page = read_file(source_path("docs/reference/settings.md")).value();
-  EXPECT_THAT(page, HasSubstr(settings_reference())) << "docs/reference/settings.md is not what the table says: end it "
+  EXPECT_THAT(page, HasSubstr(render_settings_reference())) << "docs/reference/settings.md is not what the table says: end it "
                                                         "with the output of `config-center node settings reference`";
 }
 

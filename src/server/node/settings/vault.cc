@@ -22,31 +22,31 @@ namespace cc::node {
 namespace {
 
 constexpr std::chrono::seconds kVaultTimeout{5};
-constexpr std::size_t kLargestVaultResponse = 1u << 20, kLongestVaultMessage = 300;
+constexpr std::size_t kMaxVaultResponseBytes = 1u << 20, kMaxVaultMessageLength = 300;
 
 std::vector<const Setting*> encrypted_settings(const Settings& settings) {
-  std::vector<const Setting*> all;
-  for (const Setting& each : all_settings()) {
+  std::vector<const Setting*> result;
+  for (const Setting& setting : all_settings()) {
     // Other secrets have a syntax, which is checked without Vault.
-    const bool may_be = each.secret && (each.name.starts_with("security.") || each.name.starts_with("raft."));
-    if (may_be && each.get(settings).starts_with("vault:v")) all.push_back(&each);
+    const bool is_eligible = setting.secret && (setting.name.starts_with("security.") || setting.name.starts_with("raft."));
+    if (is_eligible && setting.get(settings).starts_with("vault:v")) result.push_back(&setting);
   }
-  return all;
+  return result;
 }
 
 // Empty if the body has no text there. `pointer`: a JSON Pointer.
-std::string text_from_vault(const curl::Response& response, std::string_view pointer) {
-  boost::system::error_code broken;
-  const boost::json::value body = boost::json::parse(response.body, broken);
-  const boost::json::value* const found = body.find_pointer(pointer, broken);
+std::string extract_json_string(const curl::Response& response, std::string_view pointer) {
+  boost::system::error_code parse_error;
+  const boost::json::value body = boost::json::parse(response.body, parse_error);
+  const boost::json::value* const found = body.find_pointer(pointer, parse_error);
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
 }
 
 // Vault's messages have several lines.
-std::string message_from_vault(const curl::Response& response) {
-  std::string text = text_from_vault(response, "/errors/0");
+std::string vault_error_message(const curl::Response& response) {
+  std::string text = extract_json_string(response, "/errors/0");
   std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\t'; }, ' ');
-  return printable(trim(text), kLongestVaultMessage);
+  return escape_unprintable(trim(text), kMaxVaultMessageLength);
 }
 
 class VaultClient {
@@ -66,12 +66,12 @@ class VaultClient {
     const Result<std::string> file = read_file(vault.token_file);
     if (!file) return fail(Code::unavailable, Error(file.error()).with_context("vault.token_file"));
     const std::string token(trim(*file));
-    if (token.empty() || printable(token) != token) return fail(errors::VaultTokenMissing{.file = vault.token_file});
+    if (token.empty() || escape_unprintable(token) != token) return fail(errors::VaultTokenMissing{.file = vault.token_file});
     if (vault.role.empty()) {
       token_ = token;
       return {};
     }
-    TRY(token_, ask(vault.login_path + "/login", {{"role", vault.role}, {"jwt", token}}, "/auth/client_token"));
+    TRY(token_, request_field(vault.login_path + "/login", {{"role", vault.role}, {"jwt", token}}, "/auth/client_token"));
     owns_token_ = true;
     return {};
   }
@@ -80,7 +80,7 @@ class VaultClient {
     const std::string& key = settings_.vault.key;
     const std::size_t slash = key.rfind('/');
     const std::string path = fmt::format("{}/decrypt{}", key.substr(0, slash), key.substr(slash));
-    TRY(const std::string encoded, ask(path, {{"ciphertext", trim(ciphertext)}}, "/data/plaintext"));
+    TRY(const std::string encoded, request_field(path, {{"ciphertext", trim(ciphertext)}}, "/data/plaintext"));
     const auto bytes = from_base64(encoded);
     if (!bytes) return fail(errors::VaultResponseInvalid{.url = origin()});
     // A key that Vault has generated is not a text, so it could not be given as a setting in an emergency.
@@ -100,18 +100,18 @@ class VaultClient {
         .body = text};
     if (!token_.empty()) request.headers.emplace_back("X-Vault-Token", token_);
     return client_.send(
-        request, {.ca_file = settings_.vault.ca_file, .timeout = kVaultTimeout, .max_body = kLargestVaultResponse});
+        request, {.ca_file = settings_.vault.ca_file, .timeout = kVaultTimeout, .max_body_bytes = kMaxVaultResponseBytes});
   }
 
-  Result<std::string> ask(const std::string& path, const boost::json::object& body, std::string_view wanted) {
+  Result<std::string> request_field(const std::string& path, const boost::json::object& body, std::string_view pointer) {
     TRY(const curl::Response response, send(path, body));
-    if (response.good()) {
-      std::string found = text_from_vault(response, wanted);
+    if (response.is_success()) {
+      std::string found = extract_json_string(response, pointer);
       if (found.empty()) return fail(errors::VaultResponseInvalid{.url = origin()});
       return found;
     }
     const unsigned status = response.status;
-    const std::string text = message_from_vault(response);
+    const std::string text = vault_error_message(response);
     // 412: a standby has not caught up. 429: a rate limit.
     if (status >= 500 || status == 412 || status == 429)
       return fail(errors::VaultUnavailable{.url = origin(), .status = status, .text = text});
@@ -127,17 +127,17 @@ class VaultClient {
 
 }  // namespace
 
-Result<> check_vault_url(std::string_view url) {
-  if (url.empty() || check_key_source(std::string(url))) return {};
+Result<> validate_vault_url(std::string_view url) {
+  if (url.empty() || validate_jwks_url(std::string(url))) return {};
   return fail(errors::VaultNeedsHttps{});
 }
 
-Result<> check_vault_key(std::string_view key) {
+Result<> validate_vault_key(std::string_view key) {
   if (key.contains('/') && !key.starts_with('/') && !key.ends_with('/')) return {};
   return fail(errors::VaultKeyInvalid{});
 }
 
-Result<> check_vault_settings(const Settings& settings) {
+Result<> validate_vault_settings(const Settings& settings) {
   if (!settings.vault.role.empty() && settings.vault.token_file.empty()) return fail(errors::VaultRoleNeedsToken{});
   const auto encrypted = encrypted_settings(settings);
   if (encrypted.empty() || !settings.vault.url.empty()) return {};
@@ -147,7 +147,7 @@ Result<> check_vault_settings(const Settings& settings) {
 Result<> decrypt_with_vault(Settings& settings) {
   const auto encrypted = encrypted_settings(settings);
   if (encrypted.empty()) return {};
-  TRYV(check_vault_settings(settings));
+  TRYV(validate_vault_settings(settings));
   VaultClient vault(settings);
   if (auto done = vault.log_in(); !done) return fail(std::move(done).error().with_context(errors::VaultLogin{}));
   for (const Setting* setting : encrypted) {

@@ -10,7 +10,7 @@
 namespace cc::service {
 
 // Covers the environments in which the caller has the permission `inspect` for the application.
-Task<Result<Page<contract::AccessEntry>>> report_access(Context& context, const Call& call,
+Task<Result<Page<contract::AccessEntry>>> build_access_report(ServiceContext& services, const RequestContext& ctx,
                                                         contract::AccessQuery query);
 
 }  // namespace cc::service

@@ -9,57 +9,57 @@
 
 namespace cc::service {
 
-void KeyUses::note(std::string_view id, Wall now) {
+void KeyUsageTracker::record_use(std::string_view key_id, Timestamp now) {
   now = std::chrono::floor<std::chrono::seconds>(now);
   const std::lock_guard lock(mutex_);
-  if (const auto known = last_.find(id); known != last_.end()) {
-    known->second = now;
+  if (const auto it = last_used_.find(key_id); it != last_used_.end()) {
+    it->second = now;
     return;
   }
-  if (last_.size() >= forget_at_) {
+  if (last_used_.size() >= sweep_threshold_) {
     // The leader has stored them long ago.
-    std::erase_if(last_, [&](const auto& each) { return now - each.second > std::chrono::days(1); });
-    forget_at_ = std::max(kFewKeys, 2 * last_.size());
+    std::erase_if(last_used_, [&](const auto& entry) { return now - entry.second > std::chrono::days(1); });
+    sweep_threshold_ = std::max(kMinSweepThreshold, 2 * last_used_.size());
   }
-  last_.emplace(std::string(id), now);
+  last_used_.emplace(std::string(key_id), now);
 }
 
-Wall KeyUses::last(std::string_view id) const {
+Timestamp KeyUsageTracker::last_used_at(std::string_view key_id) const {
   const std::lock_guard lock(mutex_);
-  const auto known = last_.find(id);
-  return known == last_.end() ? Wall{} : known->second;
+  const auto it = last_used_.find(key_id);
+  return it == last_used_.end() ? Timestamp{} : it->second;
 }
 
-std::vector<Wall> survey_key_uses(Survey& survey, const std::vector<std::string>& ids) {
-  constexpr std::size_t kKeysOfQuestion = 1000;  // the answer fits into the smallest share of a node
-  std::vector<Wall> last(ids.size());
-  for (std::size_t first = 0; first < ids.size(); first += kKeysOfQuestion) {
-    const std::size_t count = std::min(kKeysOfQuestion, ids.size() - first);
-    peer::Question question;
+std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vector<std::string>& key_ids) {
+  constexpr std::size_t kKeysPerRequest = 1000;  // the answer fits into the smallest share of a node
+  std::vector<Timestamp> last_used(key_ids.size());
+  for (std::size_t first = 0; first < key_ids.size(); first += kKeysPerRequest) {
+    const std::size_t count = std::min(kKeysPerRequest, key_ids.size() - first);
+    peer::Query request;
     for (std::size_t i = 0; i < count; ++i)
-      question.mutable_key_uses()->add_ids(ids[first + i]);
-    for (const Survey::Answer& answer : survey.ask([&](const NodeId&, std::size_t) { return question; })) {
-      const auto in = consensus::parse_as<peer::KeyUsesAnswer>(answer.bytes);
-      if (!in || std::cmp_not_equal(in->ages_size(), count)) {
-        survey.give_up(answer.node);
+      request.mutable_key_uses()->add_ids(key_ids[first + i]);
+    for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t) { return request; })) {
+      const auto parsed = consensus::parse_as<peer::KeyUsesResponse>(response.payload);
+      if (!parsed || std::cmp_not_equal(parsed->ages_size(), count)) {
+        fan_out.mark_missing(response.node);
         continue;
       }
       for (std::size_t i = 0; i < count; ++i) {
         // Nodes note whole seconds. Rounding removes the delay of the answer, so that one use always has the same time.
-        const Wall used =
-            std::chrono::round<std::chrono::seconds>(time_of_age(in->ages(static_cast<int>(i)), answer.received));
-        last[first + i] = std::max(last[first + i], std::min(used, answer.received));
+        const Timestamp used =
+            std::chrono::round<std::chrono::seconds>(decode_age(parsed->ages(static_cast<int>(i)), response.received_at));
+        last_used[first + i] = std::max(last_used[first + i], std::min(used, response.received_at));
       }
     }
   }
-  return last;
+  return last_used;
 }
 
-std::string answer_about_key_uses(const SurveySources& sources, const peer::KeyUsesQuestion& question) {
-  const Wall now = sources.clock.wall();
-  peer::KeyUsesAnswer out;
-  for (const std::string& id : question.ids())
-    out.add_ages(sources.key_uses == nullptr ? 0 : age_of_time(sources.key_uses->last(id), now));
+std::string handle_key_usage_request(const FanOutSources& sources, const peer::KeyUsesQuery& request) {
+  const Timestamp now = sources.clock.wall_time();
+  peer::KeyUsesResponse out;
+  for (const std::string& key_id : request.ids())
+    out.add_ages(sources.key_usage == nullptr ? 0 : encode_age(sources.key_usage->last_used_at(key_id), now));
   return out.SerializeAsString();
 }
 

@@ -13,35 +13,35 @@
 #include "base/clock.h"
 
 namespace cc::peer {
-class KeyUsesQuestion;
+class KeyUsesQuery;
 }  // namespace cc::peer
 
 namespace cc::service {
 
-class Survey;
-struct SurveySources;
+class FanOut;
+struct FanOutSources;
 
 // The uses at this node. Thread-safe.
-class KeyUses {
+class KeyUsageTracker {
  public:
   // A session notes its use only this often, so that a read takes no lock.
-  static constexpr std::chrono::seconds kPrecision{30};
+  static constexpr std::chrono::seconds kRecordInterval{30};
 
-  void note(std::string_view id, Wall now);
-  Wall last(std::string_view id) const;  // Wall{}: none is known
+  void record_use(std::string_view key_id, Timestamp now);
+  Timestamp last_used_at(std::string_view key_id) const;  // Wall{}: none is known
 
  private:
-  static constexpr std::size_t kFewKeys = 4096;
+  static constexpr std::size_t kMinSweepThreshold = 4096;
 
   mutable std::mutex mutex_;
-  std::map<std::string, Wall, std::less<>> last_;  // guarded by mutex_
-  std::size_t forget_at_ = kFewKeys;               // the size at which old uses are removed; guarded by mutex_
+  std::map<std::string, Timestamp, std::less<>> last_used_;  // guarded by mutex_
+  std::size_t sweep_threshold_ = kMinSweepThreshold;               // the size at which old uses are removed; guarded by mutex_
 };
 
 // For each of the access keys, the last use that a node has in its memory; Wall{} for none. It blocks.
-std::vector<Wall> survey_key_uses(Survey& survey, const std::vector<std::string>& ids);
+std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vector<std::string>& key_ids);
 
-// For answer_question().
-std::string answer_about_key_uses(const SurveySources& sources, const peer::KeyUsesQuestion& question);
+// For handle_peer_request().
+std::string handle_key_usage_request(const FanOutSources& sources, const peer::KeyUsesQuery& request);
 
 }  // namespace cc::service

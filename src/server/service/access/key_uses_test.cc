@@ -9,54 +9,54 @@
 namespace cc::service {
 namespace {
 
-class KeyUsesTest : public testing::Test {
+class KeyUsageTest : public testing::Test {
  protected:
-  KeyUsesTest() {
-    node_.context().sessions.note_uses_in(here_);
-    made_ = node_.run(create_key(node_.context(), node_.admin(), {.applications = {"shop"}})).value();
-    node_.group().pretend = [](consensus::Status& status) {
-      status.servers.clear();
+  KeyUsageTest() {
+    node_.context().sessions.set_key_usage_tracker(local_);
+    created_ = node_.run(create_access_key(node_.context(), node_.admin_context(), {.applications = {"shop"}})).value();
+    node_.cluster().status_hook = [](consensus::Status& status) {
+      status.members.clear();
       for (const int id : {1, 2})
-        status.servers.push_back({.id = id, .address = {}, .membership = {}, .reachable = true});
+        status.members.push_back({.id = id, .address = {}, .membership = {}, .reachable = true});
     };
   }
-  void use() { node_.as("Bearer " + made_.text); }
-  contract::ShownKey shown() {
-    const Call call = node_.admin();
-    return node_.run(show_keys(node_.context(), call, {made_.key})).value().at(0);
+  void use() { node_.make_context("Bearer " + created_.token); }
+  contract::AccessKeyResponse describe() {
+    const RequestContext ctx = node_.admin_context();
+    return node_.run(describe_access_keys(node_.context(), ctx, {created_.key})).value().at(0);
   }
 
-  KeyUses here_, there_;
+  KeyUsageTracker local_, remote_;
   TestNode node_;
-  contract::CreatedKey made_;
+  contract::CreateAccessKeyResponse created_;
 };
 
-TEST_F(KeyUsesTest, ASessionNotesItsUseOnlyTwiceAMinute) {
-  const Wall first = node_.clock().wall();
+TEST_F(KeyUsageTest, ASessionNotesItsUseOnlyTwiceAMinute) {
+  const Timestamp first = node_.clock().wall_time();
   use();
-  node_.clock().advance(KeyUses::kPrecision - std::chrono::seconds(1));
+  node_.clock().advance(KeyUsageTracker::kRecordInterval - std::chrono::seconds(1));
   use();
-  EXPECT_EQ(here_.last(made_.key.id), first);
+  EXPECT_EQ(local_.last_used_at(created_.key.id), first);
   node_.clock().advance(std::chrono::seconds(1));
   use();
-  EXPECT_EQ(here_.last(made_.key.id), node_.clock().wall());
+  EXPECT_EQ(local_.last_used_at(created_.key.id), node_.clock().wall_time());
 }
 
-TEST_F(KeyUsesTest, AUseAtAnotherNodeCountsForAWeek) {
-  node_.group().others = [this](const consensus::PeerQuestion& question) -> Result<std::string> {
-    return answer_question({.clock = node_.clock(), .group = node_.group(), .key_uses = &there_}, question.bytes, {});
+TEST_F(KeyUsageTest, AUseAtAnotherNodeCountsForAWeek) {
+  node_.cluster().peer_handler = [this](const consensus::PeerQuery& request) -> Result<std::string> {
+    return handle_peer_request({.clock = node_.clock(), .cluster = node_.cluster(), .key_usage = &remote_}, request.payload, {});
   };
-  EXPECT_FALSE(shown().last_used);
-  const Wall used = node_.clock().wall();
-  there_.note(made_.key.id, used);
-  EXPECT_TRUE(shown().in_use);
+  EXPECT_FALSE(describe().last_used_at);
+  const Timestamp used = node_.clock().wall_time();
+  remote_.record_use(created_.key.id, used);
+  EXPECT_TRUE(describe().in_use);
   node_.clock().advance(std::chrono::days(7));
-  EXPECT_TRUE(shown().last_used == used);
-  EXPECT_FALSE(shown().in_use);
+  EXPECT_TRUE(describe().last_used_at == used);
+  EXPECT_FALSE(describe().in_use);
 }
 
-TEST_F(KeyUsesTest, NamesTheNodesThatDoNotAnswer) {
-  EXPECT_THAT(shown().missing_nodes, testing::SizeIs(1));
+TEST_F(KeyUsageTest, NamesTheNodesThatDoNotAnswer) {
+  EXPECT_THAT(describe().missing_nodes, testing::SizeIs(1));
 }
 
 }  // namespace

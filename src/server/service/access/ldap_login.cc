@@ -18,102 +18,102 @@
 namespace cc::service {
 namespace {
 
-const User* user_of_person(const identity::UserDirectory& users, const ldap::Person& person) {
-  const auto at = std::ranges::find(users.users(), person.account, &User::account);
-  return at == users.users().end() ? nullptr : &*at;
+const User* find_ldap_user(const identity::UserDirectory& users, const ldap::UserEntry& person) {
+  const auto it = std::ranges::find(users.users(), person.account_id, &User::external_account);
+  return it == users.users().end() ? nullptr : &*it;
 }
 
-std::string display_name_of_person(const ldap::Person& person) {
+std::string ldap_display_name(const ldap::UserEntry& person) {
   const std::string& name = person.display_name;
-  return check_text(Limits{}, name, "display name") && check_label(name, "display name") ? name : std::string();
+  return validate_text(Limits{}, name, "display name") && validate_label(name, "display name") ? name : std::string();
 }
 
 // Null if a login would create the user.
-Result<const User*> admit_person(const Context& context, const ldap::Person& person) {
-  if (const User* const user = user_of_person(*context.directory, person)) {
+Result<const User*> admit_ldap_user(const ServiceContext& services, const ldap::UserEntry& person) {
+  if (const User* const user = find_ldap_user(*services.user_directory, person)) {
     if (user->disabled && !user->disabled_by_directory) return fail(errors::SsoUserDisabled{.name = user->name});
     return user;
   }
-  if (context.directory->find_user(person.name) != nullptr) return fail(errors::LdapUserNameTaken{.name = person.name});
-  TRYV(check_new_user_name(person.name, context.directory->users(), context.limits));
+  if (services.user_directory->find_user(person.name) != nullptr) return fail(errors::LdapUserNameTaken{.name = person.name});
+  TRYV(validate_new_user_name(person.name, services.user_directory->users(), services.limits));
   return nullptr;
 }
 
-log::PutUser creation_from_ldap(const ldap::Authenticated& account) {
-  log::PutUser what;
-  what.set_name(account.person.name);
-  what.set_account(account.person.account);
-  what.set_create_only(true);
-  what.set_display_name(display_name_of_person(account.person));
-  what.mutable_groups()->mutable_names()->Add(account.groups.begin(), account.groups.end());
-  return what;
+log::PutUser make_ldap_user_creation(const ldap::AuthResult& account) {
+  log::PutUser payload;
+  payload.set_name(account.user.name);
+  payload.set_account(account.user.account_id);
+  payload.set_create_only(true);
+  payload.set_display_name(ldap_display_name(account.user));
+  payload.mutable_groups()->mutable_names()->Add(account.groups.begin(), account.groups.end());
+  return payload;
 }
 
 // Another login or the leader may change the user at the same time, so it looks again after each proposal.
-Task<Result<std::string>> store_ldap_user(Context& context, const Call& call, const ldap::Authenticated& account) {
+Task<Result<std::string>> store_ldap_user(ServiceContext& services, const RequestContext& ctx, const ldap::AuthResult& account) {
   constexpr int kMaxProposals = 3;
   for (int proposals = 0;; ++proposals) {
-    CO_TRY(const User* const user, admit_person(context, account.person));
+    CO_TRY(const User* const user, admit_ldap_user(services, account.user));
     std::optional<log::PutUser> change =
-        user != nullptr ? update_from_ldap(*user, account) : std::optional(creation_from_ldap(account));
+        user != nullptr ? make_ldap_user_update(*user, account) : std::optional(make_ldap_user_creation(account));
     if (!change) co_return user->name;
     if (proposals == kMaxProposals) co_return fail(errors::LdapLoginUnavailable{});
-    Call system = as_system(call);
-    CO_TRY(const Current current, co_await await_current(context, {}, call.deadline));
-    current.give_to(system);
+    RequestContext system = with_system_caller(ctx);
+    CO_TRY(const FreshnessProof proof, co_await ensure_fresh(services, {}, ctx.deadline));
+    proof.attach_to(system);
     log::Command command;
     *command.mutable_put_user() = *std::move(change);
-    const auto done = co_await propose_done(context, system, std::move(command));
-    if (!done && done.error().code != Code::conflict && done.error().code != Code::already_exists)
-      co_return fail(done.error());
+    const auto result = co_await commit_command(services, system, std::move(command));
+    if (!result && result.error().code != Code::conflict && result.error().code != Code::already_exists)
+      co_return fail(result.error());
   }
 }
 
 // `target` becomes the name of the person, as soon as the directory has one.
-Task<Result<ldap::Authenticated>> ask_ldap(Context& context, const Call& call, const std::string& name,
-                                           const std::string& from, const std::string& password, std::string& target) {
+Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, const RequestContext& ctx, const std::string& name,
+                                           const std::string& client, const std::string& password, std::string& target) {
   // The directory accepts many spellings of a name. All count for the same user.
-  std::string counted = context.directory->find_user(name) != nullptr ? name : to_lower_case(trim(name));
-  CO_TRYV(context.lockout.check(counted, from));
-  const identity::UserDirectoryPtr users = context.directory;
+  std::string lockout_name = services.user_directory->find_user(name) != nullptr ? name : to_unicode_lower(trim(name));
+  CO_TRYV(services.lockout.check(lockout_name, client));
+  const identity::UserDirectoryPtr users = services.user_directory;
   // It is not cancelled with the request, which would take a server for dead.
-  const Deadline deadline(context.clock, std::min<Mono>(call.deadline, context.clock.now() + context.ldap->timeout()));
-  bool has_tried = false;
-  const auto may_try = [&](const ldap::Person& person) -> Result<> {
-    const User* const user = user_of_person(*users, person);
-    counted = user != nullptr ? user->name : person.name;
-    target = counted.substr(0, context.limits.name);
-    TRYV(context.lockout.check(counted, from));
-    has_tried = true;
+  const Deadline deadline(services.clock, std::min<SteadyTime>(ctx.deadline, services.clock.now() + services.ldap->timeout()));
+  bool bind_attempted = false;
+  const auto pre_bind_check = [&](const ldap::UserEntry& person) -> Result<> {
+    const User* const user = find_ldap_user(*users, person);
+    lockout_name = user != nullptr ? user->name : person.name;
+    target = lockout_name.substr(0, services.limits.max_name_bytes);
+    TRYV(services.lockout.check(lockout_name, client));
+    bind_attempted = true;
     return {};
   };
-  Result<ldap::Authenticated> found = fail(errors::LdapLoginUnavailable{});
+  Result<ldap::AuthResult> found = fail(errors::LdapLoginUnavailable{});
   const auto check = [&] {
     try {
-      if (const auto allowed = context.lockout.check(counted, from); !allowed) {
+      if (const auto allowed = services.lockout.check(lockout_name, client); !allowed) {
         found = fail(allowed.error());
         return false;
       }
-      found = context.ldap->authenticate(name, password, deadline, may_try);
+      found = services.ldap->authenticate(name, password, deadline, pre_bind_check);
     } catch (const std::bad_alloc&) {
-      found = fail(out_of_memory());
+      found = fail(out_of_memory_error());
     }
     // Without an answer, the directory may still have counted the password.
-    if (!found && (has_tried || found.error().code == Code::unauthenticated)) context.lockout.failed(counted, from);
+    if (!found && (bind_attempted || found.error().code == Code::unauthenticated)) services.lockout.record_failure(lockout_name, client);
     return true;
   };
-  LoginQueue::Login login{.address = call.address,
-                          .is_known = context.lockout.is_known(counted, from),
-                          .bytes = bytes_of_login(password),
+  LoginQueue::Attempt login{.client_ip = ctx.client_ip,
+                          .is_known_login = services.lockout.is_known_login(lockout_name, client),
+                          .memory_bytes = estimate_login_bytes(password),
                           .deadline = deadline,
-                          .check = check,
-                          .done = {}};
-  CO_TRYV(co_await await_turn(*context.ldap_logins, std::move(login)));
+                          .verify = check,
+                          .on_done = {}};
+  CO_TRYV(co_await enqueue_and_wait(*services.ldap_login_queue, std::move(login)));
   co_return found;
 }
 
 // A stranger learns neither whether a person exists, nor anything about the directory.
-Error public_error_of_ldap(const Error& error) {
+Error public_ldap_error(const Error& error) {
   if (error.code == Code::exhausted) return error;
   if (error.code == Code::unavailable || error.code == Code::timeout) return errors::LdapLoginUnavailable{};
   return errors::WrongUserOrPassword{};
@@ -121,70 +121,70 @@ Error public_error_of_ldap(const Error& error) {
 
 }  // namespace
 
-bool is_for_ldap(const Context& context, std::string_view name) {
-  if (context.ldap == nullptr) return false;
-  const User* const user = context.directory->find_user(name);
-  return user == nullptr || ldap::is_ldap_account(user->account);
+bool uses_ldap(const ServiceContext& services, std::string_view name) {
+  if (services.ldap == nullptr) return false;
+  const User* const user = services.user_directory->find_user(name);
+  return user == nullptr || ldap::is_ldap_account(user->external_account);
 }
 
-Task<Result<std::string>> user_of_ldap(Context& context, const Call& call, std::string name, std::string from,
+Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const RequestContext& ctx, std::string name, std::string client,
                                        std::string password) {
-  std::string target = context.directory->find_user(name) != nullptr ? name : "(no such user)";
-  const Result<ldap::Authenticated> account = co_await ask_ldap(context, call, name, from, password, target);
+  std::string target = services.user_directory->find_user(name) != nullptr ? name : "(no such user)";
+  const Result<ldap::AuthResult> account = co_await verify_ldap_password(services, ctx, name, client, password, target);
   Result<std::string> user;
   if (account) {
-    user = co_await store_ldap_user(context, call, *account);
+    user = co_await store_ldap_user(services, ctx, *account);
   } else {
     user = fail(account.error());
   }
   if (!user) {
-    record_audit(context, call, "anonymous", AuditAction::login, target, &user.error());
-    co_return fail(public_error_of_ldap(user.error()));
+    record_audit(services, ctx, "anonymous", AuditAction::login, target, &user.error());
+    co_return fail(public_ldap_error(user.error()));
   }
   // Only now: a person with the name of a local user must not reset the failures of that user.
-  context.lockout.succeeded(*user, from);
+  services.lockout.record_success(*user, client);
   co_return user;
 }
 
-std::optional<log::PutUser> update_from_ldap(const User& user, const ldap::Authenticated& account) {
-  const std::string display_name = display_name_of_person(account.person);
+std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::AuthResult& account) {
+  const std::string display_name = ldap_display_name(account.user);
   if (!user.disabled_by_directory && user.display_name == display_name && user.groups == account.groups)
     return std::nullopt;
-  log::PutUser what;
-  what.set_name(user.name);
-  what.set_expected_account(user.account);
-  what.set_display_name(display_name);
-  what.mutable_groups()->mutable_names()->Add(account.groups.begin(), account.groups.end());
-  if (user.disabled_by_directory) what.set_disabled(false);
-  return what;
+  log::PutUser payload;
+  payload.set_name(user.name);
+  payload.set_expected_account(user.external_account);
+  payload.set_display_name(display_name);
+  payload.mutable_groups()->mutable_names()->Add(account.groups.begin(), account.groups.end());
+  if (user.disabled_by_directory) payload.set_disabled(false);
+  return payload;
 }
 
-Task<Result<contract::LdapCheck>> check_ldap(Context& context, const Call& call, contract::LdapCheckRequest request) {
-  CO_TRYV(authorize(context, call, Permission::manage_users, AuditAction::user_read, request.name));
-  contract::LdapCheck check;
-  if (context.ldap == nullptr) {
+Task<Result<contract::LdapCheckResponse>> diagnose_ldap(ServiceContext& services, const RequestContext& ctx, contract::LdapCheckRequest request) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_read, request.name));
+  contract::LdapCheckResponse check;
+  if (services.ldap == nullptr) {
     check.steps.push_back({.name = "server", .error = Error(errors::LdapNotSetUp{})});
     co_return check;
   }
-  const auto diagnose = [&](const Deadline& until) -> Result<ldap::Diagnosis> {
-    return context.ldap->diagnose(request.name, until);
+  const auto diagnose = [&](const Deadline& deadline) -> Result<ldap::Diagnosis> {
+    return services.ldap->diagnose(request.name, deadline);
   };
-  CO_TRY(const ldap::Diagnosis diagnosis, co_await on_worker(context, call, Work::ldap, diagnose));
+  CO_TRY(const ldap::Diagnosis diagnosis, co_await run_on_worker(services, ctx, WorkKind::ldap, diagnose));
   for (const ldap::Diagnosis::Step& step : diagnosis.steps)
-    check.steps.push_back({.name = step.name, .found = step.found, .error = step.error});
+    check.steps.push_back({.name = step.name, .result = step.detail, .error = step.error});
   if (!diagnosis.result) co_return check;
   check.groups = diagnosis.result->groups;
-  const ldap::Person& person = diagnosis.result->person;
-  Result<const User*> admitted = admit_person(context, person);
-  if (admitted && !is_for_ldap(context, request.name)) admitted = fail(errors::LdapUserNameTaken{.name = request.name});
+  const ldap::UserEntry& person = diagnosis.result->user;
+  Result<const User*> admitted = admit_ldap_user(services, person);
+  if (admitted && !uses_ldap(services, request.name)) admitted = fail(errors::LdapUserNameTaken{.name = request.name});
   if (!admitted) {
     check.steps.push_back({.name = "user", .error = admitted.error()});
     co_return check;
   }
   User user = *admitted != nullptr ? **admitted : User{.name = person.name};
   user.groups = check.groups;
-  check.steps.push_back({.name = "user", .found = user.name});
-  check.grants = context.directory->memberships().effective_grants(user);
+  check.steps.push_back({.name = "user", .result = user.name});
+  check.grants = services.user_directory->memberships().effective_grants(user);
   check.can_log_in = true;
   co_return check;
 }

@@ -15,20 +15,20 @@
 namespace cc::service {
 
 // Whether the directory checks the password for this name: it is set up, and no other kind of user has the name.
-bool is_for_ldap(const Context& context, std::string_view name);
+bool uses_ldap(const ServiceContext& services, std::string_view name);
 
 // Returns the name of the user, who exists and is enabled. The user is found by the account, so it keeps its name when
-// the entry is renamed; the first login creates it, without a password. `from`: the address or device for which wrong
+// the entry is renamed; the first login creates it, without a password. `client`: the address or device for which wrong
 // passwords are counted. Writes the reason of a failure to the audit log. The caller gets only wrong_user_or_password,
 // the errors of the lockout, or unavailable.
-Task<Result<std::string>> user_of_ldap(Context& context, const Call& call, std::string name, std::string from,
+Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const RequestContext& ctx, std::string name, std::string client,
                                        std::string password);
 
 // The change after which the user agrees with the active account; nothing if it does. It enables a user whom the
 // directory has disabled. The state refuses it if an administrator has deleted or disabled the user meanwhile.
-std::optional<log::PutUser> update_from_ldap(const User& user, const ldap::Authenticated& account);
+std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::AuthResult& account);
 
 // Requires the permission `manage_users` everywhere.
-Task<Result<contract::LdapCheck>> check_ldap(Context& context, const Call& call, contract::LdapCheckRequest request);
+Task<Result<contract::LdapCheckResponse>> diagnose_ldap(ServiceContext& services, const RequestContext& ctx, contract::LdapCheckRequest request);
 
 }  // namespace cc::service

@@ -9,14 +9,14 @@
 
 namespace cc::service {
 
-// `before`: the previous directory, or null. Equal parts are shared with it, which makes comparing them cheap.
-identity::UserDirectoryPtr make_user_directory(state::Identity identity, identity::Policy policy,
-                                               const identity::UserDirectoryPtr& before = nullptr);
+// `previous`: the previous directory, or null. Equal parts are shared with it, which makes comparing them cheap.
+identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, identity::AuthPolicy policy,
+                                               const identity::UserDirectoryPtr& previous = nullptr);
 
-// requires: `before` is not null, unless the update is complete.
-identity::UserDirectoryPtr update_user_directory(state::IdentityUpdate update, const identity::Policy& policy,
-                                                 const identity::UserDirectoryPtr& before);
+// requires: `previous` is not null, unless the update is complete.
+identity::UserDirectoryPtr update_user_directory(state::IdentityUpdate update, const identity::AuthPolicy& policy,
+                                                 const identity::UserDirectoryPtr& previous);
 
-identity::RevokedTokens make_revoked(const std::vector<state::RevokedToken>& tokens);
+identity::RevokedTokens to_revoked_tokens(const std::vector<state::RevokedToken>& tokens);
 
 }  // namespace cc::service

@@ -27,194 +27,194 @@ namespace cc::service {
 namespace {
 
 // How long a login waits at a node that may be behind.
-constexpr std::chrono::seconds kLoginCatchesUp{2};
+constexpr std::chrono::seconds kLoginCatchUpTimeout{2};
 
 // How long a password that was reset on the machine of a node works while local passwords are off.
-constexpr std::chrono::hours kEmergencyPassword{1};
+constexpr std::chrono::hours kEmergencyPasswordTtl{1};
 
-// Checks a password when it is the caller's turn. `from`: the address or device for which wrong passwords are counted.
-Task<Result<bool>> verify(Context& context, const Call& call, std::string user, std::string from, std::string hash,
+// Checks a password when it is the caller's turn. `client`: the address or device for which wrong passwords are counted.
+Task<Result<bool>> verify_login_password(ServiceContext& services, const RequestContext& ctx, std::string user, std::string client, std::string hash,
                           std::string password) {
   using Outcome = identity::PasswordChecker::Outcome;
-  CO_TRYV(context.lockout.check(user, from));  // a locked caller gets no place in the queue
+  CO_TRYV(services.lockout.check(user, client));  // a locked caller gets no place in the queue
   std::stop_source stop;
   auto cancelled = (co_await asio::this_coro::cancellation_state).slot();
   if (cancelled.is_connected()) cancelled.assign([stop](auto) mutable { stop.request_stop(); });
-  Result<Outcome> outcome = Outcome::wrong;
+  Result<Outcome> outcome = Outcome::incorrect;
   const auto check = [&] {
     try {
-      outcome = context.passwords.check(user, from, hash, password);
+      outcome = services.password_checker.check(user, client, hash, password);
     } catch (const std::bad_alloc&) {
-      outcome = fail(out_of_memory());
+      outcome = fail(out_of_memory_error());
     }
-    return outcome && *outcome != Outcome::remembered;
+    return outcome && *outcome != Outcome::correct_cached;
   };
-  LoginQueue::Login login{.address = call.address,
-                          .is_known = context.lockout.is_known(user, from),
-                          .bytes = bytes_of_login(password),
-                          .deadline = Deadline(context.clock, call.deadline, stop.get_token()),
-                          .check = check,
-                          .done = {}};
-  CO_TRYV(co_await await_turn(context.logins, std::move(login)));
+  LoginQueue::Attempt login{.client_ip = ctx.client_ip,
+                          .is_known_login = services.lockout.is_known_login(user, client),
+                          .memory_bytes = estimate_login_bytes(password),
+                          .deadline = Deadline(services.clock, ctx.deadline, stop.get_token()),
+                          .verify = check,
+                          .on_done = {}};
+  CO_TRYV(co_await enqueue_and_wait(services.login_queue, std::move(login)));
   if (!outcome) co_return fail(std::move(outcome).error());
-  co_return *outcome != Outcome::wrong;
+  co_return *outcome != Outcome::incorrect;
 }
 
 // "" if the user cannot log in.
-std::string hash_of(const Context& context, std::string_view user) {
-  const User* found = context.directory->find_user(user);
+std::string active_password_hash(const ServiceContext& services, std::string_view user) {
+  const User* found = services.user_directory->find_user(user);
   if (found == nullptr || found->disabled) return {};
-  const bool is_emergency = std::chrono::abs(context.clock.wall() - found->password_reset) < kEmergencyPassword;
-  return context.local_passwords || is_emergency ? found->password_hash : std::string();
+  const bool is_emergency = std::chrono::abs(services.clock.wall_time() - found->password_reset_at) < kEmergencyPasswordTtl;
+  return services.allow_local_passwords || is_emergency ? found->password_hash : std::string();
 }
 
 // The same for each user, so that it does not show whose password was reset.
-Error wrong_password(const Context& context) {
-  if (context.local_passwords || context.has_ldap) return errors::WrongUserOrPassword{};
+Error wrong_password_error(const ServiceContext& services) {
+  if (services.allow_local_passwords || services.has_ldap) return errors::WrongUserOrPassword{};
   return Error(errors::WrongUserOrPassword{}).with_advice(errors::AdviceLocalPasswordsOff{});
 }
 
 // Returns `user` if the password is its stored one.
-Task<Result<std::string>> local_user_of(Context& context, const Call& call, std::string user, std::string from,
+Task<Result<std::string>> authenticate_local_user(ServiceContext& services, const RequestContext& ctx, std::string user, std::string client,
                                         std::string password) {
-  const std::string target = context.directory->find_user(user) != nullptr ? user : "(no such user)";
-  const std::string hash = hash_of(context, user);
-  auto right = co_await verify(context, call, user, std::move(from), hash, std::move(password));
-  if (right && *right && hash_of(context, user) != hash) right = false;  // the password was changed meanwhile
-  if (right && !*right) right = fail(wrong_password(context));
-  if (right) co_return user;
-  record_audit(context, call, "anonymous", AuditAction::login, target, &right.error());
-  co_return fail(std::move(right).error());
+  const std::string target = services.user_directory->find_user(user) != nullptr ? user : "(no such user)";
+  const std::string hash = active_password_hash(services, user);
+  auto verified = co_await verify_login_password(services, ctx, user, std::move(client), hash, std::move(password));
+  if (verified && *verified && active_password_hash(services, user) != hash) verified = false;  // the password was changed meanwhile
+  if (verified && !*verified) verified = fail(wrong_password_error(services));
+  if (verified) co_return user;
+  record_audit(services, ctx, "anonymous", AuditAction::login, target, &verified.error());
+  co_return fail(std::move(verified).error());
 }
 
 // requires: the user is in the directory.
-contract::Token issue(const Context& context, const std::string& user, std::string token_id, Wall renewable_until) {
-  const Wall now = context.clock.wall();
+contract::LoginResponse make_token(const ServiceContext& services, const std::string& user, std::string token_id, Timestamp renewable_until) {
+  const Timestamp now = services.clock.wall_time();
   const identity::Claims claims{.user = user,
                                 .token_id = std::move(token_id),
-                                .epoch = context.directory->find_user(user)->token_epoch,
-                                .issued = now,
-                                .expires = std::min<Wall>(now + context.jwt_expiration, renewable_until),
+                                .token_epoch = services.user_directory->find_user(user)->token_epoch,
+                                .issued_at = now,
+                                .expires_at = std::min<Timestamp>(now + services.jwt_expiration, renewable_until),
                                 .renewable_until = renewable_until};
-  return {.token = identity::issue_token(claims, context.jwt_secret),
-          .expires = claims.expires,
+  return {.token = identity::issue_token(claims, services.jwt_secret),
+          .expires_at = claims.expires_at,
           .user = user,
           .device_token = {}};
 }
 
 }  // namespace
 
-Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::string user, std::string password,
+Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string user, std::string password,
                                      std::string device_token) {
   // A voter that is cut off must still let its applications log in. That is safe: a token that was issued for an old
   // password, or to a user who was disabled, is invalid at each node that has the change.
   static_cast<void>(
-      co_await await_current(context, {}, std::min<Mono>(call.deadline, context.clock.now() + kLoginCatchesUp)));
-  auto device = identity::device_of(device_token, user, context.jwt_secret);
+      co_await ensure_fresh(services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
+  auto device = identity::verify_device_token(device_token, user, services.jwt_secret);
   const bool keeps_device_token = device.has_value();
-  if (!device) device = identity::device_of(device_token, user, context.previous_jwt_secret);
-  if (device) context.lockout.mark_known(user, *device);
+  if (!device) device = identity::verify_device_token(device_token, user, services.previous_jwt_secret);
+  if (device) services.lockout.add_known_login(user, *device);
   // Names longer than the limit are cut, because no user can have such a name.
-  user.resize(std::min(user.size(), context.limits.name + 1));
-  const auto authenticate = is_for_ldap(context, user) ? user_of_ldap : local_user_of;
+  user.resize(std::min(user.size(), services.limits.max_name_bytes + 1));
+  const auto authenticate = uses_ldap(services, user) ? authenticate_ldap_user : authenticate_local_user;
   CO_TRY(const std::string name,
-         co_await authenticate(context, call, user, device.value_or(call.address), std::move(password)));
-  contract::Token login = begin_login(context, call, name, identity::kTokenLifetimesOfALogin * context.jwt_expiration);
+         co_await authenticate(services, ctx, user, device.value_or(ctx.client_ip), std::move(password)));
+  contract::LoginResponse login = issue_login_token(services, ctx, name, identity::kMaxTokenLifetimesPerLogin * services.jwt_expiration);
   login.device_token = keeps_device_token && name == user ? std::move(device_token)
-                                                          : identity::make_device_token(name, context.jwt_secret);
+                                                          : identity::make_device_token(name, services.jwt_secret);
   co_return login;
 }
 
-Task<Result<contract::Token>> log_in_with_code(Context& context, const Call& call, std::string code,
+Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services, const RequestContext& ctx, std::string code,
                                                std::string verifier) {
-  auto given = identity::verify_login_code(code, verifier, context.jwt_secret, context.clock.wall());
-  if (!given) given = identity::verify_login_code(code, verifier, context.previous_jwt_secret, context.clock.wall());
-  if (given) {  // another node may just have created the user
+  auto login_code = identity::verify_login_code(code, verifier, services.jwt_secret, services.clock.wall_time());
+  if (!login_code) login_code = identity::verify_login_code(code, verifier, services.previous_jwt_secret, services.clock.wall_time());
+  if (login_code) {  // another node may just have created the user
     static_cast<void>(
-        co_await await_current(context, {}, std::min<Mono>(call.deadline, context.clock.now() + kLoginCatchesUp)));
+        co_await ensure_fresh(services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
   }
-  const User* const user = given ? context.directory->find_user(given->user) : nullptr;
-  if (user == nullptr || user->disabled || user->token_epoch != given->epoch) {
-    Error refusal = errors::LoginCodeInvalid{};
-    record_audit(context, call, "anonymous", AuditAction::login, "(single sign-on)", &refusal);
-    co_return fail(std::move(refusal));
+  const User* const user = login_code ? services.user_directory->find_user(login_code->user) : nullptr;
+  if (user == nullptr || user->disabled || user->token_epoch != login_code->token_epoch) {
+    Error rejection = errors::LoginCodeInvalid{};
+    record_audit(services, ctx, "anonymous", AuditAction::login, "(single sign-on)", &rejection);
+    co_return fail(std::move(rejection));
   }
-  record_audit(context, call, given->user, AuditAction::login, given->user);
+  record_audit(services, ctx, login_code->user, AuditAction::login, login_code->user);
   // No node stores codes. With this id and end, one logout ends all tokens of the code, and none lasts longer.
-  co_return issue(context, given->user, sha256_hex(code).substr(0, 26), given->issued + context.jwt_expiration);
+  co_return make_token(services, login_code->user, sha256_hex(code).substr(0, 26), login_code->issued_at + services.jwt_expiration);
 }
 
-contract::Token begin_login(Context& context, const Call& call, const std::string& user,
-                            std::chrono::milliseconds longest) {
-  record_audit(context, call, user, AuditAction::login, user);
-  return issue(context, user, random_id(), context.clock.wall() + longest);
+contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& user,
+                            std::chrono::milliseconds max_lifetime) {
+  record_audit(services, ctx, user, AuditAction::login, user);
+  return make_token(services, user, random_id(), services.clock.wall_time() + max_lifetime);
 }
 
-Result<contract::Token> renew_login(Context& context, const Call& call) {
-  TRYV(require_login(context, call, AuditAction::login_renew));
-  if (call.caller->token_id.empty()) return fail(errors::AccessKeyNotRenewable{});
+Result<contract::LoginResponse> renew_login(ServiceContext& services, const RequestContext& ctx) {
+  TRYV(require_login(services, ctx, AuditAction::login_renew));
+  if (ctx.caller->token_id.empty()) return fail(errors::AccessKeyNotRenewable{});
   // The previous secret may be stolen. Its tokens must end with it.
-  if (call.caller->token_key != public_key_of_secret(context.jwt_secret))
+  if (ctx.caller->token_public_key != derive_public_key(services.jwt_secret))
     return fail(errors::TokenOfPreviousSecretNotRenewable{});
   // The login may be from a password that no longer works.
   const bool is_extended =
-      context.local_passwords || context.directory->find_user(call.caller->name)->password_hash.empty();
-  return issue(context, call.caller->name, call.caller->token_id,
-               is_extended ? call.caller->renewable_until : call.caller->expires);
+      services.allow_local_passwords || services.user_directory->find_user(ctx.caller->name)->password_hash.empty();
+  return make_token(services, ctx.caller->name, ctx.caller->token_id,
+               is_extended ? ctx.caller->renewable_until : ctx.caller->expires_at);
 }
 
-Result<> require_login(Context& context, const Call& call, AuditAction action) {
-  if (call.caller->kind != identity::Caller::Kind::anonymous) return {};
+Result<> require_login(ServiceContext& services, const RequestContext& ctx, AuditAction action) {
+  if (ctx.caller->kind != identity::Caller::Kind::anonymous) return {};
   Error error = errors::NotLoggedIn{};
-  record_audit(context, call, "anonymous", action, "", &error);
+  record_audit(services, ctx, "anonymous", action, "", &error);
   return fail(std::move(error));
 }
 
-Task<Result<CommitResult>> log_out(Context& context, const Call& call) {
-  CO_TRYV(require_login(context, call, AuditAction::logout));
-  if (call.caller->token_id.empty()) {
+Task<Result<CommitResult>> log_out(ServiceContext& services, const RequestContext& ctx) {
+  CO_TRYV(require_login(services, ctx, AuditAction::logout));
+  if (ctx.caller->token_id.empty()) {
     co_return fail(errors::AccessKeyCannotLogOut{});
   }
   log::Command command;
-  auto& what = *command.mutable_revoke_token();
-  what.set_token_id(call.caller->token_id);
+  auto& payload = *command.mutable_revoke_token();
+  payload.set_token_id(ctx.caller->token_id);
   // A renewed token with the same id may be valid for longer than this one.
-  const Wall last = std::max(call.caller->expires, context.clock.wall() + context.jwt_expiration);
-  what.set_expires_ms(last.time_since_epoch().count());
-  what.set_user(call.caller->name);
-  co_return co_await propose_done(context, call, std::move(command));
+  const Timestamp revoked_until = std::max(ctx.caller->expires_at, services.clock.wall_time() + services.jwt_expiration);
+  payload.set_expires_ms(revoked_until.time_since_epoch().count());
+  payload.set_user(ctx.caller->name);
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> set_password(Context& context, const Call& call, std::string user, std::string password,
-                                        std::optional<std::string> current) {
-  const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == user;
-  if (oneself && !current) co_return fail(errors::CurrentPasswordMissing{});
-  if (!oneself) CO_TRYV(authorize(context, call, Permission::manage_users, AuditAction::user_password, user));
-  if (!context.local_passwords) co_return fail(errors::LocalPasswordsOff{});
-  const User* found = context.directory->find_user(user);
+Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string user, std::string password,
+                                        std::optional<std::string> current_password) {
+  const bool is_self = ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == user;
+  if (is_self && !current_password) co_return fail(errors::CurrentPasswordMissing{});
+  if (!is_self) CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_password, user));
+  if (!services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
+  const User* found = services.user_directory->find_user(user);
   if (found == nullptr) co_return fail(errors::UserNotFound{.name = user});
-  if (is_for_ldap(context, user)) co_return fail(errors::PasswordIsInLdap{.name = user});
-  CO_TRYV(identity::check_password(password, user));
+  if (uses_ldap(services, user)) co_return fail(errors::PasswordIsInLdap{.name = user});
+  CO_TRYV(identity::validate_password(password, user));
   log::Command command;
-  log::SetPassword& setting = *command.mutable_set_password();
-  setting.set_name(user);
-  if (oneself) {
-    setting.set_epoch(found->token_epoch);
-    const std::string hash = hash_of(context, user);
-    auto right = co_await verify(context, call, user, call.address, hash, *std::move(current));
-    if (right && !*right) right = fail(errors::WrongCurrentPassword{});
-    if (!right) {
-      record_audit(context, call, user, AuditAction::user_password, user, &right.error());
-      co_return fail(std::move(right).error());
+  log::SetPassword& payload = *command.mutable_set_password();
+  payload.set_name(user);
+  if (is_self) {
+    payload.set_epoch(found->token_epoch);
+    const std::string hash = active_password_hash(services, user);
+    auto verified = co_await verify_login_password(services, ctx, user, ctx.client_ip, hash, *std::move(current_password));
+    if (verified && !*verified) verified = fail(errors::WrongCurrentPassword{});
+    if (!verified) {
+      record_audit(services, ctx, user, AuditAction::user_password, user, &verified.error());
+      co_return fail(std::move(verified).error());
     }
   }
-  CO_TRY(*setting.mutable_password_hash(), co_await on_worker(context, call, Work::password, [&](const Deadline&) {
+  CO_TRY(*payload.mutable_password_hash(), co_await run_on_worker(services, ctx, WorkKind::password, [&](const Deadline&) {
     return identity::hash_password(password);
   }));
-  setting.set_password_hash(seal_credential(context, place_of_password(user), setting.password_hash()));
+  payload.set_password_hash(encrypt_credential(services, password_encryption_context(user), payload.password_hash()));
   // The caller's token may have been revoked while the password was hashed.
-  if (call.session) CO_TRYV(call.session->caller(context.directory, context.clock.wall()));
-  co_return co_await propose_done(context, call, std::move(command));
+  if (ctx.session) CO_TRYV(ctx.session->caller(services.user_directory, services.clock.wall_time()));
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
 }  // namespace cc::service

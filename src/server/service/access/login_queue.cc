@@ -14,133 +14,133 @@
 namespace cc::service {
 namespace {
 
-constexpr int kMaxLoginsInATurn = 1000;  // without a hash, they take about as long as one hash
+constexpr int kMaxLoginsPerBatch = 1000;  // without a hash, they take about as long as one hash
 
 }  // namespace
 
-void LoginQueue::add(Login login) {
-  std::vector<Login> displaced;
+void LoginQueue::enqueue(Attempt attempt) {
+  std::vector<Attempt> displaced;
   {
     const std::lock_guard lock(mutex_);
-    Line& line = line_of(login);
-    resize(line, line.bytes + login.bytes);
-    line.logins.push_back(++sequence_);
-    waiting_.emplace(sequence_, Waiting{.login = std::move(login), .line = &line});
+    Lane& lane = find_or_add_lane(attempt);
+    resize(lane, lane.bytes + attempt.memory_bytes);
+    lane.attempts.push_back(++sequence_);
+    waiting_.emplace(sequence_, QueuedAttempt{.attempt = std::move(attempt), .lane = &lane});
     while (bytes_ > max_bytes_)
-      displaced.push_back(take(by_bytes_.rbegin()->second->logins.back()));
-    if (turns_ < threads_ && has_ready()) {
-      ++turns_;
-      boost::asio::post(workers_, [this] { run_turn(); });
+      displaced.push_back(take(by_bytes_.rbegin()->second->attempts.back()));
+    if (active_tasks_ < threads_ && has_ready()) {
+      ++active_tasks_;
+      boost::asio::post(workers_, [this] { run_next_lane(); });
     }
   }
-  for (Login& each : displaced)
-    each.done(fail(errors::TooManyConcurrentLogins{.seconds = 1}, R"({"retry_after_seconds":1})"));
+  for (Attempt& dropped : displaced)
+    dropped.on_done(fail(errors::TooManyConcurrentLogins{.seconds = 1}, R"({"retry_after_seconds":1})"));
 }
 
 // Each turn is a task of its own, so that other work gets the threads in between.
-void LoginQueue::run_turn() {
-  expire();
+void LoginQueue::run_next_lane() {
+  drop_expired();
   std::unique_lock lock(mutex_);
   if (!has_ready()) {
-    --turns_;
+    --active_tasks_;
     return;
   }
-  known_had_turn_ = ready_new_.empty() || (!ready_known_.empty() && !known_had_turn_);
-  auto& ready = known_had_turn_ ? ready_known_ : ready_new_;
-  Line& line = *ready.extract(ready.begin()).mapped();
-  line.has_turn = true;
+  last_was_known_ = ready_new_.empty() || (!ready_known_.empty() && !last_was_known_);
+  auto& ready = last_was_known_ ? ready_known_ : ready_new_;
+  Lane& lane = *ready.extract(ready.begin()).mapped();
+  lane.is_running = true;
   bool hashed = false;
-  for (int count = 0; !hashed && count < kMaxLoginsInATurn && !line.logins.empty(); ++count) {
-    Login login = take(line.logins.front());
+  for (int count = 0; !hashed && count < kMaxLoginsPerBatch && !lane.attempts.empty(); ++count) {
+    Attempt attempt = take(lane.attempts.front());
     lock.unlock();
-    if (login.deadline.passed()) {
-      login.done(fail(errors::ExpiredBeforeStart{}));
+    if (attempt.deadline.is_expired()) {
+      attempt.on_done(fail(errors::ExpiredBeforeStart{}));
     } else {
-      hashed = login.check();
-      login.done({});
+      hashed = attempt.verify();
+      attempt.on_done({});
     }
     lock.lock();
   }
-  line.has_turn = false;
-  line.logins.empty() ? remove(line) : make_ready(line);
-  boost::asio::post(workers_, [this] { run_turn(); });
+  lane.is_running = false;
+  lane.attempts.empty() ? remove(lane) : make_ready(lane);
+  boost::asio::post(workers_, [this] { run_next_lane(); });
 }
 
 // A suspicious line may get no turn for a long time.
-void LoginQueue::expire() {
+void LoginQueue::drop_expired() {
   std::unique_lock lock(mutex_);
-  while (!waiting_.empty() && waiting_.begin()->second.login.deadline.passed()) {
-    Login login = take(waiting_.begin()->first);
+  while (!waiting_.empty() && waiting_.begin()->second.attempt.deadline.is_expired()) {
+    Attempt attempt = take(waiting_.begin()->first);
     lock.unlock();
-    login.done(fail(errors::ExpiredBeforeStart{}));
+    attempt.on_done(fail(errors::ExpiredBeforeStart{}));
     lock.lock();
   }
 }
 
-LoginQueue::Line& LoginQueue::line_of(const Login& login) {
-  const std::string name = (login.is_known ? "known " : "new ") + identity::network_of(login.address);
-  const auto [at, is_new] = lines_.try_emplace(name);
-  Line& line = at->second;
-  if (!is_new) return line;
-  line.name = name;
-  line.address = login.address;
-  if (!login.is_known) {
-    line.wide_network = identity::wide_network_of(login.address);
-    ++lines_in_wide_network_[line.wide_network];
+LoginQueue::Lane& LoginQueue::find_or_add_lane(const Attempt& attempt) {
+  const std::string name = (attempt.is_known_login ? "known " : "new ") + identity::client_network(attempt.client_ip);
+  const auto [it, is_new] = lanes_.try_emplace(name);
+  Lane& lane = it->second;
+  if (!is_new) return lane;
+  lane.name = name;
+  lane.client_ip = attempt.client_ip;
+  if (!attempt.is_known_login) {
+    lane.isp_network = identity::isp_network(attempt.client_ip);
+    ++lanes_per_isp_[lane.isp_network];
   }
-  make_ready(line);
-  return line;
+  make_ready(lane);
+  return lane;
 }
 
-void LoginQueue::make_ready(Line& line) {
-  const std::size_t bytes = line.bytes;
-  resize(line, 0);  // by_bytes_ has the rank in its keys
-  const std::size_t neighbours = line.wide_network.empty() ? 0 : lines_in_wide_network_.at(line.wide_network);
-  line.rank = {lockout_.failures_in_network(line.address) + neighbours, ++sequence_};
-  ready_like(line).emplace(line.rank, &line);
-  resize(line, bytes);
+void LoginQueue::make_ready(Lane& lane) {
+  const std::size_t bytes = lane.bytes;
+  resize(lane, 0);  // by_bytes_ has the rank in its keys
+  const std::size_t neighbours = lane.isp_network.empty() ? 0 : lanes_per_isp_.at(lane.isp_network);
+  lane.rank = {lockout_.network_failures(lane.client_ip) + neighbours, ++sequence_};
+  ready_lanes(lane).emplace(lane.rank, &lane);
+  resize(lane, bytes);
 }
 
-void LoginQueue::resize(Line& line, std::size_t bytes) {
-  by_bytes_.erase({line.bytes, line.rank});
-  bytes_ = bytes_ - line.bytes + bytes;
-  line.bytes = bytes;
-  if (bytes > 0) by_bytes_.emplace(std::pair(bytes, line.rank), &line);
+void LoginQueue::resize(Lane& lane, std::size_t bytes) {
+  by_bytes_.erase({lane.bytes, lane.rank});
+  bytes_ = bytes_ - lane.bytes + bytes;
+  lane.bytes = bytes;
+  if (bytes > 0) by_bytes_.emplace(std::pair(bytes, lane.rank), &lane);
 }
 
 // requires: it is the first or the last of its line.
-LoginQueue::Login LoginQueue::take(std::uint64_t number) {
-  Waiting taken = std::move(waiting_.extract(number).mapped());
-  Line& line = *taken.line;
-  line.logins.front() == number ? line.logins.pop_front() : line.logins.pop_back();
-  resize(line, line.bytes - taken.login.bytes);
-  if (line.logins.empty() && !line.has_turn) remove(line);
-  return std::move(taken.login);
+LoginQueue::Attempt LoginQueue::take(std::uint64_t number) {
+  QueuedAttempt taken = std::move(waiting_.extract(number).mapped());
+  Lane& lane = *taken.lane;
+  lane.attempts.front() == number ? lane.attempts.pop_front() : lane.attempts.pop_back();
+  resize(lane, lane.bytes - taken.attempt.memory_bytes);
+  if (lane.attempts.empty() && !lane.is_running) remove(lane);
+  return std::move(taken.attempt);
 }
 
-void LoginQueue::remove(Line& line) {
-  ready_like(line).erase(line.rank);
-  if (!line.wide_network.empty() && --lines_in_wide_network_.at(line.wide_network) == 0)
-    lines_in_wide_network_.erase(line.wide_network);
-  lines_.erase(lines_.find(line.name));
+void LoginQueue::remove(Lane& lane) {
+  ready_lanes(lane).erase(lane.rank);
+  if (!lane.isp_network.empty() && --lanes_per_isp_.at(lane.isp_network) == 0)
+    lanes_per_isp_.erase(lane.isp_network);
+  lanes_.erase(lanes_.find(lane.name));
 }
 
-std::size_t bytes_of_login(std::string_view password) {
-  constexpr std::size_t kWithoutPassword = 4u << 10;
-  return kWithoutPassword + 2 * password.size();  // the request has it, too
+std::size_t estimate_login_bytes(std::string_view password) {
+  constexpr std::size_t kOverheadBytes = 4u << 10;
+  return kOverheadBytes + 2 * password.size();  // the request has it, too
 }
 
-Task<Result<>> await_turn(LoginQueue& queue, LoginQueue::Login login) {
+Task<Result<>> enqueue_and_wait(LoginQueue& queue, LoginQueue::Attempt attempt) {
   Result<> outcome;
   // The handler `resume` owns the frame of this coroutine, so the references stay valid.
   co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
       [&](auto resume) {
-        login.done = [&outcome, resume = std::move(resume)](Result<> result) mutable {
+        attempt.on_done = [&outcome, resume = std::move(resume)](Result<> result) mutable {
           outcome = std::move(result);
-          const auto home = asio::get_associated_executor(resume);
-          asio::post(home, [resume = std::move(resume)]() mutable { std::move(resume)(); });
+          const auto executor = asio::get_associated_executor(resume);
+          asio::post(executor, [resume = std::move(resume)]() mutable { std::move(resume)(); });
         };
-        queue.add(std::move(login));
+        queue.enqueue(std::move(attempt));
       },
       asio::use_awaitable);
   co_return outcome;

@@ -30,15 +30,15 @@ namespace cc::service {
 
 class LoginQueue {
  public:
-  struct Login {
-    std::string address;
-    bool is_known = false;  // see Lockout::is_known()
-    std::size_t bytes = 0;  // of memory, while it waits; not 0
+  struct Attempt {
+    std::string client_ip;
+    bool is_known_login = false;  // see Lockout::is_known_login()
+    std::size_t memory_bytes = 0;  // of memory, while it waits; not 0
     Deadline deadline{};
     // Runs on a worker thread, and must not throw. Returns whether it has computed a hash.
-    std::move_only_function<bool()> check;
-    // Called once, on any thread: after `check`, or instead of it with exhausted (no memory) or timeout.
-    std::move_only_function<void(Result<>)> done;
+    std::move_only_function<bool()> verify;
+    // Called once, on any thread: after `verify`, or instead of it with exhausted (no memory) or timeout.
+    std::move_only_function<void(Result<>)> on_done;
   };
 
   // Uses up to `threads` threads of `workers`, which must be joined before this is destroyed.
@@ -46,34 +46,34 @@ class LoginQueue {
              std::size_t max_bytes = std::size_t{128} << 20)
       : lockout_(lockout), workers_(std::move(workers)), threads_(threads), max_bytes_(max_bytes) {}
 
-  void add(Login login);
+  void enqueue(Attempt attempt);
 
  private:
   using Rank = std::pair<std::size_t, std::uint64_t>;  // suspicion, and since when the line is ready
-  struct Line {
-    std::string name, address;
-    std::string wide_network;  // "" for known users
-    std::deque<std::uint64_t> logins{};
+  struct Lane {
+    std::string name, client_ip;
+    std::string isp_network;  // "" for known users
+    std::deque<std::uint64_t> attempts{};
     std::size_t bytes = 0;
     Rank rank{};
-    bool has_turn = false;
+    bool is_running = false;
   };
-  struct Waiting {
-    Login login;
-    Line* line;
+  struct QueuedAttempt {
+    Attempt attempt;
+    Lane* lane;
   };
 
-  void run_turn();
-  void expire();
+  void run_next_lane();
+  void drop_expired();
 
   // These require the lock.
-  Line& line_of(const Login& login);
-  std::map<Rank, Line*>& ready_like(const Line& line) { return line.wide_network.empty() ? ready_known_ : ready_new_; }
+  Lane& find_or_add_lane(const Attempt& attempt);
+  std::map<Rank, Lane*>& ready_lanes(const Lane& lane) { return lane.isp_network.empty() ? ready_known_ : ready_new_; }
   bool has_ready() const { return !ready_known_.empty() || !ready_new_.empty(); }
-  void make_ready(Line& line);
-  void resize(Line& line, std::size_t bytes);
-  Login take(std::uint64_t number);
-  void remove(Line& line);
+  void make_ready(Lane& lane);
+  void resize(Lane& lane, std::size_t bytes);
+  Attempt take(std::uint64_t number);
+  void remove(Lane& lane);
 
   identity::Lockout& lockout_;
   const boost::asio::any_io_executor workers_;
@@ -81,19 +81,19 @@ class LoginQueue {
 
   std::mutex mutex_;                          // guards all that follows
   std::uint64_t sequence_ = 0;                // numbers logins and turns
-  std::map<std::uint64_t, Waiting> waiting_;  // the oldest first
-  std::map<std::string, Line> lines_;         // those with logins or a running turn
-  std::map<std::string, std::size_t> lines_in_wide_network_;
-  std::map<Rank, Line*> ready_known_, ready_new_;           // lines that wait for a turn
-  std::map<std::pair<std::size_t, Rank>, Line*> by_bytes_;  // lines with logins
-  std::size_t bytes_ = 0, turns_ = 0;                       // turns that are posted or run
-  bool known_had_turn_ = false;
+  std::map<std::uint64_t, QueuedAttempt> waiting_;  // the oldest first
+  std::map<std::string, Lane> lanes_;         // those with logins or a running turn
+  std::map<std::string, std::size_t> lanes_per_isp_;
+  std::map<Rank, Lane*> ready_known_, ready_new_;           // lines that wait for a turn
+  std::map<std::pair<std::size_t, Rank>, Lane*> by_bytes_;  // lines with logins
+  std::size_t bytes_ = 0, active_tasks_ = 0;                       // turns that are posted or run
+  bool last_was_known_ = false;
 };
 
-// An estimate for LoginQueue::Login::bytes.
-std::size_t bytes_of_login(std::string_view password);
+// An estimate for LoginQueue::Attempt::bytes.
+std::size_t estimate_login_bytes(std::string_view password);
 
-// Waits until the queue has run or refused `login`, whose `done` it sets.
-Task<Result<>> await_turn(LoginQueue& queue, LoginQueue::Login login);
+// Waits until the queue has run or refused `attempt`, whose `on_done` it sets.
+Task<Result<>> enqueue_and_wait(LoginQueue& queue, LoginQueue::Attempt attempt);
 
 }  // namespace cc::service

@@ -14,19 +14,19 @@ using testing::ElementsAre;
 // The workers run only when a test lets them. A login needs a hash, unless its name starts with "remembered".
 class LoginQueueTest : public testing::Test {
  protected:
-  static constexpr std::size_t kPlaces = 6;
+  static constexpr std::size_t kQueueSlots = 6;
 
   void add(const std::string& name, const std::string& address, bool is_known = false, Deadline deadline = {}) {
-    queue.add({.address = address,
-               .is_known = is_known,
-               .bytes = 1,
+    queue.enqueue({.client_ip = address,
+               .is_known_login = is_known,
+               .memory_bytes = 1,
                .deadline = std::move(deadline),
-               .check =
+               .verify =
                    [this, name] {
                      checked.push_back(name);
                      return !name.starts_with("remembered");
                    },
-               .done =
+               .on_done =
                    [this, name](const Result<>& result) {
                      if (!result) refused.push_back(name + " " + std::string(to_string(result.error().code)));
                    }});
@@ -35,7 +35,7 @@ class LoginQueueTest : public testing::Test {
   ManualClock clock;
   identity::Lockout lockout{clock};
   boost::asio::io_context workers;
-  LoginQueue queue{lockout, workers.get_executor(), 2, kPlaces};
+  LoginQueue queue{lockout, workers.get_executor(), 2, kQueueSlots};
   std::vector<std::string> checked, refused;
 };
 
@@ -53,7 +53,7 @@ TEST_F(LoginQueueTest, GivesEachNetworkOneHashInTurn) {
 
 TEST_F(LoginQueueTest, PrefersKnownUsersAndNetworksWithoutFailuresOrBusyNeighbours) {
   for (int i = 0; i < 3; ++i)
-    lockout.failed("admin", "30.0.0.1");
+    lockout.record_failure("admin", "30.0.0.1");
   add("has failed", "30.0.0.1");
   add("first of its provider", "10.0.0.1");
   add("second of its provider", "10.0.0.2");
@@ -74,7 +74,7 @@ TEST_F(LoginQueueTest, ServesNewUsersDuringGuessesOfKnownOnes) {
 
 TEST_F(LoginQueueTest, ServesKnownUsersWithFailuresDuringGuessesFromFreshAddresses) {
   for (int i = 0; i < 3; ++i)
-    lockout.failed("a colleague", "30.0.0.1");
+    lockout.record_failure("a colleague", "30.0.0.1");
   add("guess", "10.0.0.1");
   add("known", "30.0.0.1", true);
   add("guess", "20.0.0.1");
@@ -84,7 +84,7 @@ TEST_F(LoginQueueTest, ServesKnownUsersWithFailuresDuringGuessesFromFreshAddress
 }
 
 TEST_F(LoginQueueTest, TakesThePlaceOfANewLoginFromTheLargestLine) {
-  for (std::size_t i = 1; i <= kPlaces + 1; ++i)
+  for (std::size_t i = 1; i <= kQueueSlots + 1; ++i)
     add("a" + std::to_string(i), "10.0.0.1");
   add("b", "20.0.0.1");
   EXPECT_THAT(refused, ElementsAre("a7 exhausted", "a6 exhausted"));
@@ -99,7 +99,7 @@ TEST_F(LoginQueueTest, AcceptsALoginDuringGuessesFromManyAddresses) {
   for (int i = 50; i < 100; ++i)
     add("guess", "10.0.0." + std::to_string(i));
   workers.run();
-  ASSERT_EQ(checked.size(), kPlaces);
+  ASSERT_EQ(checked.size(), kQueueSlots);
   EXPECT_EQ(checked[1], "admin");
 }
 
@@ -107,7 +107,7 @@ TEST_F(LoginQueueTest, DoesNotCheckExpiredOrCancelledLogins) {
   std::stop_source disconnected;
   add("expired", "10.0.0.1", false, Deadline(clock, clock.now() + std::chrono::seconds(1)));
   add("waits", "20.0.0.1");
-  add("cancelled", "20.0.0.1", false, Deadline(clock, Mono::max(), disconnected.get_token()));
+  add("cancelled", "20.0.0.1", false, Deadline(clock, SteadyTime::max(), disconnected.get_token()));
   clock.advance(std::chrono::seconds(2));
   disconnected.request_stop();
   workers.run();

@@ -13,8 +13,8 @@
 namespace cc::service {
 namespace {
 
-std::vector<User> users_of(const Context& context) {
-  return {context.directory->users().begin(), context.directory->users().end()};
+std::vector<User> all_users(const ServiceContext& services) {
+  return {services.user_directory->users().begin(), services.user_directory->users().end()};
 }
 
 using namespace std::chrono_literals;
@@ -27,45 +27,45 @@ class LoginTest : public testing::Test {
 
   void make(const std::string& name, const std::string& password) {
     ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = name, .display_name = {}, .password = password})));
-    admin = node.admin();
+    admin = node.admin_context();
   }
-  Result<contract::Token> log_in(const std::string& user, const std::string& password,
+  Result<contract::LoginResponse> log_in(const std::string& user, const std::string& password,
                                  const std::string& address = "10.0.0.1") {
-    Call call = node.nobody();
-    call.address = address;
-    return node.run(service::log_in(node.context(), call, user, password));
+    RequestContext ctx = node.anonymous_context();
+    ctx.client_ip = address;
+    return node.run(service::log_in(node.context(), ctx, user, password));
   }
-  Result<contract::Token> sign_on(const std::string& subject, const std::string& name) {
-    const Call call = node.nobody();
-    return node.run(log_in_by_sso(node.context(), call, {.subject = subject, .name = name}));
+  Result<contract::LoginResponse> sign_on(const std::string& subject, const std::string& name) {
+    const RequestContext ctx = node.anonymous_context();
+    return node.run(log_in_with_sso(node.context(), ctx, {.subject = subject, .name = name}));
   }
-  Result<identity::CallerPtr> caller_of(const contract::Token& login) {
-    Context& context = node.context();
-    auto session = context.sessions.open(context.directory, "Bearer " + login.token, "10.0.0.1", node.clock().wall());
+  Result<identity::CallerPtr> authenticate(const contract::LoginResponse& login) {
+    ServiceContext& services = node.context();
+    auto session = services.sessions.open(services.user_directory, "Bearer " + login.token, "10.0.0.1", node.clock().wall_time());
     if (!session) return fail(std::move(session).error());
-    return (*session)->caller(context.directory, node.clock().wall());
+    return (*session)->caller(services.user_directory, node.clock().wall_time());
   }
   AuditRecord last(const std::string& action) {
-    const auto records = node.audited({.action = action});
+    const auto records = node.audit_records({.action = action});
     return records.empty() ? AuditRecord{} : records.front();
   }
 
   TestNode node;
-  Call admin = node.admin();
+  RequestContext admin = node.admin_context();
 };
 
 TEST_F(LoginTest, ReturnsAValidTokenForTheCorrectPassword) {
-  const contract::Token login = log_in("ann", "password of ann").value();
+  const contract::LoginResponse login = log_in("ann", "password of ann").value();
   EXPECT_EQ(login.user, "ann");
-  EXPECT_EQ(login.expires, node.clock().wall() + 24h);
-  const auto caller = caller_of(login).value();
+  EXPECT_EQ(login.expires_at, node.clock().wall_time() + 24h);
+  const auto caller = authenticate(login).value();
   EXPECT_EQ(caller->name, "ann");
-  EXPECT_EQ(caller->expires, login.expires);
+  EXPECT_EQ(caller->expires_at, login.expires_at);
   const AuditRecord record = last("login");
   EXPECT_EQ(record.actor, "ann");
   EXPECT_EQ(record.target, "ann");
   EXPECT_EQ(record.outcome, "done");
-  EXPECT_EQ(record.address, "10.0.0.1");
+  EXPECT_EQ(record.client_ip, "10.0.0.1");
 }
 
 TEST_F(LoginTest, ReturnsTheSameErrorForWrongPasswordsAndUnknownOrDisabledUsers) {
@@ -76,7 +76,7 @@ TEST_F(LoginTest, ReturnsTheSameErrorForWrongPasswordsAndUnknownOrDisabledUsers)
   for (const auto* result : {&wrong, &unknown, &disabled, &empty}) {
     ASSERT_FALSE(*result);
     EXPECT_EQ(result->error().code, Code::unauthenticated);
-    EXPECT_EQ(result->error().message, message_for(errors::WrongUserOrPassword{}));
+    EXPECT_EQ(result->error().message, english_message(errors::WrongUserOrPassword{}));
   }
 }
 
@@ -89,8 +89,8 @@ TEST_F(LoginTest, RecordsAFailureWithTheNameOnlyIfTheUserExists) {
   ASSERT_FALSE(log_in("oops my password", "ann"));
   record = last("login");
   EXPECT_EQ(record.target, "(no such user)");
-  for (const AuditRecord& one : node.audited()) {
-    for (const std::string& text : {one.actor, one.target, one.message, one.before, one.after})
+  for (const AuditRecord& item : node.audit_records()) {
+    for (const std::string& text : {item.actor, item.target, item.message, item.before, item.after})
       EXPECT_THAT(text, Not(testing::AnyOf(HasSubstr("password of"), HasSubstr("wrong password"), HasSubstr("oops"),
                                            HasSubstr("argon2"))));
   }
@@ -114,12 +114,12 @@ TEST_F(LoginTest, DelaysAfterFailuresOnlyThatUserAtThatAddress) {
 
 // All users of an office have the same address.
 TEST_F(LoginTest, DoesNotDelayKnownDevicesForOthersAtTheSameAddress) {
-  const contract::Token before = log_in("ann", "password of ann").value();
+  const contract::LoginResponse before = log_in("ann", "password of ann").value();
   for (int i = 0; i < 5; ++i)
     ASSERT_FALSE(log_in("ann", "a wrong password"));
   ASSERT_EQ(log_in("ann", "password of ann").error().code, Code::exhausted);
   const auto on_device = [&](const std::string& user, const std::string& password, const std::string& mark) {
-    return node.run(service::log_in(node.context(), node.nobody(), user, password, mark));
+    return node.run(service::log_in(node.context(), node.anonymous_context(), user, password, mark));
   };
   EXPECT_EQ(on_device("ann", "password of ann", before.device_token).value().device_token, before.device_token);
   EXPECT_EQ(on_device("ann", "password of ann", "x" + before.device_token).error().code, Code::exhausted);
@@ -133,13 +133,13 @@ TEST_F(LoginTest, LetsAnAdministratorUnlockAUser) {
   for (int i = 0; i < 5; ++i)
     ASSERT_FALSE(log_in("ann", "a wrong password"));
   ASSERT_EQ(log_in("ann", "password of ann").error().code, Code::exhausted);
-  EXPECT_EQ(node.run(unlock_user(node.context(), node.as(node.token("ann")), "ann")).error().code,
+  EXPECT_EQ(node.run(unlock_user(node.context(), node.make_context(node.make_bearer_token("ann")), "ann")).error().code,
             Code::permission_denied);
-  EXPECT_EQ(node.run(unlock_user(node.context(), node.admin(), "nobody")).error().code, Code::not_found);
-  ASSERT_TRUE(node.run(unlock_user(node.context(), node.admin(), "ann")));
+  EXPECT_EQ(node.run(unlock_user(node.context(), node.admin_context(), "nobody")).error().code, Code::not_found);
+  ASSERT_TRUE(node.run(unlock_user(node.context(), node.admin_context(), "ann")));
   EXPECT_TRUE(log_in("ann", "password of ann"));
   // The refusals are recorded a moment later, and may come last.
-  EXPECT_TRUE(std::ranges::any_of(node.audited({.action = "user.unlock"}), [](const AuditRecord& record) {
+  EXPECT_TRUE(std::ranges::any_of(node.audit_records({.action = "user.unlock"}), [](const AuditRecord& record) {
     return record.actor == "admin" && record.outcome == "done";
   }));
 }
@@ -159,23 +159,23 @@ TEST_F(LoginTest, ResetsTheCountAfterALogin) {
 }
 
 TEST_F(LoginTest, LimitsConcurrentAttempts) {
-  const Call call = node.nobody();
-  std::vector<decltype(node.start(service::log_in(node.context(), call, "", "")))> tries;
+  const RequestContext ctx = node.anonymous_context();
+  std::vector<decltype(node.start(service::log_in(node.context(), ctx, "", "")))> tries;
   for (int i = 0; i < 30; ++i)
-    tries.push_back(node.start(service::log_in(node.context(), call, "ann", "a wrong password")));
-  int looked_at = 0;
-  for (const auto& one : tries)
-    looked_at += one->value().error().code == Code::unauthenticated ? 1 : 0;
-  EXPECT_GE(looked_at, 5);
-  EXPECT_LE(looked_at, 6) << "one more for each further worker";
+    tries.push_back(node.start(service::log_in(node.context(), ctx, "ann", "a wrong password")));
+  int checked = 0;
+  for (const auto& item : tries)
+    checked += item->value().error().code == Code::unauthenticated ? 1 : 0;
+  EXPECT_GE(checked, 5);
+  EXPECT_LE(checked, 6) << "one more for each further worker";
 }
 
 TEST_F(LoginTest, ServesManyLoginsAtOnce) {
-  const Call call = node.nobody();
-  std::vector<decltype(node.start(service::log_in(node.context(), call, "", "")))> logins;
+  const RequestContext ctx = node.anonymous_context();
+  std::vector<decltype(node.start(service::log_in(node.context(), ctx, "", "")))> logins;
   logins.reserve(500);
   for (int i = 0; i < 500; ++i)
-    logins.push_back(node.start(service::log_in(node.context(), call, "ann", "password of ann")));
+    logins.push_back(node.start(service::log_in(node.context(), ctx, "ann", "password of ann")));
   for (const auto& login : logins)
     ASSERT_TRUE(login->value());
   EXPECT_EQ(node.context().audit.counts().logins.at("done"), 500u);
@@ -183,35 +183,35 @@ TEST_F(LoginTest, ServesManyLoginsAtOnce) {
 
 TEST_F(LoginTest, DoesNotAcceptARememberedPasswordAfterAChangeOfTheUser) {
   ASSERT_TRUE(log_in("ann", "password of ann"));
-  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "ann", .disabled = true})));
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin_context(), {.name = "ann", .disabled = true})));
   EXPECT_FALSE(log_in("ann", "password of ann"));
-  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "ann", .disabled = false})));
-  ASSERT_TRUE(node.run(set_password(node.context(), node.admin(), "ann", "a new password", {})));
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin_context(), {.name = "ann", .disabled = false})));
+  ASSERT_TRUE(node.run(set_password(node.context(), node.admin_context(), "ann", "a new password", {})));
   EXPECT_FALSE(log_in("ann", "password of ann"));
   ASSERT_TRUE(log_in("ann", "a new password"));
-  ASSERT_TRUE(node.run(delete_user(node.context(), node.admin(), "ann")));
+  ASSERT_TRUE(node.run(delete_user(node.context(), node.admin_context(), "ann")));
   EXPECT_FALSE(log_in("ann", "a new password"));
 }
 
 TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {
-  const Call call = node.nobody();
-  const auto trying = node.start(service::log_in(node.context(), call, "ann", "password of ann"));
-  auto directory = identity::UserDirectory::Content{.users = users_of(node.context())};
+  const RequestContext ctx = node.anonymous_context();
+  const auto trying = node.start(service::log_in(node.context(), ctx, "ann", "password of ann"));
+  auto directory = identity::UserDirectory::Data{.users = all_users(node.context())};
   for (User& user : directory.users)
     user.disabled = true;
-  replace_directory(node.context(),
-                    std::make_shared<identity::UserDirectory>(std::move(directory), identity::Policy{}));
+  replace_user_directory(node.context(),
+                    std::make_shared<identity::UserDirectory>(std::move(directory), identity::AuthPolicy{}));
   EXPECT_EQ(trying->value().error().code, Code::unauthenticated);
 }
 
 TEST_F(LoginTest, RejectsASingleSignOnOfAUserWhoIsDeletedMeanwhile) {
-  const Call call = node.nobody();
-  node.machine().hold();
-  const auto trying = node.start(log_in_by_sso(node.context(), call, {.subject = "1", .name = "mei"}));
-  node.until([&] { return node.machine().holds(); });
+  const RequestContext ctx = node.anonymous_context();
+  node.machine().pause();
+  const auto trying = node.start(log_in_with_sso(node.context(), ctx, {.subject = "1", .name = "mei"}));
+  node.run_until([&] { return node.machine().has_pending(); });
   const auto deleting = node.start(delete_user(node.context(), admin, "mei"));
-  node.until([&] { return node.machine().holds(2); });
-  node.machine().release();
+  node.run_until([&] { return node.machine().has_pending(2); });
+  node.machine().resume();
   EXPECT_EQ(trying->value().error().code, Code::conflict);
   EXPECT_TRUE(deleting->value());
 }
@@ -224,15 +224,15 @@ TEST_F(LoginTest, FindsTheUserOfASingleSignOnByItsSubject) {
   EXPECT_EQ(sign_on("2", "Mei").error().code, Code::invalid_argument);
   ASSERT_TRUE(node.run(set_password(node.context(), admin, "mei", "a new password", {})));
   EXPECT_EQ(sign_on("1", "mei.lin").value().user, "mei") << "a password does not separate user and account";
-  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "mei", .disabled = true})));
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin_context(), {.name = "mei", .disabled = true})));
   EXPECT_EQ(sign_on("1", "mei.wu").error().code, Code::permission_denied);
 }
 
 TEST_F(LoginTest, StoresTheGroupsOfASingleSignOnIfTheyHaveChanged) {
-  const Call call = node.nobody();
+  const RequestContext ctx = node.anonymous_context();
   const auto with_groups = [&](std::vector<std::string> groups) {
     SsoIdentity mei{.subject = "1", .name = "mei", .groups = std::move(groups)};
-    return node.run(user_of_sso(node.context(), call, std::move(mei))).value();
+    return node.run(provision_sso_user(node.context(), ctx, std::move(mei))).value();
   };
   const User first = with_groups({"shop", "ops", "shop", "", "x\nplatform"});
   EXPECT_THAT(first.groups, testing::ElementsAre("ops", "shop"));
@@ -242,145 +242,145 @@ TEST_F(LoginTest, StoresTheGroupsOfASingleSignOnIfTheyHaveChanged) {
 
 TEST_F(LoginTest, RedeemsACodeForOneLoginOfAnEnabledUser) {
   ASSERT_TRUE(sign_on("1", "mei"));
-  const identity::LoginCode given{.server = "https://config.example",
+  const identity::LoginCode login_code{.server_url = "https://config.example",
                                   .user = "mei",
-                                  .epoch = node.context().directory->find_user("mei")->token_epoch,
-                                  .issued = node.clock().wall()};
+                                  .token_epoch = node.context().user_directory->find_user("mei")->token_epoch,
+                                  .issued_at = node.clock().wall_time()};
   const std::string code =
-      identity::sign_login_code(given, identity::code_challenge("mine"), node.context().jwt_secret);
-  const Call call = node.nobody();
+      identity::sign_login_code(login_code, identity::code_challenge("mine"), node.context().jwt_secret);
+  const RequestContext ctx = node.anonymous_context();
   const auto redeem = [&](const std::string& verifier) {
-    return node.run(log_in_with_code(node.context(), call, code, verifier));
+    return node.run(log_in_with_code(node.context(), ctx, code, verifier));
   };
   EXPECT_EQ(redeem("another").error().code, Code::unauthenticated);
-  const contract::Token first = redeem("mine").value();
-  EXPECT_TRUE(caller_of(first));
-  ASSERT_TRUE(node.run(log_out(node.context(), node.as("Bearer " + first.token))));
+  const contract::LoginResponse first = redeem("mine").value();
+  EXPECT_TRUE(authenticate(first));
+  ASSERT_TRUE(node.run(log_out(node.context(), node.make_context("Bearer " + first.token))));
   node.clock().advance(1s);
-  EXPECT_FALSE(caller_of(redeem("mine").value())) << "the logout has ended all tokens of the code";
-  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "mei", .disabled = true})));
+  EXPECT_FALSE(authenticate(redeem("mine").value())) << "the logout has ended all tokens of the code";
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin_context(), {.name = "mei", .disabled = true})));
   EXPECT_FALSE(redeem("mine"));
 }
 
 TEST_F(LoginTest, AcceptsOnlyARecentlyResetPasswordWhileLocalPasswordsAreOff) {
-  const contract::Token before = log_in("ann", "password of ann").value();
-  node.context().local_passwords = false;
+  const contract::LoginResponse before = log_in("ann", "password of ann").value();
+  node.context().allow_local_passwords = false;
   EXPECT_EQ(log_in("ann", "password of ann").error().code, Code::unauthenticated);
   EXPECT_FALSE(node.run(set_password(node.context(), admin, "ann", "a new password", {})));
   node.clock().advance(1h);
-  EXPECT_EQ(service::renew_login(node.context(), node.as("Bearer " + before.token)).value().expires, before.expires);
+  EXPECT_EQ(service::renew_login(node.context(), node.make_context("Bearer " + before.token)).value().expires_at, before.expires_at);
 
-  std::vector<User> users = users_of(node.context());
+  std::vector<User> users = all_users(node.context());
   for (User& user : users)
-    user.password_reset = node.clock().wall();
-  replace_directory(node.context(),
+    user.password_reset_at = node.clock().wall_time();
+  replace_user_directory(node.context(),
                     std::make_shared<identity::UserDirectory>(
-                        identity::UserDirectory::Content{.users = std::move(users)}, identity::Policy{}));
+                        identity::UserDirectory::Data{.users = std::move(users)}, identity::AuthPolicy{}));
   EXPECT_TRUE(log_in("ann", "password of ann"));
   node.clock().advance(1h);
   EXPECT_FALSE(log_in("ann", "password of ann"));
 }
 
 TEST_F(LoginTest, HandlesAClockThatWasSetBack) {
-  const contract::Token old = log_in("ann", "password of ann").value();
+  const contract::LoginResponse old = log_in("ann", "password of ann").value();
   node.clock().advance(-1h);
   ASSERT_TRUE(node.run(set_password(node.context(), admin, "ann", "a new password", {})));
-  EXPECT_FALSE(caller_of(old)) << "issued an hour after the password was changed, by the clock";
-  EXPECT_TRUE(caller_of(log_in("ann", "a new password").value()));
+  EXPECT_FALSE(authenticate(old)) << "issued an hour after the password was changed, by the clock";
+  EXPECT_TRUE(authenticate(log_in("ann", "a new password").value()));
 }
 
 TEST_F(LoginTest, EndsATokenIssuedForTheOldPasswordDuringItsChange) {
-  node.machine().hold();
+  node.machine().pause();
   const auto changing = node.start(set_password(node.context(), admin, "ann", "a new password", {}));
-  node.until([&] { return node.machine().holds(); });  // committed, but not applied to the directory yet
+  node.run_until([&] { return node.machine().has_pending(); });  // committed, but not applied to the directory yet
   node.clock().advance(1ms);
-  const contract::Token late = log_in("ann", "password of ann").value();
-  EXPECT_TRUE(caller_of(late));
-  node.machine().release();
+  const contract::LoginResponse late = log_in("ann", "password of ann").value();
+  EXPECT_TRUE(authenticate(late));
+  node.machine().resume();
   ASSERT_TRUE(changing->value());
-  EXPECT_FALSE(caller_of(late));
+  EXPECT_FALSE(authenticate(late));
 }
 
 TEST_F(LoginTest, DoesNotRestoreTokensWhenAUserIsEnabledAgain) {
-  const contract::Token stolen = log_in("ann", "password of ann").value();
+  const contract::LoginResponse stolen = log_in("ann", "password of ann").value();
   ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "ann", .disabled = true})));
-  admin = node.admin();
+  admin = node.admin_context();
   ASSERT_TRUE(node.run(put_user(node.context(), admin, {.name = "ann", .disabled = false})));
-  EXPECT_FALSE(caller_of(stolen));
-  EXPECT_TRUE(caller_of(log_in("ann", "password of ann").value()));
+  EXPECT_FALSE(authenticate(stolen));
+  EXPECT_TRUE(authenticate(log_in("ann", "password of ann").value()));
 }
 
 TEST_F(LoginTest, EndsOnlyThisTokenAtLogout) {
-  const contract::Token one = log_in("ann", "password of ann").value(),
+  const contract::LoginResponse first = log_in("ann", "password of ann").value(),
                         other = log_in("ann", "password of ann").value();
-  ASSERT_TRUE(node.run(log_out(node.context(), node.as("Bearer " + one.token))));
-  EXPECT_FALSE(caller_of(one));
-  EXPECT_TRUE(caller_of(other));
+  ASSERT_TRUE(node.run(log_out(node.context(), node.make_context("Bearer " + first.token))));
+  EXPECT_FALSE(authenticate(first));
+  EXPECT_TRUE(authenticate(other));
   EXPECT_EQ(last("token.revoke").actor, "ann");
 }
 
 TEST_F(LoginTest, RenewsALoginForTheFullDuration) {
-  const contract::Token first = log_in("ann", "password of ann").value();
+  const contract::LoginResponse first = log_in("ann", "password of ann").value();
   node.clock().advance(23h);
-  const contract::Token renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
-  EXPECT_EQ(renewed.expires, first.expires + 23h);
+  const contract::LoginResponse renewed = service::renew_login(node.context(), node.make_context("Bearer " + first.token)).value();
+  EXPECT_EQ(renewed.expires_at, first.expires_at + 23h);
   node.clock().advance(2h);
-  EXPECT_FALSE(caller_of(first));
-  EXPECT_EQ(caller_of(renewed).value()->name, "ann");
+  EXPECT_FALSE(authenticate(first));
+  EXPECT_EQ(authenticate(renewed).value()->name, "ann");
 }
 
 TEST_F(LoginTest, EndsALoginWithAPasswordAfterSevenLifetimesOfAToken) {
-  const Wall end = node.clock().wall() + 7 * 24h;
-  contract::Token login = log_in("ann", "password of ann").value();
-  while (node.clock().wall() + 23h < end) {
+  const Timestamp end = node.clock().wall_time() + 7 * 24h;
+  contract::LoginResponse login = log_in("ann", "password of ann").value();
+  while (node.clock().wall_time() + 23h < end) {
     node.clock().advance(23h);
-    login = service::renew_login(node.context(), node.as("Bearer " + login.token)).value();
+    login = service::renew_login(node.context(), node.make_context("Bearer " + login.token)).value();
   }
-  EXPECT_EQ(login.expires, end);
+  EXPECT_EQ(login.expires_at, end);
   node.clock().advance(23h);
-  EXPECT_FALSE(caller_of(login));
+  EXPECT_FALSE(authenticate(login));
 }
 
 TEST_F(LoginTest, DoesNotExtendASingleSignOn) {
-  const contract::Token first = sign_on("1", "mei").value();
+  const contract::LoginResponse first = sign_on("1", "mei").value();
   node.clock().advance(23h);
-  const contract::Token renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
-  EXPECT_EQ(renewed.expires, first.expires);
+  const contract::LoginResponse renewed = service::renew_login(node.context(), node.make_context("Bearer " + first.token)).value();
+  EXPECT_EQ(renewed.expires_at, first.expires_at);
   node.clock().advance(1h);
-  EXPECT_FALSE(caller_of(renewed));
+  EXPECT_FALSE(authenticate(renewed));
 }
 
 TEST_F(LoginTest, EndsAllRenewedTokensOfThisLoginAtLogout) {
-  const contract::Token first = log_in("ann", "password of ann").value(),
+  const contract::LoginResponse first = log_in("ann", "password of ann").value(),
                         other = log_in("ann", "password of ann").value();
   node.clock().advance(1h);
-  const contract::Token renewed = service::renew_login(node.context(), node.as("Bearer " + first.token)).value();
-  ASSERT_TRUE(node.run(log_out(node.context(), node.as("Bearer " + first.token))));
-  EXPECT_FALSE(caller_of(first));
-  EXPECT_FALSE(caller_of(renewed));
-  EXPECT_TRUE(caller_of(other));
+  const contract::LoginResponse renewed = service::renew_login(node.context(), node.make_context("Bearer " + first.token)).value();
+  ASSERT_TRUE(node.run(log_out(node.context(), node.make_context("Bearer " + first.token))));
+  EXPECT_FALSE(authenticate(first));
+  EXPECT_FALSE(authenticate(renewed));
+  EXPECT_TRUE(authenticate(other));
   // This also holds after the token of the logout would have expired, and the directory is rebuilt.
   node.clock().advance(23h + 30min);
-  admin = node.admin();
+  admin = node.admin_context();
   make("bob", "password of bob");
-  EXPECT_FALSE(caller_of(renewed));
+  EXPECT_FALSE(authenticate(renewed));
 }
 
 TEST_F(LoginTest, RenewsLoginsOnlyOfUsers) {
-  EXPECT_EQ(service::renew_login(node.context(), node.nobody()).error().code, Code::unauthenticated);
+  EXPECT_EQ(service::renew_login(node.context(), node.anonymous_context()).error().code, Code::unauthenticated);
 }
 
 TEST_F(LoginTest, RejectsALogoutWithoutALogin) {
-  EXPECT_EQ(node.run(log_out(node.context(), node.nobody())).error().code, Code::unauthenticated);
-  Call key = node.system();
+  EXPECT_EQ(node.run(log_out(node.context(), node.anonymous_context())).error().code, Code::unauthenticated);
+  RequestContext key = node.system_context();
   key.caller = std::make_shared<identity::Caller>(
       identity::Caller{.kind = identity::Caller::Kind::access_key, .name = "key:ck_1"});
   EXPECT_EQ(node.run(log_out(node.context(), key)).error().code, Code::invalid_argument);
 }
 
 TEST_F(LoginTest, EndsAllTokensWhenAUserChangesTheirPassword) {
-  const contract::Token login = log_in("ann", "password of ann").value();
-  const Call ann = node.as("Bearer " + login.token);
+  const contract::LoginResponse login = log_in("ann", "password of ann").value();
+  const RequestContext ann = node.make_context("Bearer " + login.token);
   EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "a new password", {})).error().code,
             Code::invalid_argument);
   EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "a new password", "wrong password")).error().code,
@@ -388,16 +388,16 @@ TEST_F(LoginTest, EndsAllTokensWhenAUserChangesTheirPassword) {
   EXPECT_EQ(last("user.password").outcome, "permission_denied");
   EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "short", "password of ann")).error().code,
             Code::invalid_argument);
-  EXPECT_TRUE(caller_of(login));
+  EXPECT_TRUE(authenticate(login));
   ASSERT_TRUE(node.run(set_password(node.context(), ann, "ann", "a new password", "password of ann")));
-  EXPECT_FALSE(caller_of(login));
+  EXPECT_FALSE(authenticate(login));
   EXPECT_FALSE(log_in("ann", "password of ann"));
   EXPECT_TRUE(log_in("ann", "a new password"));
 }
 
 TEST_F(LoginTest, RequiresTheCurrentPasswordAlsoFromAdministratorsForTheirOwn) {
-  node.user("bob", {{.role = Role::admin, .scope = {}}});
-  const Call bob = node.as(node.token("bob"));
+  node.create_user("bob", {{.role = Role::admin, .scope = {}}});
+  const RequestContext bob = node.make_context(node.make_bearer_token("bob"));
   EXPECT_EQ(node.run(set_password(node.context(), bob, "bob", "a thief's password", {})).error().code,
             Code::invalid_argument);
   EXPECT_EQ(node.run(set_password(node.context(), bob, "bob", "a thief's password", "a guess")).error().code,
@@ -408,15 +408,15 @@ TEST_F(LoginTest, RequiresTheCurrentPasswordAlsoFromAdministratorsForTheirOwn) {
 }
 
 TEST_F(LoginTest, RejectsAPasswordChangeBasedOnAnOldPassword) {
-  const Call victim = node.as(node.token("ann")), thief = node.as(node.token("ann"));
-  node.machine().hold();
+  const RequestContext victim = node.make_context(node.make_bearer_token("ann")), thief = node.make_context(node.make_bearer_token("ann"));
+  node.machine().pause();
   const auto changing =
       node.start(set_password(node.context(), victim, "ann", "the victim's new one", "password of ann"));
-  node.until([&] { return node.machine().holds(); });  // committed, but not applied to the directory yet
+  node.run_until([&] { return node.machine().has_pending(); });  // committed, but not applied to the directory yet
   // This thread still accepts the old password.
   const auto stealing = node.start(set_password(node.context(), thief, "ann", "the thief's own", "password of ann"));
-  node.until([&] { return node.machine().holds(2); });
-  node.machine().release();
+  node.run_until([&] { return node.machine().has_pending(2); });
+  node.machine().resume();
   ASSERT_TRUE(changing->value());
   EXPECT_EQ(stealing->value().error().code, Code::conflict);
   EXPECT_FALSE(log_in("ann", "the thief's own"));
@@ -424,33 +424,33 @@ TEST_F(LoginTest, RejectsAPasswordChangeBasedOnAnOldPassword) {
 }
 
 TEST_F(LoginTest, LetsAnAdministratorSetAPasswordDuringAChangeByTheUser) {
-  const Call ann = node.as(node.token("ann"));
-  node.machine().hold();
+  const RequestContext ann = node.make_context(node.make_bearer_token("ann"));
+  node.machine().pause();
   const auto changing = node.start(set_password(node.context(), ann, "ann", "a new password", "password of ann"));
-  node.until([&] { return node.machine().holds(); });
+  node.run_until([&] { return node.machine().has_pending(); });
   const auto taking = node.start(set_password(node.context(), admin, "ann", "the administrator's", {}));
-  node.until([&] { return node.machine().holds(2); });
-  node.machine().release();
+  node.run_until([&] { return node.machine().has_pending(2); });
+  node.machine().resume();
   ASSERT_TRUE(changing->value());
   EXPECT_TRUE(taking->value());
   EXPECT_TRUE(log_in("ann", "the administrator's"));
 }
 
 TEST_F(LoginTest, RejectsAPasswordChangeAfterALogoutDuringTheCheck) {
-  const contract::Token login = log_in("ann", "password of ann").value();
-  const Call ann = node.as("Bearer " + login.token);
+  const contract::LoginResponse login = log_in("ann", "password of ann").value();
+  const RequestContext ann = node.make_context("Bearer " + login.token);
   const auto changing = node.start(set_password(node.context(), ann, "ann", "a new password", "password of ann"));
   EXPECT_FALSE(changing->done()) << "a worker looks at the password";
-  auto content = identity::UserDirectory::Content{.users = users_of(node.context())};
-  content.revoked_tokens.emplace(ann.caller->token_id, ann.caller->expires);
-  replace_directory(node.context(),
-                    std::make_shared<identity::UserDirectory>(std::move(content), node.context().directory->policy()));
+  auto content = identity::UserDirectory::Data{.users = all_users(node.context())};
+  content.revoked_tokens.emplace(ann.caller->token_id, ann.caller->expires_at);
+  replace_user_directory(node.context(),
+                    std::make_shared<identity::UserDirectory>(std::move(content), node.context().user_directory->policy()));
   EXPECT_EQ(changing->value().error().code, Code::unauthenticated);
   EXPECT_TRUE(log_in("ann", "password of ann"));
 }
 
 TEST_F(LoginTest, LimitsGuessesOfTheCurrentPasswordInPasswordChanges) {
-  const Call ann = node.as(node.token("ann"));
+  const RequestContext ann = node.make_context(node.make_bearer_token("ann"));
   for (int i = 0; i < 5; ++i)
     ASSERT_FALSE(node.run(set_password(node.context(), ann, "ann", "a new password", "wrong password")));
   EXPECT_EQ(node.run(set_password(node.context(), ann, "ann", "a new password", "password of ann")).error().code,
@@ -459,7 +459,7 @@ TEST_F(LoginTest, LimitsGuessesOfTheCurrentPasswordInPasswordChanges) {
 
 TEST_F(LoginTest, LetsOnlyAdministratorsSetPasswordsOfOthers) {
   make("bob", "password of bob");
-  const Call bob = node.as(node.token("bob"));
+  const RequestContext bob = node.make_context(node.make_bearer_token("bob"));
   EXPECT_EQ(node.run(set_password(node.context(), bob, "ann", "a new password", "password of ann")).error().code,
             Code::permission_denied);
   EXPECT_EQ(last("user.password").actor, "bob");

@@ -16,16 +16,16 @@
 namespace cc::service {
 
 // Sorted by id. Lists only keys that the caller may manage or inspect.
-Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const PageRequest& page);
+Result<Page<AccessKey>> list_access_keys(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
 
 // Adds their last use, for which it asks all nodes, and whether they should be replaced. Checks no permissions.
-Task<Result<std::vector<contract::ShownKey>>> show_keys(Context& context, const Call& call,
+Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(ServiceContext& services, const RequestContext& ctx,
                                                         std::vector<AccessKey> keys);
 
-// permission_denied also if the caller lacks a permission of the role. With Call::dry_run the result is empty.
-Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call, contract::KeyRequest request);
+// permission_denied also if the caller lacks a permission of the role. With RequestContext::dry_run the result is empty.
+Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext& services, const RequestContext& ctx, contract::CreateAccessKeyRequest request);
 
-// With Call::dry_run the result is as by show_keys(). Otherwise it waits for no other node.
-Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const Call& call, std::string id);
+// With RequestContext::dry_run the result is as by describe_access_keys(). Otherwise it waits for no other node.
+Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceContext& services, const RequestContext& ctx, std::string id);
 
 }  // namespace cc::service

@@ -22,55 +22,55 @@ namespace cc::service {
 // The rate limit of one user or address, shared by all I/O threads of the node. Thread-safe, lock-free.
 class RateLimiter {
  public:
-  RateLimiter(std::uint64_t per_second, std::string_view setting) : per_second_(per_second), setting_(setting) {}
+  RateLimiter(std::uint64_t requests_per_second, std::string_view setting_name) : per_second_(requests_per_second), setting_(setting_name) {}
 
   // exhausted, with details {"retry_after_seconds": N}, when the limit is exceeded. Refused requests do not count.
-  Result<> admit(Mono now);
+  Result<> try_acquire(SteadyTime now);
 
   // Whether earlier requests no longer affect the limit.
-  bool is_idle(Mono now) const;
+  bool is_idle(SteadyTime now) const;
 
-  // For the exchange with other nodes: take_admitted() returns the number of requests that this node has admitted since
-  // the last call, and add_of_others() adds those of other nodes.
-  std::uint64_t take_admitted() { return admitted_.exchange(0, std::memory_order_relaxed); }
-  void add_of_others(std::uint64_t times, Mono since);
+  // For the exchange with other nodes: take_admitted_count() returns the number of requests that this node has admitted since
+  // the last call, and add_remote_requests() adds those of other nodes.
+  std::uint64_t take_admitted_count() { return admitted_.exchange(0, std::memory_order_relaxed); }
+  void add_remote_requests(std::uint64_t count, SteadyTime since);
 
  private:
-  std::int64_t interval() const { return 1'000'000'000 / static_cast<std::int64_t>(per_second_); }
+  std::int64_t interval_ns() const { return 1'000'000'000 / static_cast<std::int64_t>(per_second_); }
 
   std::uint64_t per_second_;
   std::string_view setting_;
   // When all admitted requests would be processed at the average rate, in ns of Mono. The difference to the current
   // time is the size of the burst.
-  std::atomic<std::int64_t> done_at_{0};
+  std::atomic<std::int64_t> next_free_ns_{0};
   std::atomic<std::uint64_t> admitted_{0};
 };
 using RateLimiterPtr = std::shared_ptr<RateLimiter>;
 
 // The rate limits of all users and addresses. Thread-safe.
-class RateLimiters {
+class RateLimiterRegistry {
  public:
   struct Limits {
-    std::uint64_t per_user = 0, per_address = 0;  // requests a second; 0: unlimited
+    std::uint64_t per_user = 0, per_ip = 0;  // requests a second; 0: unlimited
   };
-  RateLimiters(Limits limits, const Clock& clock) : limits_(limits), clock_(clock) {}
+  RateLimiterRegistry(Limits limits, const Clock& clock) : limits_(limits), clock_(clock) {}
 
-  RateLimiterPtr of_user(std::string_view name);  // null: unlimited
-  RateLimiterPtr of_address(std::string_view address);
+  RateLimiterPtr user_limiter(std::string_view name);  // null: unlimited
+  RateLimiterPtr ip_limiter(std::string_view ip);
 
   // Calls the function for all rate limits that were used recently.
-  void for_each(const std::function<void(const std::string& name, RateLimiter& rate)>& each);
+  void for_each(const std::function<void(const std::string& name, RateLimiter& limiter)>& visitor);
   // Adds requests that other nodes have admitted since then.
-  void admitted_elsewhere(const std::string& name, std::uint64_t times, Mono since);
+  void add_remote_requests(const std::string& name, std::uint64_t count, SteadyTime since);
 
  private:
-  RateLimiterPtr find(std::string name, std::uint64_t per_second, std::string_view setting);
+  RateLimiterPtr find_or_create(std::string name, std::uint64_t requests_per_second, std::string_view setting_name);
 
   Limits limits_;
   const Clock& clock_;
   std::mutex mutex_;
-  std::unordered_map<std::string, RateLimiterPtr> rates_;  // guarded by mutex_
-  std::size_t forget_at_ = 1024;                           // guarded by mutex_
+  std::unordered_map<std::string, RateLimiterPtr> limiters_;  // guarded by mutex_
+  std::size_t sweep_threshold_ = 1024;                           // guarded by mutex_
 };
 
 }  // namespace cc::service

@@ -14,20 +14,20 @@ class RateLimitTest : public testing::Test {
   int admit(RateLimiter& rate, int requests) {
     int admitted = 0;
     for (int i = 0; i < requests; ++i)
-      admitted += rate.admit(clock.now()) ? 1 : 0;
+      admitted += rate.try_acquire(clock.now()) ? 1 : 0;
     return admitted;
   }
 
   // The name of the only rate limit.
   std::string name() {
     std::string found;
-    rates.for_each([&](const std::string& each, RateLimiter&) { found = each; });
+    rates.for_each([&](const std::string& key, RateLimiter&) { found = key; });
     return found;
   }
 
   ManualClock clock;
-  RateLimiters rates{{.per_user = 10, .per_address = 0}, clock};
-  RateLimiterPtr ann = rates.of_user("ann");
+  RateLimiterRegistry rates{{.per_user = 10, .per_ip = 0}, clock};
+  RateLimiterPtr ann = rates.user_limiter("ann");
 };
 
 TEST_F(RateLimitTest, AllowsABurstOfTwoSeconds) {
@@ -40,7 +40,7 @@ TEST_F(RateLimitTest, AllowsABurstOfTwoSeconds) {
 
 TEST_F(RateLimitTest, ReportsWhenToRetryAndWhichSettingApplies) {
   admit(*ann, 20);
-  const auto refused = ann->admit(clock.now());
+  const auto refused = ann->try_acquire(clock.now());
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::exhausted);
   EXPECT_THAT(refused.error().message, HasSubstr("limits.requests_per_user"));
@@ -48,38 +48,38 @@ TEST_F(RateLimitTest, ReportsWhenToRetryAndWhichSettingApplies) {
 }
 
 TEST_F(RateLimitTest, AppliesToAllRequestsOfOneCaller) {
-  EXPECT_EQ(rates.of_user("ann"), ann);
-  EXPECT_NE(rates.of_user("bob"), ann);
-  EXPECT_EQ(rates.of_address("10.0.0.1"), nullptr) << "unlimited";
+  EXPECT_EQ(rates.user_limiter("ann"), ann);
+  EXPECT_NE(rates.user_limiter("bob"), ann);
+  EXPECT_EQ(rates.ip_limiter("10.0.0.1"), nullptr) << "unlimited";
 }
 
 TEST_F(RateLimitTest, AppliesToAllAddressesOfOneHost) {
-  RateLimiters by_address({.per_user = 0, .per_address = 10}, clock);
-  EXPECT_EQ(by_address.of_address("2001:db8::1"), by_address.of_address("2001:db8::2"));
-  EXPECT_NE(by_address.of_address("10.0.0.1"), by_address.of_address("10.0.0.2"));
+  RateLimiterRegistry by_address({.per_user = 0, .per_ip = 10}, clock);
+  EXPECT_EQ(by_address.ip_limiter("2001:db8::1"), by_address.ip_limiter("2001:db8::2"));
+  EXPECT_NE(by_address.ip_limiter("10.0.0.1"), by_address.ip_limiter("10.0.0.2"));
 }
 
 TEST_F(RateLimitTest, IncludesRequestsToOtherNodes) {
   EXPECT_EQ(admit(*ann, 5), 5);
-  EXPECT_EQ(ann->take_admitted(), 5u);
-  EXPECT_EQ(ann->take_admitted(), 0u);
-  rates.admitted_elsewhere(name(), 10, clock.now());
+  EXPECT_EQ(ann->take_admitted_count(), 5u);
+  EXPECT_EQ(ann->take_admitted_count(), 0u);
+  rates.add_remote_requests(name(), 10, clock.now());
   EXPECT_EQ(admit(*ann, 100), 5);
 }
 
 TEST_F(RateLimitTest, IgnoresOldRequests) {
-  const Mono then = clock.now();
+  const SteadyTime then = clock.now();
   clock.advance(1min);
-  rates.admitted_elsewhere(name(), 10 * 60, then);
+  rates.add_remote_requests(name(), 10 * 60, then);
   EXPECT_EQ(admit(*ann, 100), 20);
 }
 
 TEST_F(RateLimitTest, FreesTheMemoryOfIdleCallers) {
-  const std::weak_ptr<RateLimiter> idle = rates.of_user("bob");
-  const std::weak_ptr<RateLimiter> busy = rates.of_user("carl");
+  const std::weak_ptr<RateLimiter> idle = rates.user_limiter("bob");
+  const std::weak_ptr<RateLimiter> busy = rates.user_limiter("carl");
   admit(*busy.lock(), 100);
   for (int i = 0; i < 2000; ++i)
-    rates.of_user("user" + std::to_string(i));
+    rates.user_limiter("user" + std::to_string(i));
   EXPECT_TRUE(idle.expired());
   EXPECT_FALSE(busy.expired());
 }

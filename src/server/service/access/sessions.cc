@@ -8,130 +8,130 @@
 namespace cc::service {
 namespace {
 
-bool may_the_same(const Result<identity::CallerPtr>& before, const Result<identity::CallerPtr>& after) {
+bool has_same_permissions(const Result<identity::CallerPtr>& before, const Result<identity::CallerPtr>& after) {
   if (!before || !after) return before.has_value() == after.has_value();
   // Equal maps are the same object, since make_user_directory() shares them.
   return (*before)->grants == (*after)->grants && (*before)->application_teams == (*after)->application_teams &&
-         (*before)->open_applications == (*after)->open_applications;
+         (*before)->public_applications == (*after)->public_applications;
 }
 
 }  // namespace
 
-const Result<identity::CallerPtr>& Session::caller(const identity::UserDirectoryPtr& directory, Wall now) {
-  const bool expired = caller_ && *caller_ && (*caller_)->expires != Wall{} && now >= (*caller_)->expires;
+const Result<identity::CallerPtr>& Session::caller(const identity::UserDirectoryPtr& directory, Timestamp now) {
+  const bool expired = caller_ && *caller_ && (*caller_)->expires_at != Timestamp{} && now >= (*caller_)->expires_at;
   if (directory_ != directory || expired) {
     caller_ = find_caller(*directory, now);
     directory_ = directory;
   }
-  if (now >= note_use_at_) note_use(now);
+  if (now >= next_record_at_) record_key_use(now);
   return caller_;
 }
 
-void Session::note_use(Wall now) {
+void Session::record_key_use(Timestamp now) {
   if (!caller_) return;
   const identity::Caller& user = **caller_;
-  if (key_uses_ == nullptr || user.kind != identity::Caller::Kind::access_key) {
-    note_use_at_ = Wall::max();
+  if (key_usage_ == nullptr || user.kind != identity::Caller::Kind::access_key) {
+    next_record_at_ = Timestamp::max();
     return;
   }
-  note_use_at_ = now + KeyUses::kPrecision;
-  key_uses_->note(key_of_actor(user.name).id, now);
-  for (const std::string& name : user.names_of_keys)
-    key_uses_->note(key_of_actor(name).id, now);
+  next_record_at_ = now + KeyUsageTracker::kRecordInterval;
+  key_usage_->record_use(parse_key_actor(user.name).id, now);
+  for (const std::string& name : user.access_key_names)
+    key_usage_->record_use(parse_key_actor(name).id, now);
 }
 
-Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& directory, Wall now) {
+Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& directory, Timestamp now) {
   if (!credential_) {
-    TRY(credential_, directory.read(authorization_, address_, now));
+    TRY(credential_, directory.parse_credential(authorization_, client_ip_, now));
   }
-  return directory.find_caller(*credential_, address_, now, revoked_since_);
+  return directory.resolve_caller(*credential_, client_ip_, now, recently_revoked_);
 }
 
 identity::Owner Session::owner() const {
-  return caller_ && *caller_ ? (*caller_)->owner(address_) : identity::Owner::of_address(address_);
+  return caller_ && *caller_ ? (*caller_)->owner(client_ip_) : identity::Owner::from_ip(client_ip_);
 }
 
 // A workload whose key is replaced counts for the old key until its session ends.
-void Session::limit(RateLimiters& rates) {
-  rate_of_address_ = rates.of_address(address_);
+void Session::set_rate_limiters(RateLimiterRegistry& limiters) {
+  ip_limiter_ = limiters.ip_limiter(client_ip_);
   if (caller_ && *caller_ && (*caller_)->kind != identity::Caller::Kind::anonymous)
-    rate_of_user_ = rates.of_user(owner().text());
+    user_limiter_ = limiters.user_limiter(owner().id());
 }
 
 void Session::wake() const {
-  for (const auto* wake : waits_)
+  for (const auto* wake : waiters_)
     (*wake)();
 }
 
-Mono::duration until_expiry(const identity::Caller& caller, Wall now, Mono::duration wait) {
-  if (caller.expires == Wall{}) return wait;
+SteadyTime::duration clamp_to_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout) {
+  if (caller.expires_at == Timestamp{}) return timeout;
   // In milliseconds: nanoseconds would overflow for keys that are valid for long.
-  const auto valid = caller.expires - now;
-  return valid < std::chrono::floor<std::chrono::milliseconds>(wait) ? Mono::duration(valid) : wait;
+  const auto remaining = caller.expires_at - now;
+  return remaining < std::chrono::floor<std::chrono::milliseconds>(timeout) ? SteadyTime::duration(remaining) : timeout;
 }
 
-std::size_t Sessions::HashShown::operator()(const Shown& shown) const noexcept {
+std::size_t SessionCache::KeyHash::operator()(const Key& key) const noexcept {
   const std::hash<std::string_view> hash;
-  return hash(shown.authorization) * 31 + hash(shown.address);
+  return hash(key.authorization) * 31 + hash(key.client_ip);
 }
 
-Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
-                                  std::string_view address, Wall now) {
-  return open(directory, authorization, std::nullopt, address, now);
+Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+                                  std::string_view client_ip, Timestamp now) {
+  return open(directory, authorization, std::nullopt, client_ip, now);
 }
 
-Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, const AccessKey& key,
-                                  std::string_view address, Wall now) {
-  return open(directory, key.id, identity::Credential{.token = {}, .key_hash = key.secret_hash}, address, now);
+Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, const AccessKey& key,
+                                  std::string_view client_ip, Timestamp now) {
+  return open(directory, key.id, identity::Credential{.token = {}, .key_hash = key.secret_hash}, client_ip, now);
 }
 
-Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
-                                  std::optional<identity::Credential> credential, std::string_view address, Wall now) {
+Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+                                  std::optional<identity::Credential> credential, std::string_view client_ip, Timestamp now) {
   const bool is_signed = credential.has_value();
-  if (const auto known = sessions_.find(Shown{authorization, address, is_signed}); known != sessions_.end()) {
-    const auto& caller = known->second->caller(directory, now);
-    if (caller) return known->second;
-    Error refused = caller.error();
-    known->second->wake();
-    sessions_.erase(known);
-    return fail(std::move(refused));
+  if (const auto it = sessions_.find(Key{authorization, client_ip, is_signed}); it != sessions_.end()) {
+    const auto& caller = it->second->caller(directory, now);
+    if (caller) return it->second;
+    Error error = caller.error();
+    it->second->wake();
+    sessions_.erase(it);
+    return fail(std::move(error));
   }
-  auto session = std::make_shared<Session>(authorization, address, revoked_since_);
+  auto session = std::make_shared<Session>(authorization, client_ip, recently_revoked_);
   session->credential_ = std::move(credential);
-  session->key_uses_ = key_uses_;
+  session->key_usage_ = key_usage_;
   if (const auto& caller = session->caller(directory, now); !caller) return fail(caller.error());
-  if (rates_ != nullptr) session->limit(*rates_);
-  if (sessions_.size() >= forget_at_) forget_unused();
-  sessions_.emplace(Shown{session->authorization_, session->address_, is_signed}, session);
+  if (limiters_ != nullptr) session->set_rate_limiters(*limiters_);
+  if (sessions_.size() >= sweep_threshold_) evict_unused();
+  sessions_.emplace(Key{session->authorization_, session->client_ip_, is_signed}, session);
   return session;
 }
 
-Result<> Sessions::admit_unauthenticated(std::string_view address, Mono now) const {
-  const RateLimiterPtr rate = rates_ != nullptr ? rates_->of_address(address) : nullptr;
-  return rate ? rate->admit(now) : Result<>();
+Result<> SessionCache::check_anonymous_rate_limit(std::string_view client_ip, SteadyTime now) const {
+  const RateLimiterPtr limiter = limiters_ != nullptr ? limiters_->ip_limiter(client_ip) : nullptr;
+  return limiter ? limiter->try_acquire(now) : Result<>();
 }
 
-void Sessions::refresh(const identity::UserDirectoryPtr& directory, Wall now) {
-  revoked_since_.clear();
-  forget_unused();
-  for (const auto& [shown, session] : sessions_) {
-    if (session->directory_ && session->caller_ && directory->keeps(**session->caller_, *session->directory_)) {
+void SessionCache::refresh(const identity::UserDirectoryPtr& directory, Timestamp now) {
+  recently_revoked_.clear();
+  evict_unused();
+  for (const auto& [key, session] : sessions_) {
+    if (session->directory_ && session->caller_ && directory->is_caller_unchanged(**session->caller_, *session->directory_)) {
       session->directory_ = directory;
       continue;
     }
     const auto before = session->caller_;
-    if (!may_the_same(before, session->caller(directory, now))) session->wake();
+    if (!has_same_permissions(before, session->caller(directory, now))) session->wake();
   }
 }
 
-void Sessions::revoke(const identity::RevokedTokens& tokens, Wall now) {
-  if (revoked_since_.size() >= forget_revoked_at_) {
+void SessionCache::revoke(const identity::RevokedTokens& tokens, Timestamp now) {
+  if (recently_revoked_.size() >= revoked_sweep_threshold_) {
     // Expired tokens are refused anyway.
-    std::erase_if(revoked_since_, [&](const auto& token) { return token.second <= now; });
-    forget_revoked_at_ = std::max(max_remembered_, 2 * revoked_since_.size());
+    std::erase_if(recently_revoked_, [&](const auto& token) { return token.second <= now; });
+    revoked_sweep_threshold_ = std::max(max_entries_, 2 * recently_revoked_.size());
   }
-  revoked_since_.insert(tokens.begin(), tokens.end());
-  for (const auto& [shown, session] : sessions_) {
+  recently_revoked_.insert(tokens.begin(), tokens.end());
+  for (const auto& [key, session] : sessions_) {
     const auto& caller = session->caller_;
     if (!caller || !tokens.contains((*caller)->token_id)) continue;
     session->directory_.reset();  // must be looked up again
@@ -139,23 +139,23 @@ void Sessions::revoke(const identity::RevokedTokens& tokens, Wall now) {
   }
 }
 
-void Sessions::recheck_workloads() {
-  for (const auto& [shown, session] : sessions_) {
+void SessionCache::recheck_workloads() {
+  for (const auto& [key, session] : sessions_) {
     if (!session->credential_->workload) continue;
     session->directory_.reset();  // must be looked up again
     session->wake();
   }
 }
 
-void Sessions::wake_all() const {
-  for (const auto& [shown, session] : sessions_)
+void SessionCache::wake_all() const {
+  for (const auto& [key, session] : sessions_)
     session->wake();
 }
 
-void Sessions::forget_unused() {
+void SessionCache::evict_unused() {
   std::erase_if(sessions_, [](const auto& item) { return item.second.use_count() == 1; });
   // The remaining sessions are in use: the next cleanup is at twice their number.
-  forget_at_ = std::max(max_remembered_, 2 * sessions_.size());
+  sweep_threshold_ = std::max(max_entries_, 2 * sessions_.size());
 }
 
 }  // namespace cc::service

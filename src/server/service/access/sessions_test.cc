@@ -10,41 +10,41 @@ namespace {
 
 TEST(Sessions, ReuseTheSessionOfAVerifiedCredential) {
   TestNode node;
-  const std::string token = node.token("admin");
-  EXPECT_EQ(node.as(token).session, node.as(token).session);
-  EXPECT_EQ(node.as(token).caller, node.as(token).caller);
-  EXPECT_NE(node.as(node.token("admin")).session, node.as(token).session);
+  const std::string token = node.make_bearer_token("admin");
+  EXPECT_EQ(node.make_context(token).session, node.make_context(token).session);
+  EXPECT_EQ(node.make_context(token).caller, node.make_context(token).caller);
+  EXPECT_NE(node.make_context(node.make_bearer_token("admin")).session, node.make_context(token).session);
 }
 
 TEST(Sessions, RejectAnExpiredTokenAlsoFromTheCache) {
   TestNode node;
-  const std::string token = node.token("admin", std::chrono::minutes(5));
-  auto& context = node.context();
-  ASSERT_TRUE(context.sessions.open(context.directory, token, "10.0.0.1", node.clock().wall()));
+  const std::string token = node.make_bearer_token("admin", std::chrono::minutes(5));
+  auto& services = node.context();
+  ASSERT_TRUE(services.sessions.open(services.user_directory, token, "10.0.0.1", node.clock().wall_time()));
   node.clock().advance(std::chrono::minutes(6));
-  const auto session = context.sessions.open(context.directory, token, "10.0.0.1", node.clock().wall());
+  const auto session = services.sessions.open(services.user_directory, token, "10.0.0.1", node.clock().wall_time());
   ASSERT_FALSE(session);
   EXPECT_EQ(session.error().code, Code::unauthenticated);
 }
 
 TEST(Sessions, RejectARevokedTokenAlsoFromTheCache) {
   TestNode node;
-  const std::string token = node.token("admin");
-  const Call before = node.as(token);
+  const std::string token = node.make_bearer_token("admin");
+  const RequestContext before = node.make_context(token);
   log::Command command;
   command.mutable_revoke_token()->set_token_id(node.last_token_id());
   command.mutable_revoke_token()->set_user("admin");
   command.mutable_revoke_token()->set_expires_ms(
-      (node.clock().wall() + std::chrono::hours(1)).time_since_epoch().count());
-  node.must(std::move(command));
-  auto& context = node.context();
-  EXPECT_FALSE(context.sessions.open(context.directory, token, "10.0.0.1", node.clock().wall()));
-  EXPECT_FALSE(before.session->caller(context.directory, node.clock().wall()));
+      (node.clock().wall_time() + std::chrono::hours(1)).time_since_epoch().count());
+  node.must_propose(std::move(command));
+  auto& services = node.context();
+  EXPECT_FALSE(services.sessions.open(services.user_directory, token, "10.0.0.1", node.clock().wall_time()));
+  EXPECT_FALSE(before.session->caller(services.user_directory, node.clock().wall_time()));
 }
 
 TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
   TestNode node;
-  const auto key = identity::make_access_key();
+  const auto key = identity::generate_access_key();
   log::Command command;
   auto& create = *command.mutable_create_access_key();
   create.set_id(key.id);
@@ -53,18 +53,18 @@ TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
   create.add_addresses("10.0.0.0/24");
   log::Command application;
   application.mutable_put_application()->set_name("shop");
-  node.must(std::move(application));
-  node.must(std::move(command));
-  auto& context = node.context();
-  const std::string shown = "Bearer " + key.text;
-  EXPECT_TRUE(context.sessions.open(context.directory, shown, "10.0.0.1", node.clock().wall()));
-  EXPECT_FALSE(context.sessions.open(context.directory, shown, "10.0.1.1", node.clock().wall()));
-  EXPECT_TRUE(context.sessions.open(context.directory, shown, "10.0.0.2", node.clock().wall()));
+  node.must_propose(std::move(application));
+  node.must_propose(std::move(command));
+  auto& services = node.context();
+  const std::string bearer = "Bearer " + key.plaintext;
+  EXPECT_TRUE(services.sessions.open(services.user_directory, bearer, "10.0.0.1", node.clock().wall_time()));
+  EXPECT_FALSE(services.sessions.open(services.user_directory, bearer, "10.0.1.1", node.clock().wall_time()));
+  EXPECT_TRUE(services.sessions.open(services.user_directory, bearer, "10.0.0.2", node.clock().wall_time()));
 }
 
 TEST(Sessions, OfSignedRequestsAreNotFoundByTheIdOfTheirKey) {
   TestNode node;
-  const auto key = identity::make_access_key();
+  const auto key = identity::generate_access_key();
   log::Command command;
   auto& create = *command.mutable_create_access_key();
   create.set_id(key.id);
@@ -72,21 +72,21 @@ TEST(Sessions, OfSignedRequestsAreNotFoundByTheIdOfTheirKey) {
   create.add_applications("shop");
   log::Command application;
   application.mutable_put_application()->set_name("shop");
-  node.must(std::move(application));
-  node.must(std::move(command));
-  auto& context = node.context();
-  const Wall now = node.clock().wall();
-  ASSERT_TRUE(context.sessions.open(context.directory, context.directory->keys().at(0), "10.0.0.1", now));
-  EXPECT_FALSE(context.sessions.open(context.directory, key.id, "10.0.0.1", now));
+  node.must_propose(std::move(application));
+  node.must_propose(std::move(command));
+  auto& services = node.context();
+  const Timestamp now = node.clock().wall_time();
+  ASSERT_TRUE(services.sessions.open(services.user_directory, services.user_directory->access_keys().at(0), "10.0.0.1", now));
+  EXPECT_FALSE(services.sessions.open(services.user_directory, key.id, "10.0.0.1", now));
 }
 
 TEST(Sessions, KeepOnlyUsedOnesBeyondTheLimit) {
   TestNode node;
-  auto& context = node.context();
-  Sessions sessions(4);
+  auto& services = node.context();
+  SessionCache sessions(4);
   std::vector<SessionPtr> held;
   const auto open = [&](int host) {
-    return *sessions.open(context.directory, "", "10.0.0." + std::to_string(host), node.clock().wall());
+    return *sessions.open(services.user_directory, "", "10.0.0." + std::to_string(host), node.clock().wall_time());
   };
   for (int i = 0; i < 4; ++i)
     open(i);
@@ -102,10 +102,10 @@ TEST(Sessions, KeepOnlyUsedOnesBeyondTheLimit) {
 }
 
 // A waiting task in a session; counts how often it was woken.
-class Waiting {
+class SessionWaiter {
  public:
-  explicit Waiting(SessionPtr session) : session_(std::move(session)) { session_->add_wait(wake_); }
-  ~Waiting() { session_->remove_wait(wake_); }
+  explicit SessionWaiter(SessionPtr session) : session_(std::move(session)) { session_->add_waiter(wake_); }
+  ~SessionWaiter() { session_->remove_waiter(wake_); }
   int woken = 0;
 
  private:
@@ -115,34 +115,34 @@ class Waiting {
 
 TEST(Sessions, WakeWaitingRequestsOnlyForChangesOfTheirOwnPermissions) {
   TestNode node;
-  node.user("vera", {{.role = Role::viewer}});
-  node.user("paul", {{.role = Role::publisher}});
-  Waiting vera(node.as(node.token("vera")).session), paul(node.as(node.token("paul")).session);
-  node.grant("paul", {.role = Role::admin});
+  node.create_user("vera", {{.role = Role::viewer}});
+  node.create_user("paul", {{.role = Role::publisher}});
+  SessionWaiter vera(node.make_context(node.make_bearer_token("vera")).session), paul(node.make_context(node.make_bearer_token("paul")).session);
+  node.change_grant("paul", {.role = Role::admin});
   EXPECT_EQ(paul.woken, 1);
   EXPECT_EQ(vera.woken, 0);
-  node.grant("vera", {.role = Role::developer});
+  node.change_grant("vera", {.role = Role::developer});
   EXPECT_EQ(paul.woken, 1);
   EXPECT_EQ(vera.woken, 1);
 }
 
 TEST(Sessions, WakeWaitingRequestsForChangesOfTeams) {
   TestNode node;
-  node.teams({"sales", "finance"});
-  node.user("vera", {{.role = Role::viewer, .scope = {.team = "sales"}}});
-  Waiting vera(node.as(node.token("vera")).session);
+  node.create_teams({"sales", "finance"});
+  node.create_user("vera", {{.role = Role::viewer, .scope = {.team = "sales"}}});
+  SessionWaiter vera(node.make_context(node.make_bearer_token("vera")).session);
   const auto put = [&](const std::string& description, const std::string& team) {
     log::Command command;
     command.mutable_put_application()->set_name("shop");
     command.mutable_put_application()->set_description(description);
     command.mutable_put_application()->set_team(team);
-    node.must(std::move(command));
+    node.must_propose(std::move(command));
   };
   put("ann", "sales");
   EXPECT_EQ(vera.woken, 1);
-  const auto teams = node.context().directory->application_teams();
+  const auto teams = node.context().user_directory->application_teams();
   put("bob", "sales");
-  EXPECT_EQ(node.context().directory->application_teams(), teams) << "equal ones are not even compared by each session";
+  EXPECT_EQ(node.context().user_directory->application_teams(), teams) << "equal ones are not even compared by each session";
   EXPECT_EQ(vera.woken, 1);
   put("bob", "finance");
   EXPECT_EQ(vera.woken, 2);
@@ -150,33 +150,33 @@ TEST(Sessions, WakeWaitingRequestsForChangesOfTeams) {
 
 TEST(Sessions, EndOnlyTheSessionsOfALoggedOutToken) {
   TestNode node;
-  const std::string token = node.token("admin"), id = node.last_token_id(), other = node.token("admin");
-  Call here = node.as(token);
-  Waiting mine(here.session), others(node.as(other).session);
-  const auto directory = node.context().directory;
+  const std::string token = node.make_bearer_token("admin"), id = node.last_token_id(), other = node.make_bearer_token("admin");
+  RequestContext ctx = node.make_context(token);
+  SessionWaiter waiter(ctx.session), others(node.make_context(other).session);
+  const auto directory = node.context().user_directory;
   log::Command command;
   command.mutable_revoke_token()->set_token_id(id);
   command.mutable_revoke_token()->set_user("admin");
   command.mutable_revoke_token()->set_expires_ms(
-      (node.clock().wall() + std::chrono::hours(1)).time_since_epoch().count());
-  node.must(std::move(command));
-  EXPECT_EQ(node.context().directory, directory) << "the users were not read again";
-  EXPECT_EQ(mine.woken, 1);
+      (node.clock().wall_time() + std::chrono::hours(1)).time_since_epoch().count());
+  node.must_propose(std::move(command));
+  EXPECT_EQ(node.context().user_directory, directory) << "the users were not read again";
+  EXPECT_EQ(waiter.woken, 1);
   EXPECT_EQ(others.woken, 0);
-  EXPECT_FALSE(here.session->caller(node.context().directory, node.clock().wall()));
-  EXPECT_ANY_THROW(node.as(token));
-  EXPECT_NO_THROW(node.as(other));
+  EXPECT_FALSE(ctx.session->caller(node.context().user_directory, node.clock().wall_time()));
+  EXPECT_ANY_THROW(node.make_context(token));
+  EXPECT_NO_THROW(node.make_context(other));
 
-  node.user("ann", {});
-  EXPECT_NE(node.context().directory, directory);
-  EXPECT_ANY_THROW(node.as(token)) << "the new directory knows";
+  node.create_user("ann", {});
+  EXPECT_NE(node.context().user_directory, directory);
+  EXPECT_ANY_THROW(node.make_context(token)) << "the new directory knows";
 }
 
 TEST(Sessions, WakeAllWaitingRequestsAtShutdown) {
   TestNode node;
-  Waiting one(node.as(node.token("admin")).session), other(node.nobody().session);
-  stop_waiting(node.context());
-  EXPECT_EQ(one.woken, 1);
+  SessionWaiter first(node.make_context(node.make_bearer_token("admin")).session), other(node.anonymous_context().session);
+  cancel_all_waits(node.context());
+  EXPECT_EQ(first.woken, 1);
   EXPECT_EQ(other.woken, 1);
 }
 

@@ -17,19 +17,19 @@ namespace cc::service {
 namespace {
 
 // For User::account.
-std::string account_of(const SsoIdentity& identity) {
+std::string sso_account_id(const SsoIdentity& identity) {
   return sha256_hex(identity.issuer + "\n" + identity.subject);
 }
 
-const User* find_sso_user(const Context& context, const std::string& account) {
-  const identity::Users& users = context.directory->users();
-  const auto at = std::ranges::find(users, account, &User::account);
-  return at == users.end() ? nullptr : &*at;
+const User* find_sso_user(const ServiceContext& services, const std::string& account) {
+  const identity::Users& users = services.user_directory->users();
+  const auto it = std::ranges::find(users, account, &User::external_account);
+  return it == users.end() ? nullptr : &*it;
 }
 
 // While a login waits for the log, the user can be deleted or disabled.
-Result<User> require_sso_user(const Context& context, const std::string& account) {
-  const User* const found = find_sso_user(context, account);
+Result<User> require_sso_user(const ServiceContext& services, const std::string& account) {
+  const User* const found = find_sso_user(services, account);
   if (found == nullptr) return fail(errors::SsoUserDeleted{});
   if (found->disabled) {
     return fail(errors::SsoUserDisabled{.name = found->name});
@@ -37,77 +37,77 @@ Result<User> require_sso_user(const Context& context, const std::string& account
   return *found;
 }
 
-Task<Result<>> create_sso_user(Context& context, const Call& call, const SsoIdentity& identity,
+Task<Result<>> create_sso_user(ServiceContext& services, const RequestContext& ctx, const SsoIdentity& identity,
                                const std::string& account) {
-  if (context.directory->find_user(identity.name) != nullptr) {
+  if (services.user_directory->find_user(identity.name) != nullptr) {
     co_return fail(errors::SsoUserNameTaken{.name = identity.name});
   }
-  CO_TRYV(check_new_user_name(identity.name, context.directory->users(), context.limits));
+  CO_TRYV(validate_new_user_name(identity.name, services.user_directory->users(), services.limits));
   log::Command command;
-  log::PutUser& what = *command.mutable_put_user();
-  what.set_name(identity.name);
-  what.set_account(account);
-  what.set_create_only(true);
-  what.set_display_name(identity.display_name);
+  log::PutUser& payload = *command.mutable_put_user();
+  payload.set_name(identity.name);
+  payload.set_account(account);
+  payload.set_create_only(true);
+  payload.set_display_name(identity.display_name);
   for (const std::string& group : identity.groups)
-    what.mutable_groups()->add_names(group);
-  const auto done = co_await propose_done(context, call, std::move(command));
+    payload.mutable_groups()->add_names(group);
+  const auto result = co_await commit_command(services, ctx, std::move(command));
   // Another login of this account may have created the user first.
-  if (!done && find_sso_user(context, account) == nullptr) co_return fail(done.error());
+  if (!result && find_sso_user(services, account) == nullptr) co_return fail(result.error());
   co_return Result<>{};
 }
 
-Task<Result<CommitResult>> update_sso_user(Context& context, const Call& call, const std::string& user,
+Task<Result<CommitResult>> update_sso_user(ServiceContext& services, const RequestContext& ctx, const std::string& user,
                                            const SsoIdentity& identity) {
   log::Command command;
-  log::PutUser& what = *command.mutable_put_user();
-  what.set_name(user);
-  what.set_expected_account(account_of(identity));  // another user may have got the name meanwhile
-  what.set_display_name(identity.display_name);
-  log::PutUser::Groups& groups = *what.mutable_groups();
+  log::PutUser& payload = *command.mutable_put_user();
+  payload.set_name(user);
+  payload.set_expected_account(sso_account_id(identity));  // another user may have got the name meanwhile
+  payload.set_display_name(identity.display_name);
+  log::PutUser::Groups& groups = *payload.mutable_groups();
   for (const std::string& group : identity.groups)
     groups.add_names(group);
-  co_return co_await propose_done(context, call, std::move(command));
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
 // As User::groups has them. The state has one in each line, so a line break would make two groups of one.
 void normalize_sso_groups(std::vector<std::string>& groups) {
-  std::erase_if(groups, [](const std::string& group) { return group.empty() || printable(group) != group; });
+  std::erase_if(groups, [](const std::string& group) { return group.empty() || escape_unprintable(group) != group; });
   for (std::string& group : groups)
-    group = ldap::normal_group(group);
+    group = ldap::normalize_group_name(group);
   std::ranges::sort(groups);
   groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
 }
 
 }  // namespace
 
-void record_refused_sso(Context& context, const Call& call, const Error& refusal) {
-  record_audit(context, call, "anonymous", AuditAction::login, "(single sign-on)", &refusal);
+void audit_sso_failure(ServiceContext& services, const RequestContext& ctx, const Error& error) {
+  record_audit(services, ctx, "anonymous", AuditAction::login, "(single sign-on)", &error);
 }
 
-Task<Result<User>> user_of_sso(Context& context, const Call& call, SsoIdentity identity) {
-  Call system = as_system(call);
+Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity) {
+  RequestContext system = with_system_caller(ctx);
   // Like log_in(), it works at a voter that is cut off, unless the user must be created or changed.
-  if (const auto current = co_await await_current(context, {}, call.deadline)) current->give_to(system);
-  const std::string account = account_of(identity);
-  if (!check_text(context.limits, identity.display_name, "display name") ||
-      !check_label(identity.display_name, "display name")) {
+  if (const auto proof = co_await ensure_fresh(services, {}, ctx.deadline)) proof->attach_to(system);
+  const std::string account = sso_account_id(identity);
+  if (!validate_text(services.limits, identity.display_name, "display name") ||
+      !validate_label(identity.display_name, "display name")) {
     identity.display_name.clear();
   }
   normalize_sso_groups(identity.groups);
-  if (find_sso_user(context, account) == nullptr) {
-    CO_TRYV(co_await create_sso_user(context, system, identity, account));
+  if (find_sso_user(services, account) == nullptr) {
+    CO_TRYV(co_await create_sso_user(services, system, identity, account));
   }
-  CO_TRY(User user, require_sso_user(context, account));
+  CO_TRY(User user, require_sso_user(services, account));
   if (user.display_name == identity.display_name && user.groups == identity.groups) co_return user;
-  CO_TRYV(co_await update_sso_user(context, system, user.name, identity));
-  co_return require_sso_user(context, account);
+  CO_TRYV(co_await update_sso_user(services, system, user.name, identity));
+  co_return require_sso_user(services, account);
 }
 
-Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity) {
-  CO_TRY(const User user, co_await user_of_sso(context, call, std::move(identity)));
+Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity) {
+  CO_TRY(const User user, co_await provision_sso_user(services, ctx, std::move(identity)));
   // Only the provider can extend this login: it knows whether the person still has an account.
-  co_return begin_login(context, call, user.name, context.jwt_expiration);
+  co_return issue_login_token(services, ctx, user.name, services.jwt_expiration);
 }
 
 }  // namespace cc::service

@@ -23,12 +23,12 @@ struct SsoIdentity {
 // Finds the user by issuer and subject: it keeps its name when the name at the provider changes. Creates the user at
 // the first login, without a password. permission_denied when the name then belongs to another user, or the user is
 // disabled. Stores the display name and the groups, if they have changed.
-Task<Result<User>> user_of_sso(Context& context, const Call& call, SsoIdentity identity);
+Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity);
 
-// user_of_sso(), and a login of that user.
-Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity);
+// provision_sso_user(), and a login of that user.
+Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity);
 
 // Writes the audit record of a failed login.
-void record_refused_sso(Context& context, const Call& call, const Error& refusal);
+void audit_sso_failure(ServiceContext& services, const RequestContext& ctx, const Error& error);
 
 }  // namespace cc::service

@@ -14,33 +14,33 @@ namespace cc::service {
 namespace {
 
 constexpr std::array<std::string_view, 4> kReservedUserNames{"anonymous", "system", "restore",
-                                                             identity::kHolderOfSecret};
+                                                             identity::kSecretHolderSubject};
 constexpr std::string_view kReservedUserPrefix = "key:";
 
 bool looks_reserved(std::string_view name) {
   for (std::size_t size = 1; size <= name.size(); ++size) {
-    if (look_alike(name.substr(0, size), kReservedUserPrefix)) return true;
+    if (are_confusable(name.substr(0, size), kReservedUserPrefix)) return true;
   }
-  return std::ranges::any_of(kReservedUserNames, [&](std::string_view reserved) { return look_alike(name, reserved); });
+  return std::ranges::any_of(kReservedUserNames, [&](std::string_view reserved) { return are_confusable(name, reserved); });
 }
 
 }  // namespace
 
-Result<> check_user_name(const std::string& name, const Limits& limits) {
-  TRYV(check_name(name, "user name", limits.name));
+Result<> validate_user_name(const std::string& name, const Limits& limits) {
+  TRYV(validate_name(name, "user name", limits.max_name_bytes));
   const bool is_reserved = name.starts_with(kReservedUserPrefix) ||
                            std::ranges::find(kReservedUserNames, std::string_view(name)) != kReservedUserNames.end();
   if (!is_reserved) return {};
   return fail(errors::UserNameReserved{.name = name});
 }
 
-Result<> check_new_user_name(const std::string& name, const identity::Users& users, const Limits& limits) {
-  TRYV(check_user_name(name, limits));
-  TRYV(check_nfc(name, "user name"));
+Result<> validate_new_user_name(const std::string& name, const identity::Users& users, const Limits& limits) {
+  TRYV(validate_user_name(name, limits));
+  TRYV(validate_nfc(name, "user name"));
   if (looks_reserved(name)) {
     return fail(errors::UserNameResemblesReserved{.name = name});
   }
-  const auto other = std::ranges::find_if(users, [&](const User& user) { return look_alike(name, user.name); });
+  const auto other = std::ranges::find_if(users, [&](const User& user) { return are_confusable(name, user.name); });
   if (other == users.end()) return {};
   return fail(errors::UserNameResemblesUser{.name = name, .other = other->name});
 }

@@ -20,20 +20,20 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_seeing(Context& context, const Call& call, AuditAction action, std::string_view target) {
-  if (call.caller->may_somewhere(Permission::inspect)) return {};
-  return authorize(context, call, Permission::manage_users, action, target);
+Result<> authorize_user_read(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view target) {
+  if (ctx.caller->has_permission_anywhere(Permission::inspect)) return {};
+  return authorize(services, ctx, Permission::manage_users, action, target);
 }
 
 // Never for an existing user, so a repeated migration keeps a password that was changed here.
-Result<> put_imported_hash(Context& context, std::string_view hash, log::PutUser& into) {
-  if (!context.local_passwords) return fail(errors::LocalPasswordsOff{});
-  if (hash.empty() && (context.has_ldap || !context.sso_name.empty()) &&
-      context.directory->find_user(into.name()) == nullptr)
-    return fail(errors::UserWithoutPasswordBlocksAccount{.name = into.name()});
-  if (!hash.empty()) TRYV(identity::check_imported_hash(hash));
-  into.set_create_only(true);
-  into.set_password_hash(seal_credential(context, place_of_password(into.name()),
+Result<> set_imported_hash(ServiceContext& services, std::string_view hash, log::PutUser& out) {
+  if (!services.allow_local_passwords) return fail(errors::LocalPasswordsOff{});
+  if (hash.empty() && (services.has_ldap || !services.sso_name.empty()) &&
+      services.user_directory->find_user(out.name()) == nullptr)
+    return fail(errors::UserWithoutPasswordBlocksAccount{.name = out.name()});
+  if (!hash.empty()) TRYV(identity::validate_imported_hash(hash));
+  out.set_create_only(true);
+  out.set_password_hash(encrypt_credential(services, password_encryption_context(out.name()),
                                          std::string(hash.empty() ? identity::kLockedHash : hash)));
   return {};
 }
@@ -42,106 +42,106 @@ Result<> put_imported_hash(Context& context, std::string_view hash, log::PutUser
 
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user) {
   std::vector<Grant> grants = user.grants;
-  if (caller.may(Permission::inspect) || (caller.kind == identity::Caller::Kind::user && caller.name == user.name))
+  if (caller.has_permission(Permission::inspect) || (caller.kind == identity::Caller::Kind::user && caller.name == user.name))
     return grants;
-  std::erase_if(grants, [&](const Grant& grant) { return !caller.may_in_part_of(Permission::inspect, grant.scope); });
+  std::erase_if(grants, [&](const Grant& grant) { return !caller.has_permission_anywhere_in_scope(Permission::inspect, grant.scope); });
   return grants;
 }
 
-Result<Page<User>> list_users(Context& context, const Call& call, const PageRequest& page) {
-  TRYV(authorize_seeing(context, call, AuditAction::user_list, ""));
-  return page_by_name(
-      context.directory->users(), page, [](const User& user) -> const std::string& { return user.name; },
+Result<Page<User>> list_users(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
+  TRYV(authorize_user_read(services, ctx, AuditAction::user_list, ""));
+  return paginate_by_name(
+      services.user_directory->users(), page, [](const User& user) -> const std::string& { return user.name; },
       [](const User&) { return true; });
 }
 
-Result<User> read_user(Context& context, const Call& call, const std::string& name) {
-  const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == name;
-  if (!oneself) TRYV(authorize_seeing(context, call, AuditAction::user_read, name));
-  if (const User* user = context.directory->find_user(name)) return *user;
+Result<User> read_user(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
+  const bool is_self = ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == name;
+  if (!is_self) TRYV(authorize_user_read(services, ctx, AuditAction::user_read, name));
+  if (const User* user = services.user_directory->find_user(name)) return *user;
   return fail(errors::UnknownUser{.name = name});
 }
 
-Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract::UserChange change) {
-  const User* there = context.directory->find_user(change.name);
-  const AuditAction action = there != nullptr ? AuditAction::user_update : AuditAction::user_create;
-  CO_TRYV(authorize(context, call, Permission::manage_users, action, change.name));
-  CO_TRYV(check_user_name(change.name, context.limits));
-  if (there == nullptr) CO_TRYV(check_new_user_name(change.name, context.directory->users(), context.limits));
-  if (change.display_name) CO_TRYV(check_text(context.limits, *change.display_name, "display name"));
-  if (change.display_name) CO_TRYV(check_label(*change.display_name, "display name"));
-  if (change.password && !context.local_passwords) co_return fail(errors::LocalPasswordsOff{});
-  if (change.password) CO_TRYV(identity::check_password(*change.password, change.name));
-  if (change.password && call.caller->kind == identity::Caller::Kind::user && call.caller->name == change.name) {
+Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest change) {
+  const User* existing = services.user_directory->find_user(change.name);
+  const AuditAction action = existing != nullptr ? AuditAction::user_update : AuditAction::user_create;
+  CO_TRYV(authorize(services, ctx, Permission::manage_users, action, change.name));
+  CO_TRYV(validate_user_name(change.name, services.limits));
+  if (existing == nullptr) CO_TRYV(validate_new_user_name(change.name, services.user_directory->users(), services.limits));
+  if (change.display_name) CO_TRYV(validate_text(services.limits, *change.display_name, "display name"));
+  if (change.display_name) CO_TRYV(validate_label(*change.display_name, "display name"));
+  if (change.password && !services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
+  if (change.password) CO_TRYV(identity::validate_password(*change.password, change.name));
+  if (change.password && ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == change.name) {
     co_return fail(errors::OwnPasswordNeedsCurrent{});
   }
-  if (there != nullptr && change.password && is_for_ldap(context, change.name))
+  if (existing != nullptr && change.password && uses_ldap(services, change.name))
     co_return fail(errors::PasswordIsInLdap{.name = change.name});
   if (change.password && change.password_hash) co_return fail(errors::PasswordAndHash{});
-  if (there == nullptr && !change.password && !change.password_hash) {
+  if (existing == nullptr && !change.password && !change.password_hash) {
     co_return fail(errors::NewUserNeedsPassword{.name = change.name});
   }
   log::Command command;
-  auto& what = *command.mutable_put_user();
-  what.set_name(change.name);
-  if (change.display_name) what.set_display_name(*change.display_name);
-  if (change.disabled) what.set_disabled(*change.disabled);
-  if (change.password_hash) CO_TRYV(put_imported_hash(context, *change.password_hash, what));
+  auto& payload = *command.mutable_put_user();
+  payload.set_name(change.name);
+  if (change.display_name) payload.set_display_name(*change.display_name);
+  if (change.disabled) payload.set_disabled(*change.disabled);
+  if (change.password_hash) CO_TRYV(set_imported_hash(services, *change.password_hash, payload));
   if (change.password) {
-    CO_TRY(*what.mutable_password_hash(), co_await on_worker(context, call, Work::password, [&](const Deadline&) {
+    CO_TRY(*payload.mutable_password_hash(), co_await run_on_worker(services, ctx, WorkKind::password, [&](const Deadline&) {
       return identity::hash_password(*change.password);
     }));
-    what.set_password_hash(seal_credential(context, place_of_password(change.name), what.password_hash()));
+    payload.set_password_hash(encrypt_credential(services, password_encryption_context(change.name), payload.password_hash()));
   }
-  co_return co_await propose_done(context, call, std::move(command));
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize(context, call, Permission::manage_users, AuditAction::user_unlock, name));
-  CO_TRYV(check_user_name(name, context.limits));
+Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_unlock, name));
+  CO_TRYV(validate_user_name(name, services.limits));
   log::Command command;
   command.mutable_record_audit()->set_unlocked_user(name);
-  co_return co_await propose_done(context, call, std::move(command));
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> delete_user(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize(context, call, Permission::manage_users, AuditAction::user_delete, name));
-  CO_TRYV(check_user_name(name, context.limits));
+Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_delete, name));
+  CO_TRYV(validate_user_name(name, services.limits));
   log::Command command;
   command.mutable_delete_user()->set_name(name);
-  co_return co_await propose_done(context, call, std::move(command));
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Result<> authorize_grant(Context& context, const Call& call, AuditAction action, std::string_view target,
+Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view target,
                          const Scope& scope) {
-  if (call.caller->may_throughout(Permission::manage_users, scope)) return {};
-  return authorize(context, call, Permission::manage_users, action, target, scope.environment, scope.application);
+  if (ctx.caller->has_permission_in_entire_scope(Permission::manage_users, scope)) return {};
+  return authorize(services, ctx, Permission::manage_users, action, target, scope.environment, scope.application);
 }
 
-Result<> check_grant(const Context& context, const Grant& grant, bool revoke) {
+Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool revoke) {
   const Scope& scope = grant.scope;
-  for (const auto& [name, what] : {std::pair(&scope.environment, "environment"),
+  for (const auto& [name, label] : {std::pair(&scope.environment, "environment"),
                                    std::pair(&scope.application, "application"), std::pair(&scope.team, "team")}) {
     if (name->empty()) continue;
-    TRYV(revoke ? check_name(*name, what, context.limits.name) : check_new_name(*name, what, context.limits.name));
+    TRYV(revoke ? validate_name(*name, label, services.limits.max_name_bytes) : validate_new_name(*name, label, services.limits.max_name_bytes));
   }
   if (!scope.team.empty() && !scope.application.empty()) return fail(errors::GrantApplicationAndTeam{});
   return {};
 }
 
-Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std::string user, Grant grant,
+Task<Result<CommitResult>> change_grant(ServiceContext& services, const RequestContext& ctx, std::string user, Grant grant,
                                         bool revoke) {
   CO_TRYV(
-      authorize_grant(context, call, revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, grant.scope));
-  CO_TRYV(check_user_name(user, context.limits));
-  CO_TRYV(check_grant(context, grant, revoke));
+      authorize_grant(services, ctx, revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, grant.scope));
+  CO_TRYV(validate_user_name(user, services.limits));
+  CO_TRYV(validate_grant(services, grant, revoke));
   log::Command command;
-  auto& what = *command.mutable_change_grant();
-  what.set_user(user);
-  what.set_role(std::string(to_string(grant.role)));
-  state::put_scope(grant.scope, *what.mutable_scope());
-  what.set_revoke(revoke);
-  co_return co_await propose_done(context, call, std::move(command));
+  auto& payload = *command.mutable_change_grant();
+  payload.set_user(user);
+  payload.set_role(std::string(to_string(grant.role)));
+  state::scope_to_proto(grant.scope, *payload.mutable_scope());
+  payload.set_revoke(revoke);
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
 }  // namespace cc::service

@@ -17,7 +17,7 @@ Grant in_application(Role role, std::string application) {
   return {.role = role, .scope = {.environment = {}, .application = std::move(application), .team = {}}};
 }
 
-std::vector<std::string> names_of(const Page<User>& page) {
+std::vector<std::string> user_names(const Page<User>& page) {
   std::vector<std::string> names;
   for (const User& user : page.items)
     names.push_back(user.name);
@@ -26,17 +26,17 @@ std::vector<std::string> names_of(const Page<User>& page) {
 
 class UsersTest : public testing::Test {
  protected:
-  Result<CommitResult> put(const Call& call, contract::UserChange change) {
-    return node.run(put_user(node.context(), call, std::move(change)));
+  Result<CommitResult> put(const RequestContext& ctx, contract::PutUserRequest change) {
+    return node.run(put_user(node.context(), ctx, std::move(change)));
   }
-  Result<CommitResult> change(const Call& call, const std::string& user, Grant grant, bool revoke = false) {
-    return node.run(change_grant(node.context(), call, user, std::move(grant), revoke));
+  Result<CommitResult> change(const RequestContext& ctx, const std::string& user, Grant grant, bool revoke = false) {
+    return node.run(change_grant(node.context(), ctx, user, std::move(grant), revoke));
   }
-  const User* find(std::string_view name) { return node.context().directory->find_user(name); }
+  const User* find(std::string_view name) { return node.context().user_directory->find_user(name); }
 
   TestNode node;
-  Call admin = node.admin();
-  Call again() { return admin = node.admin(); }  // the same caller with a new request ID
+  RequestContext admin = node.admin_context();
+  RequestContext again() { return admin = node.admin_context(); }  // the same caller with a new request ID
 };
 
 TEST_F(UsersTest, CreatesAUserWithAPasswordAndChangesSingleFields) {
@@ -55,8 +55,8 @@ TEST_F(UsersTest, CreatesAUserWithAPasswordAndChangesSingleFields) {
 }
 
 TEST_F(UsersTest, KeepsConcurrentChangesOfOtherFields) {
-  node.user("ann", {});
-  const Call slow = node.admin();
+  node.create_user("ann", {});
+  const RequestContext slow = node.admin_context();
   const auto changing =
       node.start(put_user(node.context(), slow, {.name = "ann", .display_name = "Ann", .password = "a new password"}));
   EXPECT_FALSE(changing->done()) << "a worker hashes the password";
@@ -73,19 +73,19 @@ TEST_F(UsersTest, RejectsControlCharactersInADisplayName) {
 }
 
 TEST_F(UsersTest, EndsAllTokensWhenThePasswordIsSet) {
-  node.user("ann", {});
-  const std::string token = node.token("ann");
+  node.create_user("ann", {});
+  const std::string token = node.make_bearer_token("ann");
   ASSERT_TRUE(put(again(), {.name = "ann", .password = "another password"}));
-  EXPECT_FALSE(node.context().directory->authenticate(token, "", node.clock().wall()));
+  EXPECT_FALSE(node.context().user_directory->authenticate(token, "", node.clock().wall_time()));
 }
 
 TEST_F(UsersTest, CreatesAUserOnceForARepeatedRequest) {
-  const contract::UserChange ann{.name = "ann", .display_name = {}, .password = "password of ann"};
+  const contract::PutUserRequest ann{.name = "ann", .display_name = {}, .password = "password of ann"};
   const CommitResult first = put(admin, ann).value();
   const std::string hash = find("ann")->password_hash;
   const CommitResult second = put(admin, ann).value();
   EXPECT_TRUE(second.created);
-  EXPECT_TRUE(second.repeated);
+  EXPECT_TRUE(second.replayed);
   EXPECT_EQ(second.revision, first.revision);
   EXPECT_EQ(find("ann")->password_hash, hash);
 }
@@ -99,8 +99,8 @@ TEST_F(UsersTest, RejectsReservedNames) {
 }
 
 TEST_F(UsersTest, RejectsNewNamesThatLookLikeOthers) {
-  node.user("Bo", {});
-  node.user("wang1", {});
+  node.create_user("Bo", {});
+  node.create_user("wang1", {});
   // With Cyrillic letters, a full-width letter, and a full-width colon.
   for (const char* name :
        {"Admin", "\u0430dmin", "\u0412o", "\uff41dmin", "restore", "SYSTEM", "syst\u0435m", "Key:1", "key\uff1a1"}) {
@@ -121,25 +121,25 @@ TEST_F(UsersTest, RejectsInvalidNamesInDeletionsAndGrants) {
 
 TEST_F(UsersTest, ListsByNameInPages) {
   for (const char* name : {"dora", "ann", "carl", "bob"})
-    node.user(name, {});
+    node.create_user(name, {});
   PageRequest page{.limit = 2};
   const auto first = list_users(node.context(), admin, page).value();
-  EXPECT_THAT(names_of(first), ElementsAre("admin", "ann"));
+  EXPECT_THAT(user_names(first), ElementsAre("admin", "ann"));
   page.cursor = first.next;
   const auto second = list_users(node.context(), admin, page).value();
-  EXPECT_THAT(names_of(second), ElementsAre("bob", "carl"));
+  EXPECT_THAT(user_names(second), ElementsAre("bob", "carl"));
   page.cursor = second.next;
   const auto third = list_users(node.context(), admin, page).value();
-  EXPECT_THAT(names_of(third), ElementsAre("dora"));
+  EXPECT_THAT(user_names(third), ElementsAre("dora"));
   EXPECT_EQ(third.next, "");
   page.cursor = "not one of ours!";
   EXPECT_EQ(list_users(node.context(), admin, page).error().code, Code::invalid_argument);
 }
 
 TEST_F(UsersTest, RequiresAnAdministrator) {
-  node.user("ann", {everywhere(Role::publisher)});
-  node.user("bob", {});
-  const Call ann = node.as(node.token("ann"));
+  node.create_user("ann", {everywhere(Role::publisher)});
+  node.create_user("bob", {});
+  const RequestContext ann = node.make_context(node.make_bearer_token("ann"));
   EXPECT_EQ(put(ann, {.name = "bob", .disabled = true}).error().code, Code::permission_denied);
   EXPECT_EQ(put(ann, {.name = "carl", .password = "a good password"}).error().code, Code::permission_denied);
   EXPECT_EQ(node.run(delete_user(node.context(), ann, "bob")).error().code, Code::permission_denied);
@@ -149,7 +149,7 @@ TEST_F(UsersTest, RequiresAnAdministrator) {
   EXPECT_EQ(read_user(node.context(), ann, "nobody").error().code, Code::permission_denied);
   EXPECT_EQ(read_user(node.context(), ann, "ann").value().name, "ann") << "everyone may look at oneself";
   std::vector<std::string> refused;
-  for (const AuditRecord& record : node.audited({.actor = "ann", .outcome = "permission_denied"}))
+  for (const AuditRecord& record : node.audit_records({.actor = "ann", .outcome = "permission_denied"}))
     refused.push_back(record.action + " " + record.target);
   EXPECT_THAT(refused,
               testing::UnorderedElementsAre("user.update bob", "user.create carl", "user.delete bob", "grant.add ann",
@@ -160,16 +160,16 @@ TEST_F(UsersTest, KeepsTheLastAdministrator) {
   EXPECT_EQ(node.run(delete_user(node.context(), again(), "admin")).error().code, Code::conflict);
   EXPECT_EQ(put(again(), {.name = "admin", .disabled = true}).error().code, Code::conflict);
   EXPECT_EQ(change(again(), "admin", everywhere(Role::admin), true).error().code, Code::conflict);
-  node.user("ann", {in_application(Role::admin, "shop")});
+  node.create_user("ann", {in_application(Role::admin, "shop")});
   EXPECT_EQ(node.run(delete_user(node.context(), again(), "admin")).error().code, Code::conflict)
       << "an administrator of one application is none of all";
-  node.grant("ann", everywhere(Role::admin));
+  node.change_grant("ann", everywhere(Role::admin));
   EXPECT_TRUE(node.run(delete_user(node.context(), again(), "admin")));
   EXPECT_EQ(find("admin"), nullptr);
 }
 
 TEST_F(UsersTest, GrantsRolesOnceAndRevokesThem) {
-  node.user("ann", {});
+  node.create_user("ann", {});
   ASSERT_TRUE(change(again(), "ann", in_application(Role::viewer, "shop")));
   ASSERT_TRUE(change(again(), "ann", in_application(Role::viewer, "shop")));
   EXPECT_THAT(find("ann")->grants, ElementsAre(in_application(Role::viewer, "shop")));
@@ -184,18 +184,18 @@ TEST_F(UsersTest, GrantsRolesOnceAndRevokesThem) {
 }
 
 TEST_F(UsersTest, LetsAnApplicationAdministratorGrantRolesOnlyThere) {
-  node.user("ann", {in_application(Role::admin, "shop")});
-  node.user("bob", {});
-  const std::string token = node.token("ann");
-  EXPECT_TRUE(change(node.as(token), "bob", in_application(Role::publisher, "shop")));
+  node.create_user("ann", {in_application(Role::admin, "shop")});
+  node.create_user("bob", {});
+  const std::string token = node.make_bearer_token("ann");
+  EXPECT_TRUE(change(node.make_context(token), "bob", in_application(Role::publisher, "shop")));
   EXPECT_TRUE(
-      change(node.as(token), "bob", {.role = Role::viewer, .scope = {.environment = "prod", .application = "shop"}}));
-  EXPECT_EQ(change(node.as(token), "bob", in_application(Role::viewer, "ledger")).error().code,
+      change(node.make_context(token), "bob", {.role = Role::viewer, .scope = {.environment = "prod", .application = "shop"}}));
+  EXPECT_EQ(change(node.make_context(token), "bob", in_application(Role::viewer, "ledger")).error().code,
             Code::permission_denied);
-  EXPECT_EQ(change(node.as(token), "bob", everywhere(Role::viewer)).error().code, Code::permission_denied);
-  EXPECT_EQ(change(node.as(token), "ann", everywhere(Role::admin)).error().code, Code::permission_denied);
-  EXPECT_TRUE(read_user(node.context(), node.as(token), "bob")) << "this is required to grant roles";
-  EXPECT_EQ(put(node.as(token), {.name = "bob", .disabled = true}).error().code, Code::permission_denied);
+  EXPECT_EQ(change(node.make_context(token), "bob", everywhere(Role::viewer)).error().code, Code::permission_denied);
+  EXPECT_EQ(change(node.make_context(token), "ann", everywhere(Role::admin)).error().code, Code::permission_denied);
+  EXPECT_TRUE(read_user(node.context(), node.make_context(token), "bob")) << "this is required to grant roles";
+  EXPECT_EQ(put(node.make_context(token), {.name = "bob", .disabled = true}).error().code, Code::permission_denied);
 }
 
 }  // namespace

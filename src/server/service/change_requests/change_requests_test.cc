@@ -13,132 +13,132 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const ConfigKey kReviewed = ConfigKey::parse("prod/shop/default/application.yaml").value();
+const ConfigAddress kReviewed = ConfigAddress::parse("prod/shop/default/application.yaml").value();
 
 class ChangeRequestsTest : public testing::Test {
  protected:
   ChangeRequestsTest() {
-    node.user("li", {{.role = Role::publisher}});
-    node.user("zhang", {{.role = Role::publisher}});
+    node.create_user("li", {{.role = Role::publisher}});
+    node.create_user("zhang", {{.role = Role::publisher}});
     publish("a: 1\n");
     log::Command command;
     command.mutable_put_environment()->set_name("prod");
     command.mutable_put_environment()->set_approvals(1);
-    node.must(std::move(command));
+    node.must_propose(std::move(command));
   }
-  Result<Change> publish(const std::string& content) {
-    return node.run(service::publish(node.context(), node.admin(),
-                                     {.key = kReviewed, .content = content, .format = {}, .comment = {}}));
+  Result<PublishResult> publish(const std::string& content) {
+    return node.run(service::publish(node.context(), node.admin_context(),
+                                     {.address = kReviewed, .content = content, .format = {}, .comment = {}}));
   }
-  Call as(const std::string& user) { return node.as(node.token(user)); }
-  Result<ChangeRequestDone> open(const std::string& user, WantedConfig wanted) {
-    return node.run(put_change_request(node.context(), as(user), {.title = "Raise a", .configs = {std::move(wanted)}}));
+  RequestContext as(const std::string& user) { return node.make_context(node.make_bearer_token(user)); }
+  Result<ChangeRequestResult> open(const std::string& user, ChangeRequestItem item) {
+    return node.run(put_change_request(node.context(), as(user), {.title = "Raise a", .configs = {std::move(item)}}));
   }
-  ChangeRequest read(std::uint64_t number) { return node.queries().change_request(number).value(); }
+  ChangeRequest read(std::uint64_t number) { return node.queries().get_change_request(number).value(); }
   void approve(const std::string& user, std::uint64_t number) {
     const auto done = node.run(review_change_request(
         node.context(), as(user), {.request = {number}, .verdict = "approve"}, read(number).revision));
     ASSERT_TRUE(done) << done.error().message;
   }
-  std::string content() { return node.view().find(kReviewed.to_string())->content.unguarded(); }
+  std::string content() { return node.view().find(kReviewed.to_string())->content.unchecked_bytes(); }
 
   TestNode node;
 };
 
 TEST_F(ChangeRequestsTest, RejectsChangedAndOutdatedDrafts) {
   const auto draft = node.run(save_draft(
-      node.context(), as("li"), {.key = kReviewed, .content = "a: 2\n", .format = {}, .expected = {}, .base = {}}));
+      node.context(), as("li"), {.address = kReviewed, .content = "a: 2\n", .format = {}, .expected = {}, .base_release = {}}));
   ASSERT_TRUE(draft);
-  EXPECT_EQ(open("zhang", {.key = kReviewed, .draft = draft->revision - 1}).error().code, Code::conflict);
-  ASSERT_TRUE(open("zhang", {.key = kReviewed, .draft = draft->revision}));
+  EXPECT_EQ(open("zhang", {.address = kReviewed, .draft_revision = draft->revision - 1}).error().code, Code::conflict);
+  ASSERT_TRUE(open("zhang", {.address = kReviewed, .draft_revision = draft->revision}));
   EXPECT_EQ(read(1).authors, (std::vector<std::string>{"li", "zhang"}));
 }
 
 TEST_F(ChangeRequestsTest, KeepsConfigsAsTheyAre) {
-  const ConfigKey other = ConfigKey::parse("prod/shop/default/other.yaml").value();
-  const auto put = [&](std::uint64_t number, std::vector<WantedConfig> configs) {
+  const ConfigAddress other = ConfigAddress::parse("prod/shop/default/other.yaml").value();
+  const auto put = [&](std::uint64_t number, std::vector<ChangeRequestItem> configs) {
     return node.run(put_change_request(node.context(), as("li"),
                                        {.number = number, .title = "Both", .configs = std::move(configs)}));
   };
-  ASSERT_TRUE(put(0, {{.key = kReviewed, .content = "a: 2\n"}, {.key = other, .content = "b: 2\n"}}));
+  ASSERT_TRUE(put(0, {{.address = kReviewed, .content = "a: 2\n"}, {.address = other, .content = "b: 2\n"}}));
   approve("zhang", 1);
-  ASSERT_TRUE(put(1, {{.key = kReviewed, .keep = true}, {.key = other, .keep = true}}));
+  ASSERT_TRUE(put(1, {{.address = kReviewed, .keep = true}, {.address = other, .keep = true}}));
   EXPECT_EQ(read(1).approvals.size(), 1u) << "nothing has changed";
 
-  Call emergency = node.admin();
-  emergency.emergency = "the shop is down";
-  ASSERT_TRUE(node.run(service::publish(node.context(), emergency, {.key = other, .content = "b: 9\n"})));
-  ASSERT_TRUE(put(1, {{.key = kReviewed, .content = "a: 3\n"}, {.key = other, .keep = true}}));
+  RequestContext emergency = node.admin_context();
+  emergency.emergency_reason = "the shop is down";
+  ASSERT_TRUE(node.run(service::publish(node.context(), emergency, {.address = other, .content = "b: 9\n"})));
+  ASSERT_TRUE(put(1, {{.address = kReviewed, .content = "a: 3\n"}, {.address = other, .keep = true}}));
   const ChangeRequest now = read(1);
   ASSERT_EQ(now.configs.size(), 2u);
   EXPECT_TRUE(now.approvals.empty());
   EXPECT_EQ(now.configs[1].content, "b: 2\n");
-  EXPECT_EQ(now.configs[1].base_version, 0u) << "it must still be updated, because it does not contain b: 9";
+  EXPECT_EQ(now.configs[1].base_release, 0u) << "it must still be updated, because it does not contain b: 9";
 
-  EXPECT_EQ(put(1, {{.key = ConfigKey::parse("prod/shop/default/none.yaml").value(), .keep = true}}).error().code,
+  EXPECT_EQ(put(1, {{.address = ConfigAddress::parse("prod/shop/default/none.yaml").value(), .keep = true}}).error().code,
             Code::not_found);
-  EXPECT_EQ(put(0, {{.key = other, .keep = true}}).error().code, Code::invalid_argument);
+  EXPECT_EQ(put(0, {{.address = other, .keep = true}}).error().code, Code::invalid_argument);
 }
 
 TEST_F(ChangeRequestsTest, OnlyChecksARequestInADryRun) {
-  Call call = as("li");
-  call.dry_run = true;
+  RequestContext ctx = as("li");
+  ctx.dry_run = true;
   const auto check = [&](std::string title, std::string content) {
     return node.run(put_change_request(
-        node.context(), call,
-        {.title = std::move(title), .configs = {{.key = kReviewed, .content = std::move(content)}}}));
+        node.context(), ctx,
+        {.title = std::move(title), .configs = {{.address = kReviewed, .content = std::move(content)}}}));
   };
   EXPECT_TRUE(check("Raise a", "a: 2\n"));
   EXPECT_EQ(check("Raise a", "a: [\n").error().code, Code::invalid_argument);
   EXPECT_EQ(check(std::string(300, 'x'), "a: 2\n").error().code, Code::invalid_argument);
-  EXPECT_EQ(node.queries().change_request(1).error().code, Code::not_found);
+  EXPECT_EQ(node.queries().get_change_request(1).error().code, Code::not_found);
 }
 
 TEST_F(ChangeRequestsTest, PublishesAScheduledRequestAsTheUserWhoScheduledIt) {
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
   approve("zhang", 1);
-  const Wall due = node.clock().wall() + 1h;
+  const Timestamp due = node.clock().wall_time() + 1h;
   ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
   node.clock().advance(1h);
-  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
+  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due_at = due})));
   EXPECT_EQ(content(), "a: 2\n");
   EXPECT_EQ(node.view().find(kReviewed.to_string())->author, "li");
-  EXPECT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due}))) << "it is done already";
+  EXPECT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due_at = due}))) << "it is done already";
 }
 
 TEST_F(ChangeRequestsTest, DoesNotPublishARequestWhoseScheduleWasCancelledAtThePreviousLeader) {
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
   approve("zhang", 1);
-  const Wall due = node.clock().wall() + 1h;
+  const Timestamp due = node.clock().wall_time() + 1h;
   ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
   node.clock().advance(1h);
-  node.group().hold_barriers = true;
-  auto publishing = node.start(publish_due_change_request(node.context(), {.number = 1, .due = due}));
-  node.until([&] { return !node.group().barriers.empty(); });
+  node.cluster().hold_barriers = true;
+  auto publishing = node.start(publish_due_change_request(node.context(), {.number = 1, .due_at = due}));
+  node.run_until([&] { return !node.cluster().barriers.empty(); });
   ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, {}, {})));
-  node.group().barriers.front()({});
+  node.cluster().barriers.front()({});
   ASSERT_TRUE(publishing->value());
   EXPECT_EQ(content(), "a: 1\n");
   EXPECT_EQ(read(1).status, "open");
 }
 
 TEST_F(ChangeRequestsTest, RecordsWhyAScheduledRequestCannotBePublished) {
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
   approve("zhang", 1);
-  const auto fails = [&](Wall due) {
+  const auto fails = [&](Timestamp due) {
     EXPECT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
     node.clock().advance(3h);
-    EXPECT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
+    EXPECT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due_at = due})));
     EXPECT_EQ(read(1).status, "open");
-    EXPECT_FALSE(read(1).due);
+    EXPECT_FALSE(read(1).publish_at);
     return read(1).events.back().text;
   };
-  EXPECT_THAT(fails(node.clock().wall() + 1h), HasReason("schedule_missed")) << "two hours late";
-  const Wall due = node.clock().wall() + 3h;
+  EXPECT_THAT(fails(node.clock().wall_time() + 1h), HasReason("schedule_missed")) << "two hours late";
+  const Timestamp due = node.clock().wall_time() + 3h;
   ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
-  node.grant("li", {.role = Role::publisher}, true);
+  node.change_grant("li", {.role = Role::publisher}, true);
   node.clock().advance(3h);
-  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
+  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due_at = due})));
   EXPECT_THAT(read(1).events.back().text,
               HasReason("user_lacks_permission_in_scope", {{"name", "li"}, {"action", errors::ActionPublish{}}}));
   EXPECT_EQ(content(), "a: 1\n");
@@ -146,24 +146,24 @@ TEST_F(ChangeRequestsTest, RecordsWhyAScheduledRequestCannotBePublished) {
 
 // Otherwise, a node that is behind the others would publish the old contents with the approvals of the new ones.
 TEST_F(ChangeRequestsTest, PublishesTheContentsThatTheUserHasSeenOnAnotherNode) {
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
-  const Call call = as("li");
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
+  const RequestContext ctx = as("li");
   const Revision seen = node.view().revision() + 1;
-  node.group().hold_barriers = true;
-  auto publishing = node.start(publish_change_request(node.context(), call, {.number = 1, .revision = seen}));
-  node.until([&] { return !node.group().barriers.empty(); });
+  node.cluster().hold_barriers = true;
+  auto publishing = node.start(publish_change_request(node.context(), ctx, {.number = 1, .revision = seen}));
+  node.run_until([&] { return !node.cluster().barriers.empty(); });
   ASSERT_TRUE(node.run(put_change_request(node.context(), as("li"),
-                                          {.number = 1, .configs = {{.key = kReviewed, .content = "a: 3\n"}}})));
+                                          {.number = 1, .configs = {{.address = kReviewed, .content = "a: 3\n"}}})));
   ASSERT_EQ(read(1).revision, seen);
   approve("zhang", 1);
-  node.group().barriers.front()({});
+  node.cluster().barriers.front()({});
   const auto published = publishing->value();
   ASSERT_TRUE(published) << published.error().message;
   EXPECT_EQ(content(), "a: 3\n");
 }
 
 TEST_F(ChangeRequestsTest, DoesNotPublishContentsThatTheUserHasNotSeen) {
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
   approve("zhang", 1);
   for (const Revision seen : {read(1).revision - 1, read(1).revision + 1}) {
     const auto published = node.run(publish_change_request(node.context(), as("li"), {.number = 1, .revision = seen}));
@@ -174,17 +174,17 @@ TEST_F(ChangeRequestsTest, DoesNotPublishContentsThatTheUserHasNotSeen) {
 }
 
 TEST_F(ChangeRequestsTest, StartsAGrayReleaseThatCanBePromoted) {
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
   const auto start = [&] {
     return node.run(start_gray_change_request(node.context(), as("li"), {.number = 1},
-                                              {.key = {}, .name = "canary", .share = 2000}));
+                                              {.address = {}, .name = "canary", .share = 2000}));
   };
   EXPECT_EQ(start().error().code, Code::permission_denied);
   approve("zhang", 1);
   const auto started = start();
   ASSERT_TRUE(started) << started.error().message;
   EXPECT_EQ(content(), "a: 1\n");
-  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray->find("canary")->content.unguarded(), "a: 2\n");
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray_releases->find("canary")->content.unchecked_bytes(), "a: 2\n");
   const auto promoted = node.run(promote_gray_release(node.context(), as("li"), kReviewed, "canary", "", {}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   EXPECT_EQ(content(), "a: 2\n");
@@ -196,84 +196,84 @@ TEST_F(ChangeRequestsTest, EndsItsOtherGrayReleasesWhenOneIsPromoted) {
   const auto start = [&](const std::string& name) {
     approve("zhang", 1);
     const auto started = node.run(
-        start_gray_change_request(node.context(), as("li"), {.number = 1}, {.key = {}, .name = name, .share = 2000}));
+        start_gray_change_request(node.context(), as("li"), {.number = 1}, {.address = {}, .name = name, .share = 2000}));
     ASSERT_TRUE(started) << started.error().message;
   };
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
   start("first");
   ASSERT_TRUE(node.run(put_change_request(node.context(), as("li"),
-                                          {.number = 1, .configs = {{.key = kReviewed, .content = "a: 3\n"}}})));
+                                          {.number = 1, .configs = {{.address = kReviewed, .content = "a: 3\n"}}})));
   start("second");
-  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray->contents().size(), 2u);
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray_releases->contents().size(), 2u);
   const auto promoted = node.run(promote_gray_release(node.context(), as("li"), kReviewed, "second", "", {}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   EXPECT_EQ(read(1).status, "published");
   EXPECT_EQ(content(), "a: 3\n");
-  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray->contents().size(), 0u);
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray_releases->contents().size(), 0u);
 }
 
 TEST_F(ChangeRequestsTest, DoesNotPublishARequestScheduledByADeletedUser) {
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
   approve("zhang", 1);
-  const Wall due = node.clock().wall() + 1h;
+  const Timestamp due = node.clock().wall_time() + 1h;
   ASSERT_TRUE(node.run(schedule_change_request(node.context(), as("li"), 1, due, {})));
   log::Command command;
   command.mutable_delete_user()->set_name("li");
-  node.must(std::move(command));
-  node.user("li", {{.role = Role::publisher}});
+  node.must_propose(std::move(command));
+  node.create_user("li", {{.role = Role::publisher}});
   node.clock().advance(1h);
-  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
+  ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due_at = due})));
   EXPECT_EQ(content(), "a: 1\n");
 }
 
 TEST_F(ChangeRequestsTest, RequiresPermissionAndAReasonForAnEmergency) {
-  Call call = as("li");
-  call.emergency = "the shop is down";
+  RequestContext ctx = as("li");
+  ctx.emergency_reason = "the shop is down";
   const auto publish_so = [&] {
     return node.run(
-        service::publish(node.context(), call, {.key = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
+        service::publish(node.context(), ctx, {.address = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
   };
   EXPECT_EQ(publish_so().error().code, Code::permission_denied);
-  node.grant("li", {.role = Role::emergency, .scope = {.environment = "prod"}});
-  call = as("li");
-  call.emergency = " ";
+  node.change_grant("li", {.role = Role::emergency, .scope = {.environment = "prod"}});
+  ctx = as("li");
+  ctx.emergency_reason = " ";
   EXPECT_EQ(publish_so().error().code, Code::invalid_argument);
-  call.emergency = "the shop is down";
+  ctx.emergency_reason = "the shop is down";
   const auto done = publish_so();
   ASSERT_TRUE(done) << done.error().message;
   EXPECT_TRUE(done->emergency);
 }
 
 TEST_F(ChangeRequestsTest, RecognisesARepeatedEmergency) {
-  ASSERT_TRUE(open("li", {.key = kReviewed, .content = "a: 2\n"}));
-  Call call = node.admin();
-  call.emergency = "the shop is down";
+  ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
+  RequestContext ctx = node.admin_context();
+  ctx.emergency_reason = "the shop is down";
   for (const bool repeated : {false, true}) {
-    const auto published = node.run(publish_change_request(node.context(), call, {.number = 1}));
+    const auto published = node.run(publish_change_request(node.context(), ctx, {.number = 1}));
     ASSERT_TRUE(published) << published.error().message;
-    EXPECT_EQ(published->repeated, repeated);
+    EXPECT_EQ(published->replayed, repeated);
   }
 }
 
 TEST_F(ChangeRequestsTest, RequiresPermissionForAnEmergencyInAllApplicationsOfAGrayRelease) {
-  const ConfigKey other = ConfigKey::parse("prod/store/default/application.yaml").value();
-  Call admin = node.admin();
-  admin.emergency = "the store is down";
-  ASSERT_TRUE(node.run(service::publish(node.context(), admin, {.key = other, .content = "b: 1\n"})));
+  const ConfigAddress other = ConfigAddress::parse("prod/store/default/application.yaml").value();
+  RequestContext admin = node.admin_context();
+  admin.emergency_reason = "the store is down";
+  ASSERT_TRUE(node.run(service::publish(node.context(), admin, {.address = other, .content = "b: 1\n"})));
   ASSERT_TRUE(node.run(put_change_request(
       node.context(), as("li"),
-      {.title = "Both", .configs = {{.key = kReviewed, .content = "a: 2\n"}, {.key = other, .content = "b: 2\n"}}})));
+      {.title = "Both", .configs = {{.address = kReviewed, .content = "a: 2\n"}, {.address = other, .content = "b: 2\n"}}})));
   approve("zhang", 1);
   ASSERT_TRUE(node.run(start_gray_change_request(node.context(), as("li"), {.number = 1},
-                                                 {.key = {}, .name = "canary", .share = 2000})));
+                                                 {.address = {}, .name = "canary", .share = 2000})));
   const auto promote = [&] {
-    Call call = as("li");
-    call.emergency = "the shop is down";
-    return node.run(promote_gray_release(node.context(), call, kReviewed, "canary", "", {}));
+    RequestContext ctx = as("li");
+    ctx.emergency_reason = "the shop is down";
+    return node.run(promote_gray_release(node.context(), ctx, kReviewed, "canary", "", {}));
   };
-  node.grant("li", {.role = Role::emergency, .scope = {.environment = "prod", .application = "shop"}});
+  node.change_grant("li", {.role = Role::emergency, .scope = {.environment = "prod", .application = "shop"}});
   EXPECT_EQ(promote().error().code, Code::permission_denied);
-  node.grant("li", {.role = Role::emergency, .scope = {.environment = "prod", .application = "store"}});
+  node.change_grant("li", {.role = Role::emergency, .scope = {.environment = "prod", .application = "store"}});
   const auto promoted = promote();
   ASSERT_TRUE(promoted) << promoted.error().message;
   EXPECT_EQ(promoted->published.size(), 2u);

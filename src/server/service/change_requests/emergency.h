@@ -1,4 +1,4 @@
-// Emergency changes, which need no approvals and ignore freeze times. Call::emergency is the reason.
+// Emergency changes, which need no approvals and ignore freeze times. RequestContext::emergency is the reason.
 #pragma once
 
 #include "base/result.h"
@@ -9,6 +9,6 @@ namespace cc::service {
 
 // Marks the command as an emergency if it changes published configs. Requires the permission `emergency` for each of
 // them.
-Result<> put_emergency(Context& context, const Call& call, log::Command& command);
+Result<> mark_emergency(ServiceContext& services, const RequestContext& ctx, log::Command& command);
 
 }  // namespace cc::service

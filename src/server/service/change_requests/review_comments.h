@@ -17,23 +17,23 @@
 namespace cc::service {
 
 // Whether the content was written for a secret config, or the config is or becomes secret.
-bool is_secret_now(const Context& context, const ProposedConfig& config);
+bool is_secret_proposal(const ServiceContext& services, const ProposedConfig& config);
 // The rule is the same as for drafts: the author can always see the content.
-bool hides(const Context& context, const Call& call, const ProposedConfig& config);
+bool is_hidden_from_caller(const ServiceContext& services, const RequestContext& ctx, const ProposedConfig& config);
 
-// Checks config, line and thread of the review, and adds them with its text. `seen`: the revision of the contents that
+// Checks config, line and thread of the review, and adds them with its text. `seen_revision`: the revision of the contents that
 // the user has seen. requires: `request` has the content of the commented line
-Result<> put_comment(const Context& context, const Call& call, const ChangeRequest& request,
-                     const contract::Review& review, std::optional<Revision> seen, log::ReviewChangeRequest& into);
+Result<> add_review_comment(const ServiceContext& services, const RequestContext& ctx, const ChangeRequest& request,
+                     const contract::ReviewRequest& review, std::optional<Revision> seen_revision, log::ReviewChangeRequest& out);
 
 // Adds the lines that the comments of `request` have in the new contents of the command. Not for contents that are
 // hidden from the caller: a comment that keeps its line would confirm a guess.
-Task<Result<>> put_moved_comments(Context& context, const Call& call, const ChangeRequest& request,
-                                  log::PutChangeRequest& into);
+Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext& ctx, const ChangeRequest& request,
+                                  log::PutChangeRequest& out);
 
 // Removes from the events what the caller may not see. Opens the other comments on secrets.
-void mask_comments(const Context& context, const Call& call, ChangeRequest& request);
+void mask_comments(const ServiceContext& services, const RequestContext& ctx, ChangeRequest& request);
 // Decrypts the others. Blocks.
-void open_comments(const sealing::Keyring* keyring, const Call& call, std::vector<ReviewEvent>& events);
+void decrypt_comments(const sealing::Keyring* keyring, const RequestContext& ctx, std::vector<ReviewEvent>& events);
 
 }  // namespace cc::service

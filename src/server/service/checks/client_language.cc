@@ -5,8 +5,8 @@
 
 namespace cc::service {
 
-ClientLanguage client_language(std::string_view protocol, std::string_view client) noexcept {
-  static constexpr std::pair<std::string_view, ClientLanguage> kSigns[] = {
+ClientLanguage detect_client_language(std::string_view protocol, std::string_view user_agent) noexcept {
+  static constexpr std::pair<std::string_view, ClientLanguage> kMarkers[] = {
       {"Java", ClientLanguage::java},     {"Apache-HttpClient", ClientLanguage::java},
       {"okhttp", ClientLanguage::java},   {"Go-http-client", ClientLanguage::go},
       {"Nacos-Go", ClientLanguage::go},   {"Python", ClientLanguage::python},
@@ -16,18 +16,18 @@ ClientLanguage client_language(std::string_view protocol, std::string_view clien
       {"reqwest", ClientLanguage::rust},  {"hyper", ClientLanguage::rust},
   };
   if (protocol == "spring") return ClientLanguage::java;
-  if (client == "node") return ClientLanguage::node;
-  const auto* const sign = std::ranges::find_if(kSigns, [&](const auto& each) { return client.contains(each.first); });
-  return sign == std::end(kSigns) ? ClientLanguage::unknown : sign->second;
+  if (user_agent == "node") return ClientLanguage::node;
+  const auto* const marker = std::ranges::find_if(kMarkers, [&](const auto& entry) { return user_agent.contains(entry.first); });
+  return marker == std::end(kMarkers) ? ClientLanguage::unknown : marker->second;
 }
 
-std::span<const std::string_view> readers_of(ClientLanguage runtime) noexcept {
+std::span<const std::string_view> default_parsers(ClientLanguage language) noexcept {
   static constexpr std::string_view kJava[] = {"spring-boot", "java-properties", "jackson"};
   static constexpr std::string_view kGo[] = {"go-yaml", "go-json", "go-toml", "go-toml-burntsushi"};
   static constexpr std::string_view kPython[] = {"pyyaml", "python-json", "tomllib"};
   static constexpr std::string_view kNode[] = {"js-yaml@4", "js-yaml@5", "javascript-json", "smol-toml"};
   static constexpr std::string_view kRust[] = {"serde_yaml", "serde_json", "rust-toml"};
-  switch (runtime) {
+  switch (language) {
     case ClientLanguage::java:
       return kJava;
     case ClientLanguage::go:

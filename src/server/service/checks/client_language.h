@@ -9,10 +9,10 @@ namespace cc::service {
 
 enum class ClientLanguage { unknown, java, go, python, node, rust };
 
-// `protocol` and `client` are those of Instance.
-ClientLanguage client_language(std::string_view protocol, std::string_view client) noexcept;
+// `protocol` and `user_agent` are those of Instance.
+ClientLanguage detect_client_language(std::string_view protocol, std::string_view user_agent) noexcept;
 
 // Names as in documents/lint/reader.h; none for an unknown runtime.
-std::span<const std::string_view> readers_of(ClientLanguage runtime) noexcept;
+std::span<const std::string_view> default_parsers(ClientLanguage language) noexcept;
 
 }  // namespace cc::service

@@ -18,89 +18,89 @@ namespace cc::service {
 namespace {
 
 // A smaller document is parsed in a few milliseconds. A smaller text needs no worker.
-constexpr std::size_t kLarge = 32 * 1024;
+constexpr std::size_t kLargeContentBytes = 32 * 1024;
 
 // Rules can ask for a check in another format than the declared one.
 bool needs_no_parser(const ContentPolicy& policy, Format format) {
-  return format == Format::text && policy.refused.empty() && policy.schemas.empty();
+  return format == Format::text && policy.refused_warnings.empty() && policy.schemas.empty();
 }
 
 }  // namespace
 
-Result<> check_size(const Limits& limits, std::string_view content, std::string_view name) {
-  if (content.size() <= limits.content) return {};
+Result<> validate_content_size(const Limits& limits, std::string_view content, std::string_view name) {
+  if (content.size() <= limits.max_content_bytes) return {};
   return fail(
-      errors::ContentTooLarge{.name = name, .size = format_size(content.size()), .limit = format_size(limits.content)},
-      boost::json::serialize(boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.content}}));
+      errors::ContentTooLarge{.name = name, .size = format_size(content.size()), .limit = format_size(limits.max_content_bytes)},
+      boost::json::serialize(boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.max_content_bytes}}));
 }
 
-Result<> check_text(const Limits& limits, std::string_view text, std::string_view what) {
-  if (text.size() > limits.comment) {
-    return fail(errors::TextTooLong{.what = noun(what), .size = text.size(), .limit = limits.comment});
+Result<> validate_text(const Limits& limits, std::string_view text, std::string_view field_name) {
+  if (text.size() > limits.max_comment_bytes) {
+    return fail(errors::TextTooLong{.what = localize_noun(field_name), .size = text.size(), .limit = limits.max_comment_bytes});
   }
-  if (const auto at = find_invalid_utf8(text); at != std::string_view::npos) {
-    return fail(errors::TextNotUtf8{.what = noun(what), .byte = at});
+  if (const auto offset = find_invalid_utf8(text); offset != std::string_view::npos) {
+    return fail(errors::TextNotUtf8{.what = localize_noun(field_name), .byte = offset});
   }
   return {};
 }
 
-Format format_of(const Context& context, const ConfigKey& key, std::string_view content) {
-  const view::PackedRelease* const published = context.view.look_up(key.to_string());
+Format default_config_format(const ServiceContext& services, const ConfigAddress& address, std::string_view content) {
+  const view::PackedRelease* const published = services.view.find_packed(address.to_string());
   if (published != nullptr && !published->deleted()) return published->format();
-  const Format named = format_of_new_config(key.name, content);
+  const Format named = detect_format(address.name, content);
   if (published == nullptr || named != Format::text) return named;
-  return content_policy(context, key, false).published_format.value_or(named);
+  return make_content_policy(services, address, false).published_format.value_or(named);
 }
 
-Result<> check_new_key(const Context& context, const ConfigKey& key) {
-  const std::string text = key.to_string();
-  auto composed = check_nfc(text, "config key");
-  if (!composed && context.view.look_up(text) != nullptr) return {};  // it was created before this check existed
+Result<> validate_new_address(const ServiceContext& services, const ConfigAddress& address) {
+  const std::string text = address.to_string();
+  auto composed = validate_nfc(text, "config key");
+  if (!composed && services.view.find_packed(text) != nullptr) return {};  // it was created before this check existed
   return composed;
 }
 
-Result<> check_not_emptied(const Context& context, const ConfigKey& key, std::string_view content) {
+Result<> check_not_emptied(const ServiceContext& services, const ConfigAddress& address, std::string_view content) {
   if (!is_blank_text(content)) return {};
-  const ReleasePtr published = context.view.find(key.to_string());
+  const ReleasePtr published = services.view.find(address.to_string());
   if (!published || published->deleted || has_blank_content(*published)) return {};
-  return fail(errors::EmptyContentReplacesVersion{.version = published->version, .key = published->key_text});
+  return fail(errors::EmptyContentReplacesVersion{.version = published->number, .key = published->address_text});
 }
 
-bool is_large(std::string_view content) {
-  return !is_quick_to_parse(content);
+bool needs_worker_thread(std::string_view content) {
+  return !is_cheap_to_parse(content);
 }
 
-Work work_to_parse(std::string_view content) {
-  return content.size() < kLarge && !may_have_aliases(content) ? Work::check : Work::parse;
+WorkKind select_parse_pool(std::string_view content) {
+  return content.size() < kLargeContentBytes && !might_have_aliases(content) ? WorkKind::validate : WorkKind::parse;
 }
 
-Work work_to_check(const ContentPolicy& policy, std::string_view content) {
-  return policy.schemas.empty() ? work_to_parse(content) : Work::parse;
+WorkKind select_check_pool(const ContentPolicy& policy, std::string_view content) {
+  return policy.schemas.empty() ? select_parse_pool(content) : WorkKind::parse;
 }
 
-Result<CheckedContent> check_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                     std::string_view name, const Deadline& until) {
-  auto warnings = warnings_in(policy, format, content, until);
+Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format format, std::string_view content,
+                                     std::string_view name, const Deadline& deadline) {
+  auto warnings = enforce_content_policy(policy, format, content, deadline);
   if (!warnings) return fail(std::move(warnings).error().with_context(name));
-  return CheckedContent{.md5 = md5_hex(content),
+  return ContentCheckResult{.md5 = md5_hex(content),
                         .sha256 = sha256_hex(content),
                         .warnings = *std::move(warnings),
-                        .schemas = policy.newest_schema()};
+                        .schema_revision = policy.schema_revision()};
 }
 
-Task<Result<CheckedContent>> check_content_async(Context& context, const Call& call, const ContentPolicy& policy,
+Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
                                                  Format format, std::string_view content, std::string_view name) {
-  if (needs_no_parser(policy, format) && content.size() < kLarge)
+  if (needs_no_parser(policy, format) && content.size() < kLargeContentBytes)
     co_return check_content(policy, format, content, name);
   // A check can take milliseconds. Turns would not do: each read of another owner would wait for one.
-  const identity::Owner owner = call.owner();
-  if (policy.schemas.empty() && !is_large(content) && !context.thread_time.is_used_up(context.clock, owner)) {
-    Result<CheckedContent> checked;
-    context.thread_time.run(context.clock, owner, [&] { checked = check_content(policy, format, content, name); });
+  const identity::Owner owner = ctx.owner();
+  if (policy.schemas.empty() && !needs_worker_thread(content) && !services.cpu_budget.is_exhausted(services.clock, owner)) {
+    Result<ContentCheckResult> checked;
+    services.cpu_budget.run(services.clock, owner, [&] { checked = check_content(policy, format, content, name); });
     co_return checked;
   }
-  co_return co_await on_worker(context, call, work_to_check(policy, content), [&](const Deadline& until) {
-    return check_content(policy, format, content, name, until);
+  co_return co_await run_on_worker(services, ctx, select_check_pool(policy, content), [&](const Deadline& deadline) {
+    return check_content(policy, format, content, name, deadline);
   });
 }
 

@@ -15,40 +15,40 @@
 namespace cc::service {
 
 // exhausted when the content is larger than the limit.
-Result<> check_size(const Limits& limits, std::string_view content, std::string_view name);
-// invalid_argument when a comment or a description is too long or not UTF-8; `what` names it.
-Result<> check_text(const Limits& limits, std::string_view text, std::string_view what);
+Result<> validate_content_size(const Limits& limits, std::string_view content, std::string_view name);
+// invalid_argument when a comment or a description is too long or not UTF-8; `field_name` names it.
+Result<> validate_text(const Limits& limits, std::string_view text, std::string_view field_name);
 
 // The default format of a config: that of the published release, otherwise by its name. A deleted config whose name has
 // no format keeps its last one while a schema applies.
-Format format_of(const Context& context, const ConfigKey& key, std::string_view content);
+Format default_config_format(const ServiceContext& services, const ConfigAddress& address, std::string_view content);
 
 // Names of new configs must be in Unicode form NFC.
-Result<> check_new_key(const Context& context, const ConfigKey& key);
+Result<> validate_new_address(const ServiceContext& services, const ConfigAddress& address);
 
 // Refuses blank content for a config that has content: usually it comes from a script that failed.
-Result<> check_not_emptied(const Context& context, const ConfigKey& key, std::string_view content);
+Result<> check_not_emptied(const ServiceContext& services, const ConfigAddress& address, std::string_view content);
 
-struct CheckedContent {
+struct ContentCheckResult {
   std::string md5, sha256;
   std::vector<lint::Problem> warnings{};
   // The release whose encrypted values the content was compared with; 0: there was none. Absent: not compared, since
   // nothing is encrypted yet.
-  std::optional<Revision> compared_with{};
-  Revision schemas = 0;  // the newest schema when the content was checked
+  std::optional<Revision> base_revision{};
+  Revision schema_revision = 0;  // the newest schema when the content was checked
 };
 
 // Whether parsing the content needs a worker thread.
-bool is_large(std::string_view content);
+bool needs_worker_thread(std::string_view content);
 // Which worker: short work does not wait behind imports.
-Work work_to_parse(std::string_view content);
+WorkKind select_parse_pool(std::string_view content);
 // The same for checking it. With a schema any content may be slow.
-Work work_to_check(const ContentPolicy& policy, std::string_view content);
+WorkKind select_check_pool(const ContentPolicy& policy, std::string_view content);
 // Checks `content` with the parsers of clients, and calculates checksums. Blocks.
-Result<CheckedContent> check_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                     std::string_view name, const Deadline& until = {});
+Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format format, std::string_view content,
+                                     std::string_view name, const Deadline& deadline = {});
 // The same, on a worker thread when it is slow. The arguments must stay valid until it returns.
-Task<Result<CheckedContent>> check_content_async(Context& context, const Call& call, const ContentPolicy& policy,
+Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
                                                  Format format, std::string_view content, std::string_view name);
 
 }  // namespace cc::service

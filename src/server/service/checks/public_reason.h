@@ -8,11 +8,11 @@
 namespace cc::service {
 
 // The message of the error if it is about rules. The checks of contents can quote values, so those are only named.
-inline std::string public_reason(const Error& why) {
-  const bool is_about_rules = why.code == Code::conflict || why.code == Code::permission_denied ||
-                              why.code == Code::unauthenticated || why.code == Code::not_found;
-  if (is_about_rules) return why.message;
-  return "a content has not passed its checks (" + std::string(why.reason.empty() ? to_string(why.code) : why.reason) +
+inline std::string public_error_message(const Error& error) {
+  const bool is_about_rules = error.code == Code::conflict || error.code == Code::permission_denied ||
+                              error.code == Code::unauthenticated || error.code == Code::not_found;
+  if (is_about_rules) return error.message;
+  return "a content has not passed its checks (" + std::string(error.reason.empty() ? to_string(error.code) : error.reason) +
          "); the console has the details";
 }
 

@@ -18,62 +18,62 @@
 namespace cc::service {
 namespace {
 
-contract::Problem problem_of(const Error& error, bool is_error = true) {
-  const boost::json::object details = details_of(error);
+contract::Problem to_check_problem(const Error& error, bool is_error = true) {
+  const boost::json::object details = error_details(error);
   const boost::json::value* const reason = details.if_contains("reason");
-  return contract::problem_of(is_error, error, reason != nullptr ? std::string(reason->as_string()) : error.message,
+  return contract::make_problem(is_error, error, reason != nullptr ? std::string(reason->as_string()) : error.message,
                               std::nullopt);
 }
 
-std::vector<contract::Problem> all_problems(const ContentPolicy& policy, Format format, std::string_view content,
-                                            const Deadline& until) {
+std::vector<contract::Problem> collect_problems(const ContentPolicy& policy, Format format, std::string_view content,
+                                            const Deadline& deadline) {
   std::vector<contract::Problem> problems;
-  for (const lint::Problem& found : problems_in(policy, format, content, until)) {
-    Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::description(found)};
-    problems.push_back(contract::problem_of(found.severity == lint::Severity::error,
-                                            std::move(error).with_context(policy.key.name), found.message, found));
+  for (const lint::Problem& found : find_problems(policy, format, content, deadline)) {
+    Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::to_error_value(found)};
+    problems.push_back(contract::make_problem(found.severity == lint::Severity::error,
+                                            std::move(error).with_context(policy.address.name), found.message, found));
   }
   return problems;
 }
 
 // If the config exists, its environment exists, too.
-Task<Result<bool>> has_place(Context& context, const Call& call, const ConfigKey& key) {
-  if (context.view.look_up(key.to_string()) != nullptr) co_return true;
-  CO_TRY(const auto all, co_await query_state(context, call, Work::query,
-                                              [](const state::Queries& queries) { return queries.environments(); }));
-  co_return std::ranges::find(all, key.environment, &Environment::name) != all.end();
+Task<Result<bool>> environment_exists(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
+  if (services.view.find_packed(address.to_string()) != nullptr) co_return true;
+  CO_TRY(const auto environments, co_await query_state(services, ctx, WorkKind::query,
+                                              [](const state::Queries& queries) { return queries.list_environments(); }));
+  co_return std::ranges::find(environments, address.environment, &Environment::name) != environments.end();
 }
 
 }  // namespace
 
-Task<Result<contract::Checked>> check_config(Context& context, const Call& call, contract::ContentToCheck wanted) {
-  const ConfigKey& key = wanted.key;
-  CO_TRYV(authorize(context, call, Permission::edit_draft, AuditAction::config_check, key));
-  contract::Checked checked{.format = wanted.format.value_or(format_of(context, key, wanted.content)), .problems = {}};
-  if (auto size = check_size(context.limits, wanted.content, key.name); !size) {
-    checked.problems.push_back(problem_of(size.error()));
-    co_return checked;
+Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& services, const RequestContext& ctx, contract::CheckConfigRequest request) {
+  const ConfigAddress& address = request.address;
+  CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::config_check, address));
+  contract::CheckConfigResponse result{.format = request.format.value_or(default_config_format(services, address, request.content)), .problems = {}};
+  if (auto size = validate_content_size(services.limits, request.content, address.name); !size) {
+    result.problems.push_back(to_check_problem(size.error()));
+    co_return result;
   }
   // the caller has written the content, so warnings may quote it
-  const ContentPolicy policy = content_policy(context, key, false);
-  const bool is_encrypted = is_secret(context, key);
-  const auto find = [&](const Deadline& until) -> Result<std::vector<contract::Problem>> {
-    std::vector<contract::Problem> problems = all_problems(policy, checked.format, wanted.content, until);
-    if (!is_encrypted && check_format(checked.format, wanted.content))
-      checked.plain_secrets = contract::plain_secrets_of(plain_secrets_in(checked.format, wanted.content));
-    TRYV(check_in_time(until));
+  const ContentPolicy policy = make_content_policy(services, address, false);
+  const bool is_encrypted = is_secret(services, address);
+  const auto find = [&](const Deadline& deadline) -> Result<std::vector<contract::Problem>> {
+    std::vector<contract::Problem> problems = collect_problems(policy, result.format, request.content, deadline);
+    if (!is_encrypted && check_format(result.format, request.content))
+      result.plaintext_secrets = contract::to_plaintext_secrets(find_plaintext_secrets(result.format, request.content));
+    TRYV(check_deadline(deadline));
     return problems;
   };
-  CO_TRY(checked.problems, co_await on_worker(context, call, work_to_check(policy, wanted.content), find));
-  CO_TRY(const bool has_environment, co_await has_place(context, call, key));
+  CO_TRY(result.problems, co_await run_on_worker(services, ctx, select_check_pool(policy, request.content), find));
+  CO_TRY(const bool has_environment, co_await environment_exists(services, ctx, address));
   if (!has_environment) {
-    checked.problems.push_back(problem_of(errors::ValidatedEnvironmentNotFound{.name = key.environment}));
+    result.problems.push_back(to_check_problem(errors::ValidatedEnvironmentNotFound{.name = address.environment}));
   }
-  if (auto name = check_new_key(context, key); !name) checked.problems.push_back(problem_of(name.error()));
+  if (auto name = validate_new_address(services, address); !name) result.problems.push_back(to_check_problem(name.error()));
   // Only a warning, because empty=true allows publishing.
-  if (auto emptied = check_not_emptied(context, key, wanted.content); !emptied)
-    checked.problems.push_back(problem_of(emptied.error(), false));
-  co_return checked;
+  if (auto emptied = check_not_emptied(services, address, request.content); !emptied)
+    result.problems.push_back(to_check_problem(emptied.error(), false));
+  co_return result;
 }
 
 }  // namespace cc::service

@@ -11,12 +11,12 @@
 namespace cc::service {
 
 // Requires a login. This and the functions below return not_found when the node has no archive.
-Task<Result<ProjectionStatus>> archive_status(Context& context, const Call& call);
+Task<Result<ProjectionStatus>> archive_status(ServiceContext& services, const RequestContext& ctx);
 
 // Requires the permission `operate`. Verifies one part, beginning at a position.
-Task<Result<archive::Archive::Verified>> verify_archive(Context& context, const Call& call, state::FeedPosition after);
+Task<Result<archive::Archive::VerifyResult>> verify_archive(ServiceContext& services, const RequestContext& ctx, state::FeedPosition after);
 
 // Requires the permission `operate`. Writes an audit record.
-Task<Result<CommitResult>> rebuild_archive(Context& context, const Call& call);
+Task<Result<CommitResult>> rebuild_archive(ServiceContext& services, const RequestContext& ctx);
 
 }  // namespace cc::service

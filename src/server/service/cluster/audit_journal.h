@@ -25,42 +25,42 @@ namespace cc::service {
 struct JournalRecord {
   AuditRecord record;
   std::string owner{};        // identity::Owner::text(); empty: the actor
-  std::string through{};      // Call::through
-  std::uint64_t version = 0;  // of the release that was revealed
+  std::string forwarded_by{};      // Call::forwarded_by
+  std::uint64_t release_number = 0;  // of the release that was revealed
 };
 
 class AuditJournal {
  public:
   // Begins with the records that earlier runs have left in the folder. The first append() creates the folder.
-  AuditJournal(Path folder, consensus::Log& log, const Clock& clock);
+  AuditJournal(Path directory, consensus::Log& log, const Clock& clock);
   ~AuditJournal();  // goes on proposing until the first failure
 
-  enum class OnFailure : unsigned char { drop, propose_from_memory };
+  enum class FailurePolicy : unsigned char { drop, propose_from_memory };
   // Blocks until the records are on the disk. Without records it tests the disk. One thread at a time.
-  Result<> append(std::span<const JournalRecord> records, OnFailure on_failure);
+  Result<> append(std::span<const JournalRecord> records, FailurePolicy failure_policy);
 
   struct Backlog {
     std::uint64_t records = 0;
-    Mono::duration age{};  // of the oldest one
+    SteadyTime::duration age{};  // of the oldest one
   };
   Backlog backlog() const;  // the records that the log does not have yet; thread-safe
   // Waits until there is no backlog, or the log has refused a proposal. Thread-safe.
-  void await_sent(std::chrono::milliseconds timeout);
+  void wait_until_drained(std::chrono::milliseconds timeout);
 
  private:
   struct Frame {
     std::string file, bytes;  // an encoded log::RecordAudit
     std::uint64_t records = 0;
-    Mono since{};
+    SteadyTime enqueued_at{};
   };
 
   void load(const std::string& file);
   void enqueue(Frame frame);
   bool has_finished_file() const;
-  void send_all();
+  void run_proposer();
   Result<> propose(const std::string& command);
 
-  const Path folder_;
+  const Path directory_;
   consensus::Log& log_;
   const Clock& clock_;
   // Used only by append():
@@ -73,7 +73,7 @@ class AuditJournal {
   std::string open_file_;          // gets more records
   std::deque<Frame> frames_;
   std::uint64_t records_ = 0;  // in frames_
-  bool refused_ = false;       // the last proposal has failed
+  bool proposal_failed_ = false;       // the last proposal has failed
   bool stopping_ = false;
   std::thread thread_;
 };

@@ -16,7 +16,7 @@ void remove_checksums(AuditRecord& record);
 // Newest first. A caller whose permission is limited to an environment or application must name a target within it:
 // "prod/", "prod/shop". With the permission to publish in an application, the records of its configs and clusters are
 // visible.
-Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Call& call, AuditFilter filter,
+Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx, AuditFilter filter,
                                                       PageRequest page);
 
 }  // namespace cc::service

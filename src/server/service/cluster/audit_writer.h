@@ -5,7 +5,7 @@
 // When it repeats them often, equal ones are counted in one record for ten minutes.
 //
 // Refusals are written a few times per second. Equal ones are one record with a count. After 100 records of one owner,
-// those with different targets are combined, too. Beyond AuditLimits::refusals only their number is kept ("… and 2300
+// those with different targets are combined, too. Beyond AuditLimits::max_rejections_per_flush only their number is kept ("… and 2300
 // more"). Unauthenticated clients get 1/20 of that in addition, and one record for each address with wrong credentials.
 //
 // Records may contain untrusted text. It is escaped and shortened here. All members are thread-safe; only flush()
@@ -41,28 +41,28 @@
 namespace cc::service {
 
 struct AuditLimits {
-  std::chrono::milliseconds every{200};  // between two writes of records for which no request waits
-  std::size_t refusals = 500;            // records in one such write
-  std::uint64_t backlog = 200'000;       // with so many records in the journal, reveals are refused
-  std::uint64_t budget = 50'000;         // lasting records of one owner at once; then five per second
-  std::uint64_t repeats = 1000;          // of them, for events that equal a recent one; then one per minute
+  std::chrono::milliseconds flush_interval{200};  // between two writes of records for which no request waits
+  std::size_t max_rejections_per_flush = 500;            // records in one such write
+  std::uint64_t max_backlog = 200'000;       // with so many records in the journal, reveals are refused
+  std::uint64_t owner_budget = 50'000;         // lasting records of one owner at once; then five per second
+  std::uint64_t repeat_budget = 1000;          // of them, for events that equal a recent one; then one per minute
 };
 
 class AuditWriter {
  public:
-  // `folder`: of the journal.
-  AuditWriter(Path folder, consensus::Log& log, const Clock& clock, AuditLimits limits = {});
+  // `directory`: of the journal.
+  AuditWriter(Path directory, consensus::Log& log, const Clock& clock, AuditLimits limits = {});
   ~AuditWriter();  // writes the remaining records
 
-  // `owner` and `through` as in JournalRecord.
-  void record(AuditRecord record, std::string owner = {}, std::string through = {});
-  // Makes a record like `common` for each reveal. Calls `then` once, on any thread: see record_reveals().
-  using Then = std::move_only_function<void(Result<>)>;
-  void record_durably(const JournalRecord& common, const std::vector<Reveal>& reveals, Then then);
+  // `owner` and `forwarded_by` as in JournalRecord.
+  void record(AuditRecord record, std::string owner = {}, std::string forwarded_by = {});
+  // Makes a record like `prototype` for each reveal. Calls `on_done` once, on any thread: see record_reveals().
+  using Callback = std::move_only_function<void(Result<>)>;
+  void record_durably(const JournalRecord& prototype, const std::vector<Reveal>& reveals, Callback on_done);
 
   // For changes, whose records the state writes. `exhausted` if the owner has used up its budget.
   Result<> check_budget(const std::string& owner) const;
-  void charge(const std::string& owner, std::uint64_t lasting_records);
+  void charge_budget(const std::string& owner, std::uint64_t record_count);
 
   struct Counts {
     std::map<std::string, std::uint64_t> logins;  // by outcome, with the names of the audit records
@@ -71,42 +71,42 @@ class AuditWriter {
   Counts counts() const;  // since the start of this node
   struct Status {
     std::uint64_t backlog = 0;  // records
-    bool disk_fails = false;    // or hangs
-    bool log_lags = false;      // the backlog is full, or older than a minute
+    bool is_disk_failing = false;    // or hangs
+    bool is_log_lagging = false;      // the backlog is full, or older than a minute
   };
   Status status() const;
   void flush();  // proposes all records and waits a limited time; for tests and shutdown
 
  private:
   // A token bucket for each owner. One that is not empty can be overdrawn, so a request is never too large for it.
-  class Budgets {
+  class TokenBuckets {
    public:
-    Budgets(std::uint64_t size, Mono::duration refill) : size_(size), refill_(refill) {}
-    Mono::duration empty_for(const std::string& owner, Mono now) const;  // zero if it is not empty
-    void spend(const std::string& owner, std::uint64_t tokens, Mono now);
+    TokenBuckets(std::uint64_t size, SteadyTime::duration refill) : size_(size), refill_(refill) {}
+    SteadyTime::duration retry_delay(const std::string& owner, SteadyTime now) const;  // zero if it is not empty
+    void consume(const std::string& owner, std::uint64_t tokens, SteadyTime now);
 
    private:
     std::uint64_t size_;
-    Mono::duration refill_;  // of one token
-    std::unordered_map<std::string, Mono> full_at_;
+    SteadyTime::duration refill_;  // of one token
+    std::unordered_map<std::string, SteadyTime> full_at_;
   };
-  struct Refusals {
+  struct RejectionBatch {
     std::vector<JournalRecord> records;
     std::unordered_map<std::string, std::size_t> index;     // in `records`, by what makes refusals equal
-    std::unordered_map<std::string, std::size_t> of_owner;  // number of records, by known owner
-    std::size_t of_anonymous = 0;                           // number of records of unauthenticated clients
-    std::uint64_t dropped = 0, dropped_of_anonymous = 0;
+    std::unordered_map<std::string, std::size_t> count_by_owner;  // number of records, by known owner
+    std::size_t anonymous_count = 0;                           // number of records of unauthenticated clients
+    std::uint64_t dropped = 0, dropped_anonymous = 0;
   };
 
   // These require the lock.
-  void add_refusal(JournalRecord refusal);
-  void add_success(const Hash128& identity, const std::string& owner, const std::function<JournalRecord()>& make,
-                   std::vector<JournalRecord>& into);
-  void take_repeats(bool all);
-  void take_refusals(std::vector<JournalRecord>& into);
-  Result<> budget_left(const std::string& owner) const;
-  bool disk_hangs() const;
-  void write(std::unique_lock<std::mutex>& lock, const std::vector<JournalRecord>& others);
+  void add_rejection(JournalRecord rejection);
+  void add_success(const Hash128& dedup_key, const std::string& owner, const std::function<JournalRecord()>& make_record,
+                   std::vector<JournalRecord>& out);
+  void flush_repeats(bool force);
+  void take_rejections(std::vector<JournalRecord>& out);
+  Result<> check_budget_locked(const std::string& owner) const;
+  bool is_disk_stalled() const;
+  void write(std::unique_lock<std::mutex>& lock, const std::vector<JournalRecord>& records);
 
   void run();
 
@@ -117,27 +117,27 @@ class AuditWriter {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<JournalRecord> reveals_;
-  std::vector<Then> waiting_;             // for `reveals_`, and for those that are being written
+  std::vector<Callback> waiting_;             // for `reveals_`, and for those that are being written
   std::vector<JournalRecord> successes_;  // for which no request waits
-  Refusals refusals_;
+  RejectionBatch rejections_;
   // The recent successes, each with the record that counts its repeats, or null; and when they expire, in order.
   std::unordered_map<Hash128, std::unique_ptr<JournalRecord>, Hash128::Hasher> recent_;
-  std::deque<std::pair<Mono, Hash128>> expiry_;
-  Budgets budgets_, repeats_;
+  std::deque<std::pair<SteadyTime, Hash128>> expiry_;
+  TokenBuckets budgets_, repeats_;
   Counts counts_;
-  std::optional<Mono> writing_since_;
+  std::optional<SteadyTime> writing_since_;
   bool write_failed_ = false;
-  std::uint64_t asked_ = 0, answered_ = 0;  // numbers of calls of flush()
+  std::uint64_t flushes_requested_ = 0, flushes_completed_ = 0;  // numbers of calls of flush()
   bool stopping_ = false;
   std::thread thread_;
 };
 
 // The name of the budget that pays for the lasting records of a request. The emergencies of an owner have their own, so
 // that they work when the other one is empty, and still cannot fill the log.
-std::string audit_budget_of(const Call& call, bool is_emergency);
+std::string audit_budget_key(const RequestContext& ctx, bool is_emergency);
 
 // Records what `actor` did, or why it was refused. Not for changes that were made: their commands are audited.
-void record_audit(const Context& context, const Call& call, std::string_view actor, AuditAction action,
-                  std::string_view target, const Error* refusal = nullptr);
+void record_audit(const ServiceContext& services, const RequestContext& ctx, std::string_view actor, AuditAction action,
+                  std::string_view target, const Error* rejection = nullptr);
 
 }  // namespace cc::service

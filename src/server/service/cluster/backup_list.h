@@ -6,11 +6,11 @@
 
 namespace cc::service {
 
-class BackupList {
+class BackupCatalog {
  public:
-  virtual ~BackupList() = default;
+  virtual ~BackupCatalog() = default;
   // Any thread. Blocks while it reads the storage.
-  virtual Result<contract::BackupReport> report() = 0;
+  virtual Result<contract::ListBackupsResponse> list_backups() = 0;
 };
 
 }  // namespace cc::service

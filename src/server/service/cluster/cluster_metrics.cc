@@ -16,74 +16,74 @@ namespace cc::service {
 namespace {
 
 // NaN is no measurement.
-float combine_measurements(contract::MetricSeries::Combined how, float a, float b) {
-  using enum contract::MetricSeries::Combined;
+float combine_measurements(contract::MetricSeries::Aggregation aggregation, float a, float b) {
+  using enum contract::MetricSeries::Aggregation;
   if (std::isnan(a) || std::isnan(b)) return std::isnan(a) ? b : a;
-  return how == sum ? a + b : how == highest ? std::max(a, b) : std::min(a, b);
+  return aggregation == sum ? a + b : aggregation == max ? std::max(a, b) : std::min(a, b);
 }
 
 // `samples`: newest first. Another release may have other series, so they are found by their names.
-void merge_series(const peer::MetricsAnswer::Series& series, std::size_t max_samples,
+void merge_series(const peer::MetricsResponse::Series& series, std::size_t max_samples,
                   std::vector<RecentMetrics::Sample>& samples) {
-  const auto* const known = std::ranges::find(contract::kMetricSeries, series.name(), &contract::MetricSeries::name);
-  if (known == contract::kMetricSeries.end()) return;
-  const auto column = static_cast<std::size_t>(known - contract::kMetricSeries.begin());
-  for (std::size_t at = 0; const float value : series.values()) {
-    if (at == max_samples) break;
-    if (at == samples.size()) samples.emplace_back().fill(std::numeric_limits<float>::quiet_NaN());
-    float& combined = samples[at++].at(column);
-    combined = combine_measurements(known->combined, combined, value);
+  const auto* const definition = std::ranges::find(contract::kMetricSeries, series.name(), &contract::MetricSeries::name);
+  if (definition == contract::kMetricSeries.end()) return;
+  const auto column = static_cast<std::size_t>(definition - contract::kMetricSeries.begin());
+  for (std::size_t i = 0; const float value : series.values()) {
+    if (i == max_samples) break;
+    if (i == samples.size()) samples.emplace_back().fill(std::numeric_limits<float>::quiet_NaN());
+    float& combined = samples[i++].at(column);
+    combined = combine_measurements(definition->aggregation, combined, value);
   }
 }
 
-ClusterMetrics survey_metrics(Survey& survey, std::size_t max_samples) {
-  peer::Question question;
-  question.mutable_metrics()->set_max_samples(static_cast<std::uint32_t>(max_samples));
+ClusterMetrics collect_metrics(FanOut& fan_out, std::size_t max_samples) {
+  peer::Query request;
+  request.mutable_metrics()->set_max_samples(static_cast<std::uint32_t>(max_samples));
 
   ClusterMetrics out;
-  std::vector<RecentMetrics::Sample>& samples = out.recent.samples;  // newest first, until the end
-  Wall newest{};
-  for (const Survey::Answer& answer : survey.ask([&](const NodeId&, std::size_t) { return question; })) {
-    const auto in = consensus::parse_as<peer::MetricsAnswer>(answer.bytes);
-    if (!in) {
-      survey.give_up(answer.node);
+  std::vector<RecentMetrics::Sample>& samples = out.window.samples;  // newest first, until the end
+  Timestamp latest{};
+  for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t) { return request; })) {
+    const auto parsed = consensus::parse_as<peer::MetricsResponse>(response.payload);
+    if (!parsed) {
+      fan_out.mark_missing(response.node);
       continue;
     }
-    out.nodes.push_back(answer.node);
-    for (const peer::MetricsAnswer::Series& series : in->series()) {
+    out.responding_nodes.push_back(response.node);
+    for (const peer::MetricsResponse::Series& series : parsed->series()) {
       if (!series.values().empty())
-        newest = std::max(newest, answer.received - std::chrono::milliseconds(in->age_ms()));
+        latest = std::max(latest, response.received_at - std::chrono::milliseconds(parsed->age_ms()));
       merge_series(series, max_samples, samples);
     }
   }
   std::ranges::reverse(samples);
-  if (!samples.empty()) out.recent.start = newest - RecentMetrics::kStep * (std::ssize(samples) - 1);
-  std::ranges::sort(out.nodes);
-  out.missing_nodes = survey.missing();
+  if (!samples.empty()) out.window.start = latest - RecentMetrics::kSampleInterval * (std::ssize(samples) - 1);
+  std::ranges::sort(out.responding_nodes);
+  out.missing_nodes = fan_out.missing_nodes();
   return out;
 }
 
 }  // namespace
 
-Task<Result<ClusterMetrics>> cluster_metrics(Context& context, const Call& call, NodeId node, std::size_t samples) {
-  CO_TRYV(authorize(context, call, Permission::operate, AuditAction::metrics_read, "metrics"));
-  co_return co_await on_worker(context, call, Work::survey, [&](const Deadline& until) -> Result<ClusterMetrics> {
-    Survey survey(context, until, node);
-    if (!survey.has_remaining()) return fail(errors::MetricsOfUnknownNode{.node = node.text()});
-    return survey_metrics(survey, samples);
+Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId node, std::size_t max_samples) {
+  CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::metrics_read, "metrics"));
+  co_return co_await run_on_worker(services, ctx, WorkKind::fan_out, [&](const Deadline& deadline) -> Result<ClusterMetrics> {
+    FanOut fan_out(services, deadline, node);
+    if (!fan_out.has_remaining_nodes()) return fail(errors::MetricsOfUnknownNode{.node = node.text()});
+    return collect_metrics(fan_out, max_samples);
   });
 }
 
-std::string answer_about_metrics(const SurveySources& sources, const peer::MetricsQuestion& question) {
+std::string handle_metrics_request(const FanOutSources& sources, const peer::MetricsQuery& request) {
   const auto recent =
-      sources.metrics == nullptr ? RecentMetrics::Recent() : sources.metrics->read(question.max_samples());
-  const Wall newest = recent.start + RecentMetrics::kStep * (std::ssize(recent.samples) - 1);
-  const auto age = sources.clock.wall() - newest;
-  peer::MetricsAnswer out;
+      sources.metrics == nullptr ? RecentMetrics::Window() : sources.metrics->read(request.max_samples());
+  const Timestamp latest = recent.start + RecentMetrics::kSampleInterval * (std::ssize(recent.samples) - 1);
+  const auto age = sources.clock.wall_time() - latest;
+  peer::MetricsResponse out;
   out.set_age_ms(
       static_cast<std::uint32_t>(std::clamp<std::int64_t>(age.count(), 0, std::numeric_limits<std::int32_t>::max())));
   for (std::size_t column = 0; column < contract::kMetricSeries.size(); ++column) {
-    peer::MetricsAnswer::Series& series = *out.add_series();
+    peer::MetricsResponse::Series& series = *out.add_series();
     series.set_name(std::string(contract::kMetricSeries.at(column).name));
     for (const RecentMetrics::Sample& sample : std::views::reverse(recent.samples))
       series.add_values(sample.at(column));

@@ -12,22 +12,22 @@
 #include "server/service/cluster/survey.h"
 
 namespace cc::peer {
-class MetricsQuestion;
+class MetricsQuery;
 }  // namespace cc::peer
 
 namespace cc::service {
 
-struct Call;
+struct RequestContext;
 
 struct ClusterMetrics {
   // Of several nodes: combined as contract::kMetricSeries says. Their newest samples count as simultaneous.
-  RecentMetrics::Recent recent{};
-  std::vector<NodeId> nodes{}, missing_nodes{};  // those that have answered, and the others
+  RecentMetrics::Window window{};
+  std::vector<NodeId> responding_nodes{}, missing_nodes{};  // those that have answered, and the others
 };
-// At most `samples` samples of `node`; empty: of all. Requires the permission `operate`. not_found if it is no member.
-Task<Result<ClusterMetrics>> cluster_metrics(Context& context, const Call& call, NodeId node, std::size_t samples);
+// At most `max_samples` samples of `node`; empty: of all. Requires the permission `operate`. not_found if it is no member.
+Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId node, std::size_t max_samples);
 
-// For answer_question().
-std::string answer_about_metrics(const SurveySources& sources, const peer::MetricsQuestion& question);
+// For handle_peer_request().
+std::string handle_metrics_request(const FanOutSources& sources, const peer::MetricsQuery& request);
 
 }  // namespace cc::service

@@ -6,12 +6,12 @@
 
 namespace cc::service {
 
-Result<ProjectionStatus> edge_status(Context& context, const Call& call) {
-  TRYV(require_login(context, call, AuditAction::edge_status));
-  if (context.edge == nullptr) {
+Result<ProjectionStatus> edge_copy_status(ServiceContext& services, const RequestContext& ctx) {
+  TRYV(require_login(services, ctx, AuditAction::edge_status));
+  if (services.edge_copy == nullptr) {
     return fail(errors::EdgeCopyNotConfigured{});
   }
-  return context.edge->status();
+  return services.edge_copy->status();
 }
 
 }  // namespace cc::service

@@ -8,6 +8,6 @@
 namespace cc::service {
 
 // Requires a login or an access key. not_found when this node has no Redis.
-Result<ProjectionStatus> edge_status(Context& context, const Call& call);
+Result<ProjectionStatus> edge_copy_status(ServiceContext& services, const RequestContext& ctx);
 
 }  // namespace cc::service

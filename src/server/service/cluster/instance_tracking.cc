@@ -16,157 +16,157 @@ namespace cc::service {
 namespace {
 
 // Limits of the work for one request.
-constexpr std::size_t kMaxConfigsOfWait = 1000, kMaxFoldersOfWait = 100;
+constexpr std::size_t kMaxConfigsPerWait = 1000, kMaxDirectoriesPerWait = 100;
 
-std::string application_of_credential(const identity::Caller& caller) {
+std::string credential_application(const identity::Caller& caller) {
   if (caller.kind != identity::Caller::Kind::access_key || caller.grants.empty()) return {};
   // The grant for the shared application is the last one.
   const std::string& application = caller.grants.front().scope.application;
-  const auto is_for_it = [&](const identity::CallerPtr& key) {
-    return key->grants.front().scope.application == application;
+  const auto matches = [&](const identity::CallerPtr& key_caller) {
+    return key_caller->grants.front().scope.application == application;
   };
-  return std::ranges::all_of(caller.keys, is_for_it) ? application : std::string();
+  return std::ranges::all_of(caller.key_callers, matches) ? application : std::string();
 }
 
 // Without those that the key has, so that the records of an instance can share their traits.
-SentNames names_to_remember(const NameMappings& mappings, SentNames names) {
-  const auto forget_unmapped = [&](MappingKind kind, std::string& name) {
-    if (mappings.target_of(kind, name) == name) name = {};
+RequestedNames keep_mapped_names(const NameMappings& mappings, RequestedNames names) {
+  const auto clear_unmapped = [&](MappingKind kind, std::string& name) {
+    if (mappings.resolve(kind, name) == name) name = {};
   };
   if (names.group.empty()) return names;
   if (names.tenant.empty()) names.tenant = kNacosPublicNamespace;
-  forget_unmapped(MappingKind::nacos_namespace, names.tenant);
-  if (!mappings.is_divided(names.group)) forget_unmapped(MappingKind::nacos_group, names.group);
-  forget_unmapped(MappingKind::nacos_data_id, names.data_id);
+  clear_unmapped(MappingKind::nacos_namespace, names.tenant);
+  if (!mappings.has_group_patterns(names.group)) clear_unmapped(MappingKind::nacos_group, names.group);
+  clear_unmapped(MappingKind::nacos_data_id, names.data_id);
   return names;
 }
 
-InstanceSender instance_sender_of(const Context& context, const Requester& requester) {
-  constexpr std::size_t kLongestName = 200;
-  const IpAddress& own = requester.who.address;
-  const bool is_named = !requester.name.empty() && !parse_ip(requester.name);
+InstanceDescriptor make_instance_descriptor(const ServiceContext& services, const Requester& requester) {
+  constexpr std::size_t kMaxName = 200;
+  const IpAddress& instance_ip = requester.instance.ip;
+  const bool is_named = !requester.instance_name.empty() && !parse_ip(requester.instance_name);
   const bool is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous;
-  InstanceSender sender{
-      .member = is_named             ? std::string(requester.name.substr(0, kLongestName))
-                : own != IpAddress{} ? cc::to_string(own)
-                                     : std::string(requester.address),
-      .owner = is_anonymous ? "network " + identity::network_of(requester.address) : requester.caller.name,
-      .quota_owner = requester.caller.owner(requester.address),
-      .has_name = !requester.name.empty(),
+  InstanceDescriptor descriptor{
+      .instance_name = is_named             ? std::string(requester.instance_name.substr(0, kMaxName))
+                : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
+                                     : std::string(requester.client_ip),
+      .owner = is_anonymous ? "network " + identity::client_network(requester.client_ip) : requester.caller.name,
+      .quota_owner = requester.caller.owner(requester.client_ip),
+      .has_name = !requester.instance_name.empty(),
       .traits = {.protocol = std::string(requester.protocol),
-                 .client = std::string(requester.user_agent.substr(0, kLongestName)),
+                 .user_agent = std::string(requester.user_agent.substr(0, kMaxName)),
                  .is_anonymous = is_anonymous,
-                 .reads_folders = requester.reads_folders,
-                 .names = names_to_remember(*context.mappings, requester.names)},
-      .who = requester.who};
-  sender.traits.application = requester.who.application;
-  sender.traits.key_application = application_of_credential(requester.caller);
-  if (!requester.who.application.empty() && requester.caller.only_application().empty())
-    sender.shared_application = context.directory->policy().shared_application;
-  if (requester.waits_without_address && requester.name.empty()) {
-    if (const auto connection = parse_ip(requester.address); connection && *connection != own)
-      sender.traits.waits_from = cc::to_string(*connection);
+                 .reads_directories = requester.reads_directories,
+                 .requested_names = keep_mapped_names(*services.mappings, requester.requested_names)},
+      .instance = requester.instance};
+  descriptor.traits.application = requester.instance.application;
+  descriptor.traits.access_key_application = credential_application(requester.caller);
+  if (!requester.instance.application.empty() && requester.caller.sole_application().empty())
+    descriptor.shared_application = services.user_directory->policy().shared_application;
+  if (requester.polls_without_ip && requester.instance_name.empty()) {
+    if (const auto connection = parse_ip(requester.client_ip); connection && *connection != instance_ip)
+      descriptor.traits.poll_ip = cc::to_string(*connection);
   }
-  return sender;
+  return descriptor;
 }
 
 // Evidence counts only from a caller who gets the content.
-bool is_instance_of(const Requester& requester, const view::PackedRelease& release, bool waits) {
-  if (!gets_content(requester.caller, release)) return false;
-  if (!requester.may_be_tool) return true;
-  const KeyParts place = parts_of(release.key());
+bool counts_as_instance(const Requester& requester, const view::PackedRelease& release, bool waits) {
+  if (!can_read_content(requester.caller, release)) return false;
+  if (!requester.maybe_tool) return true;
+  const AddressParts parts = split_address(release.address());
   return requester.caller.kind != identity::Caller::Kind::user &&
-         (waits || !requester.caller.may(Permission::publish, place.environment, place.application));
+         (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
 }
 
-RequestMoment request_moment(const Context& context) {
-  return {.time = context.clock.wall(), .revision = context.view.revision()};
+RequestStamp request_stamp(const ServiceContext& services) {
+  return {.time = services.clock.wall_time(), .revision = services.view.revision()};
 }
 
 // The output of a program: line breaks become blanks, and other control characters become visible.
-std::string short_reason(std::string_view reason) {
-  constexpr std::size_t kLongest = contract::InstanceReport::kLongestReason;
-  std::string line(trim(reason).substr(0, 2 * kLongest));
+std::string sanitize_reason(std::string_view reason) {
+  constexpr std::size_t kMax = contract::InstanceReport::kMaxReasonBytes;
+  std::string line(trim(reason).substr(0, 2 * kMax));
   std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  return printable(line, kLongest);
+  return escape_unprintable(line, kMax);
 }
 
 }  // namespace
 
-void set_application(InstanceIdentity& who, const identity::Caller& caller, std::string_view named) {
-  if (const std::string_view own = caller.only_application(); !own.empty()) {
-    who.application = own;
-  } else if (!named.empty() && named != caller.shared_application && check_name(named, "application")) {
-    who.application = named;
+void assign_application(InstanceIdentity& instance, const identity::Caller& caller, std::string_view requested) {
+  if (const std::string_view key_application = caller.sole_application(); !key_application.empty()) {
+    instance.application = key_application;
+  } else if (!requested.empty() && requested != caller.shared_application && validate_name(requested, "application")) {
+    instance.application = requested;
   }
 }
 
-bool gets_content(const identity::Caller& caller, const view::PackedRelease& release) {
-  const KeyParts place = parts_of(release.key());
-  return caller.may(Permission::read, place.environment, place.application) &&
+bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
+  const AddressParts parts = split_address(release.address());
+  return caller.has_permission(Permission::read, parts.environment, parts.application) &&
          (!release.secret() ||
-          (caller.kind != identity::Caller::Kind::anonymous && may_reveal(caller, ConfigKey::of(place))));
+          (caller.kind != identity::Caller::Kind::anonymous && can_reveal(caller, ConfigAddress::from_parts(parts))));
 }
 
-void note_read(Context& context, const Requester& requester, const Release& release, bool is_fresh) {
-  const view::PackedRelease* const published = context.view.look_up(release.key_text);
-  if (context.instances == nullptr || published == nullptr || !is_instance_of(requester, *published, false)) return;
-  HeldContent content = content_for(*published, requester.who);
+void record_read(ServiceContext& services, const Requester& requester, const Release& release, bool is_cold_read) {
+  const view::PackedRelease* const published = services.view.find_packed(release.address_text);
+  if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false)) return;
+  DeliveredContent content = resolve_content(*published, requester.instance);
   if (content.revision != release.revision || published->deleted()) {  // it has changed since the request began
-    content = {.version = release.version,
+    content = {.release_number = release.number,
                .revision = release.revision,
                .id = content_id(release),
-               .gray = release.gray_name,
-               .is_secret = release.secret || release.with_values != nullptr || release.shows_values};
+               .gray_name = release.gray_name,
+               .is_secret = release.secret || release.revealed_copy != nullptr || release.is_revealed};
   }
-  context.instances->note_read(instance_sender_of(context, requester), release.key_text, content, is_fresh,
-                               request_moment(context));
+  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text, content, is_cold_read,
+                               request_stamp(services));
 }
 
-void note_reads(Context& context, const Requester& requester, std::span<const std::string> keys, bool is_fresh) {
-  if (context.instances == nullptr || keys.empty()) return;
-  const InstanceSender sender = instance_sender_of(context, requester);
-  for (const std::string& key : keys) {
-    const view::PackedRelease* const published = context.view.look_up(key);
-    if (published == nullptr || published->deleted() || !is_instance_of(requester, *published, false)) continue;
-    context.instances->note_read(sender, key, content_for(*published, requester.who), is_fresh,
-                                 request_moment(context));
+void record_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses, bool is_cold_read) {
+  if (services.instances == nullptr || addresses.empty()) return;
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  for (const std::string& address : addresses) {
+    const view::PackedRelease* const published = services.view.find_packed(address);
+    if (published == nullptr || published->deleted() || !counts_as_instance(requester, *published, false)) continue;
+    services.instances->record_read(descriptor, address, resolve_content(*published, requester.instance), is_cold_read,
+                                 request_stamp(services));
   }
 }
 
-std::vector<std::string> configs_of_folder(const Context& context, const identity::Caller& caller,
+std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                            std::string_view prefix) {
   const auto releases =
-      list_readable(context.view, caller, prefix, "", kMaxConfigsOfFolder + 1, view::Tombstones::omit);
-  std::vector<std::string> keys;
-  if (releases.size() > kMaxConfigsOfFolder) return keys;
-  keys.reserve(releases.size());
-  for (const view::PackedPtr& release : releases)
-    keys.emplace_back(release->key());
-  return keys;
+      list_readable_configs(services.view, caller, prefix, "", kMaxConfigsPerDirectory + 1, view::TombstonePolicy::omit);
+  std::vector<std::string> addresses;
+  if (releases.size() > kMaxConfigsPerDirectory) return addresses;
+  addresses.reserve(releases.size());
+  for (const view::PackedReleasePtr& release : releases)
+    addresses.emplace_back(release->address());
+  return addresses;
 }
 
 // --- waits ---
 
-struct InstanceWait::Open {
-  explicit Open(Context& of) : context(of), began(of.view.revision()) {}
-  Open(const Open&) = delete;
-  Open& operator=(const Open&) = delete;
-  ~Open() {
-    const Wall now = context.clock.wall();
-    const bool broke = is_pending && !context.stopping;
+struct InstanceWait::State {
+  explicit State(ServiceContext& service_context) : services(service_context), start_revision(service_context.view.revision()) {}
+  State(const State&) = delete;
+  State& operator=(const State&) = delete;
+  ~State() {
+    const Timestamp now = services.clock.wall_time();
+    const bool aborted = is_pending && !services.stopping;
     // It does not use the view then: when the node ends, that may be on another thread.
-    const bool may_have_changed = !is_pending && !context.stopping && context.view.revision() != began;
-    for (const Instances::Hold each : holds) {
+    const bool may_have_changed = !is_pending && !services.stopping && services.view.revision() != start_revision;
+    for (const InstanceRegistry::Handle handle : handles) {
       const view::PackedRelease* const release =
-          may_have_changed ? context.view.look_up(Instances::key_of(each)) : nullptr;
-      context.instances->release(each, broke, release != nullptr && release->changed() > began, now);
+          may_have_changed ? services.view.find_packed(InstanceRegistry::config_address(handle)) : nullptr;
+      services.instances->release_handle(handle, aborted, release != nullptr && release->last_change_revision() > start_revision, now);
     }
   }
 
-  Context& context;
-  const Revision began;
-  boost::container::small_vector<Instances::Hold, 1> holds;
+  ServiceContext& services;
+  const Revision start_revision;
+  boost::container::small_vector<InstanceRegistry::Handle, 1> handles;
   bool is_pending = false;
 };
 
@@ -175,86 +175,86 @@ InstanceWait::~InstanceWait() = default;
 InstanceWait::InstanceWait(InstanceWait&&) noexcept = default;
 InstanceWait& InstanceWait::operator=(InstanceWait&&) noexcept = default;
 
-void InstanceWait::hold(Context& context, const InstanceSender& sender, const view::PackedRelease* release,
-                        ChangeQuestion question) {
-  if (!open_) open_ = std::make_unique<Open>(context);
-  auto& holds = open_->holds;
-  if (holds.size() >= kMaxConfigsOfWait) return;
-  if (holds.size() == holds.capacity()) holds.reserve(2 * holds.size());  // so that no hold is lost without memory
-  const Instances::Hold made = context.instances->note_question(sender, release, question, request_moment(context));
-  if (made.entry != nullptr) holds.push_back(made);
+void InstanceWait::acquire(ServiceContext& services, const InstanceDescriptor& descriptor, const view::PackedRelease* release,
+                        PollRequest poll) {
+  if (!state_) state_ = std::make_unique<State>(services);
+  auto& handles = state_->handles;
+  if (handles.size() >= kMaxConfigsPerWait) return;
+  if (handles.size() == handles.capacity()) handles.reserve(2 * handles.size());  // so that no hold is lost without memory
+  const InstanceRegistry::Handle handle = services.instances->record_poll(descriptor, release, poll, request_stamp(services));
+  if (handle.entry != nullptr) handles.push_back(handle);
 }
 
-void InstanceWait::add(Context& context, const Requester& requester, std::string_view key, ChangeQuestion question) {
-  const view::PackedRelease* const release = context.view.look_up(key);
-  if (context.instances != nullptr && release != nullptr &&
-      is_instance_of(requester, *release, question.kind != ChangeQuestion::Kind::once))
-    hold(context, instance_sender_of(context, requester), release, question);
+void InstanceWait::add(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll) {
+  const view::PackedRelease* const release = services.view.find_packed(address);
+  if (services.instances != nullptr && release != nullptr &&
+      counts_as_instance(requester, *release, poll.kind != PollRequest::Kind::immediate))
+    acquire(services, make_instance_descriptor(services, requester), release, poll);
 }
 
-void InstanceWait::add(Context& context, const Requester& requester, std::span<const view::Interest> interests,
-                       ChangeQuestion::Kind kind) {
-  if (context.instances == nullptr || (requester.may_be_tool && requester.caller.kind == identity::Caller::Kind::user))
+void InstanceWait::add(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
+                       PollRequest::Kind kind) {
+  if (services.instances == nullptr || (requester.maybe_tool && requester.caller.kind == identity::Caller::Kind::user))
     return;
-  const InstanceSender sender = instance_sender_of(context, requester);
-  const auto add_config = [&](std::string_view key, Revision after) {
-    const view::PackedRelease* const release = context.view.look_up(key);
-    if (release != nullptr && is_instance_of(requester, *release, kind != ChangeQuestion::Kind::once))
-      hold(context, sender, release, {.kind = kind, .after = after});
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  const auto add_config = [&](std::string_view address, Revision after) {
+    const view::PackedRelease* const release = services.view.find_packed(address);
+    if (release != nullptr && counts_as_instance(requester, *release, kind != PollRequest::Kind::immediate))
+      acquire(services, descriptor, release, {.kind = kind, .known_revision = after});
   };
-  if (requester.reads_folders) hold(context, sender, nullptr, {.kind = kind});
-  std::size_t folders = 0;
-  for (const view::Interest& interest : interests) {
-    if (open_ && open_->holds.size() >= kMaxConfigsOfWait) break;
-    if (!interest.prefix) {
-      add_config(interest.text, interest.after);
-    } else if (++folders <= kMaxFoldersOfWait) {
-      for (const std::string& key : configs_of_folder(context, requester.caller, interest.text))
-        add_config(key, interest.after);
+  if (requester.reads_directories) acquire(services, descriptor, nullptr, {.kind = kind});
+  std::size_t directories = 0;
+  for (const view::WatchKey& watch_key : watch_keys) {
+    if (state_ && state_->handles.size() >= kMaxConfigsPerWait) break;
+    if (!watch_key.is_prefix) {
+      add_config(watch_key.address, watch_key.after_revision);
+    } else if (++directories <= kMaxDirectoriesPerWait) {
+      for (const std::string& address : list_tracked_configs(services, requester.caller, watch_key.address))
+        add_config(address, watch_key.after_revision);
     }
   }
 }
 
 void InstanceWait::set_pending(bool is_pending) {
-  if (open_) open_->is_pending = is_pending;
+  if (state_) state_->is_pending = is_pending;
 }
 
-void InstanceWait::note(std::string_view key,
-                        void (Instances::*what)(Instances::Hold, const view::PackedRelease&, Wall)) {
-  if (!open_) return;
-  Context& context = open_->context;
-  const view::PackedRelease* const release = context.view.look_up(key);
-  const auto at = std::ranges::find(open_->holds, key, &Instances::key_of);
-  if (release != nullptr && !release->deleted() && at != open_->holds.end())
-    (context.instances->*what)(*at, *release, context.clock.wall());
+void InstanceWait::record_event(std::string_view address,
+                        void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&, Timestamp)) {
+  if (!state_) return;
+  ServiceContext& services = state_->services;
+  const view::PackedRelease* const release = services.view.find_packed(address);
+  const auto it = std::ranges::find(state_->handles, address, &InstanceRegistry::config_address);
+  if (release != nullptr && !release->deleted() && it != state_->handles.end())
+    (services.instances->*method)(*it, *release, services.clock.wall_time());
 }
 
-void InstanceWait::note_delivery(std::string_view key) {
-  note(key, &Instances::note_delivery);
+void InstanceWait::record_delivery(std::string_view address) {
+  record_event(address, &InstanceRegistry::record_delivery);
 }
 
-void InstanceWait::note_notification(std::string_view key) {
-  note(key, &Instances::note_notification);
+void InstanceWait::record_notification(std::string_view address) {
+  record_event(address, &InstanceRegistry::record_notification);
 }
 
-std::optional<Wall> InstanceWait::unread_since(bool also_first) const {
-  std::optional<Wall> latest;
-  if (!open_) return latest;
-  for (const Instances::Hold each : open_->holds)
-    latest = std::max(latest, open_->context.instances->unread_since(each, also_first));
+std::optional<Timestamp> InstanceWait::unread_since(bool include_first) const {
+  std::optional<Timestamp> latest;
+  if (!state_) return latest;
+  for (const InstanceRegistry::Handle handle : state_->handles)
+    latest = std::max(latest, state_->services.instances->unread_since(handle, include_first));
   return latest;
 }
 
-std::optional<std::chrono::milliseconds> InstanceWait::longest() const {
-  if (!open_) return std::nullopt;
-  const Context& context = open_->context;
-  const Wall now = context.clock.wall();
-  std::optional<Wall> latest;
-  for (const Instances::Hold each : open_->holds) {
-    const std::string_view key = Instances::key_of(each);
+std::optional<std::chrono::milliseconds> InstanceWait::max_duration() const {
+  if (!state_) return std::nullopt;
+  const ServiceContext& services = state_->services;
+  const Timestamp now = services.clock.wall_time();
+  std::optional<Timestamp> latest;
+  for (const InstanceRegistry::Handle handle : state_->handles) {
+    const std::string_view address = InstanceRegistry::config_address(handle);
     const view::PackedRelease* const release =
-        key == kAnyFolder ? context.view.look_up(context.instances->tried_config(each)) : context.view.look_up(key);
-    if (release != nullptr) latest = std::max(latest, context.instances->trying_since(each, *release, now));
+        address == kAnyDirectory ? services.view.find_packed(services.instances->canary_config(handle)) : services.view.find_packed(address);
+    if (release != nullptr) latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
   }
   if (!latest) return std::nullopt;
   // So an instance that has ended seems to live at most a quarter longer than it did.
@@ -263,19 +263,19 @@ std::optional<std::chrono::milliseconds> InstanceWait::longest() const {
 
 // --- reports ---
 
-Result<> report_instance(Context& context, const Call& call, const Requester& requester,
+Result<> report_instance(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                          const contract::InstanceReport& report) {
   for (const contract::ReportedConfig& config : report.configs) {
-    TRY(const ConfigKey key, ConfigKey::parse(config.key));
-    TRYV(call.caller->require(Permission::read, key.environment, key.application));
+    TRY(const ConfigAddress address, ConfigAddress::parse(config.address));
+    TRYV(ctx.caller->require_permission(Permission::read, address.environment, address.application));
   }
-  if (context.instances == nullptr) return {};
-  const InstanceSender sender = instance_sender_of(context, requester);
-  const std::string reason = short_reason(report.reason);
+  if (services.instances == nullptr) return {};
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  const std::string reason = sanitize_reason(report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
-    const view::PackedRelease* const release = context.view.look_up(config.key);
-    if (release == nullptr || release->deleted() || !gets_content(*call.caller, *release)) continue;
-    context.instances->note_report(sender, *release, report.state, config.revision, reason, request_moment(context));
+    const view::PackedRelease* const release = services.view.find_packed(config.address);
+    if (release == nullptr || release->deleted() || !can_read_content(*ctx.caller, *release)) continue;
+    services.instances->record_report(descriptor, *release, report.state, config.revision, reason, request_stamp(services));
   }
   return {};
 }

@@ -1,4 +1,4 @@
-// InstanceRecord in the answer to another node: InstancesAnswer of proto/peer.proto.
+// InstanceRecord in the answer to another node: InstancesResponse of proto/peer.proto.
 #pragma once
 
 #include <cstddef>
@@ -13,36 +13,36 @@
 #include "server/service/cluster/instance_record.h"
 
 namespace cc::peer {
-class InstancesAnswer;
+class InstancesResponse;
 }  // namespace cc::peer
 
 namespace cc::service {
 
 // A time travels as its age. 0 stands for a time that is not set.
-std::uint64_t age_of_time(Wall time, Wall now);
-Wall time_of_age(std::uint64_t age, Wall now);
+std::uint64_t encode_age(Timestamp time, Timestamp now);
+Timestamp decode_age(std::uint64_t age, Timestamp now);
 
-class RecordEncoder {
+class InstanceRecordEncoder {
  public:
   // `is_brief`: it leaves out what neither content nor state depend on.
-  RecordEncoder(peer::InstancesAnswer& out, Wall now, bool is_brief) : out_(out), now_(now), is_brief_(is_brief) {}
+  InstanceRecordEncoder(peer::InstancesResponse& out, Timestamp now, bool is_brief) : out_(out), now_(now), is_brief_(is_brief) {}
 
   void add(const InstanceRecord& record);
-  std::size_t bytes() const { return bytes_; }  // of all that it has added, or a little more
+  std::size_t encoded_bytes() const { return bytes_; }  // of all that it has added, or a little more
 
  private:
-  std::uint32_t number_of(const HeldContentPtr& content);
-  std::uint32_t number_of(const std::shared_ptr<const ClientTraits>& traits);
+  std::uint32_t intern(const DeliveredContentPtr& content);
+  std::uint32_t intern(const std::shared_ptr<const ClientTraits>& traits);
 
-  peer::InstancesAnswer& out_;
-  const Wall now_;
+  peer::InstancesResponse& out_;
+  const Timestamp now_;
   const bool is_brief_;
   std::size_t bytes_ = 0;
   std::string previous_, previous_owner_;                         // the position without its owner, and that
-  std::map<std::shared_ptr<const void>, std::uint32_t> numbers_;  // of the shared parts that were added
+  std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // of the shared parts that were added
 };
 
 // Nothing if the answer is invalid. `now`: when it was made, by the clock of this node.
-std::optional<std::vector<InstanceRecord>> decode_records(const peer::InstancesAnswer& in, Wall now);
+std::optional<std::vector<InstanceRecord>> decode_instance_records(const peer::InstancesResponse& in, Timestamp now);
 
 }  // namespace cc::service

@@ -14,13 +14,13 @@
 namespace cc::service {
 namespace {
 
-using GroupChange = consensus::Change;
+using MemberChange = consensus::MembershipChange;
 using consensus::Membership;
-using Kind = GroupChange::Kind;
+using Kind = MemberChange::Kind;
 
-AuditAction action_of(Kind kind) {
+AuditAction membership_audit_action(Kind kind) {
   switch (kind) {
-    case Kind::add:
+    case Kind::add_voter:
     case Kind::add_observer:
       return AuditAction::node_add;
     case Kind::promote:
@@ -29,43 +29,43 @@ AuditAction action_of(Kind kind) {
       return AuditAction::node_demote;
     case Kind::remove:
       return AuditAction::node_remove;
-    case Kind::transfer:
+    case Kind::transfer_leadership:
       return AuditAction::node_transfer;
-    case Kind::readdress:
+    case Kind::update_address:
     case Kind::step_down:
       break;  // not requested by users
   }
   std::unreachable();
 }
 
-std::string target_of(const GroupChange& change) {
-  if (change.kind == Kind::transfer && change.node.empty()) return "any node";
+std::string membership_audit_target(const MemberChange& change) {
+  if (change.kind == Kind::transfer_leadership && change.node.empty()) return "any node";
   return change.address.empty() ? fmt::format("node {}", change.node)
                                 : fmt::format("node {} at {}", change.node, change.address);
 }
 
-Result<> check(const GroupChange& change) {
-  if (change.node.empty() && change.kind != Kind::transfer) {
+Result<> validate_membership_change(const MemberChange& change) {
+  if (change.node.empty() && change.kind != Kind::transfer_leadership) {
     return fail(errors::MemberNodeMissing{});
   }
-  if (change.kind != Kind::add && change.kind != Kind::add_observer) return {};
+  if (change.kind != Kind::add_voter && change.kind != Kind::add_observer) return {};
   if (const auto address = parse_host_and_port(change.address); address && address->port != 0) return {};
   return fail(errors::InvalidMemberAddress{.address = change.address});
 }
 
-Result<> check_key_of_new_voter(const Context& context, const NodeId& node) {
-  if (!context.keyring || std::ranges::count(context.keyring->observers(), node.text(), &sealing::Observer::node) == 0)
+Result<> check_new_voter_key(const ServiceContext& services, const NodeId& node) {
+  if (!services.keyring || std::ranges::count(services.keyring->observers(), node.text(), &sealing::ObserverGrant::node) == 0)
     return {};
   return fail(errors::ObserverLacksKeyOfVoters{.node = node.text()});
 }
 
 // Whether the group is already in the requested state.
-bool is_so(const consensus::Status& status, const GroupChange& change) {
-  if (change.kind == Kind::transfer) return !change.node.empty() && status.leader_id == change.node;
-  const auto member = std::ranges::find(status.servers, change.node, &consensus::Status::Server::id);
-  if (member == status.servers.end()) return false;
+bool is_already_applied(const consensus::Status& status, const MemberChange& change) {
+  if (change.kind == Kind::transfer_leadership) return !change.node.empty() && status.leader_id == change.node;
+  const auto member = std::ranges::find(status.members, change.node, &consensus::Status::MemberStatus::id);
+  if (member == status.members.end()) return false;
   switch (change.kind) {
-    case Kind::add:
+    case Kind::add_voter:
       return member->address == change.address && member->membership != Membership::observer;
     case Kind::add_observer:
       return member->address == change.address && member->membership == Membership::observer;
@@ -78,31 +78,31 @@ bool is_so(const consensus::Status& status, const GroupChange& change) {
   }
 }
 
-Task<Result<>> ask_group(Context& context, const Call& call, const GroupChange& change) {
-  auto done = co_await await_log(context, call.deadline, [&](auto timeout, consensus::Log::Answer answer) {
-    context.group->change(change, timeout, [answer = std::move(answer)](Result<> how) mutable {
-      how ? answer(std::string()) : answer(fail(std::move(how).error()));
+Task<Result<>> submit_membership_change(ServiceContext& services, const RequestContext& ctx, const MemberChange& change) {
+  auto result = co_await await_log(services, ctx.deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
+    services.cluster->change_membership(change, timeout, [on_response = std::move(on_response)](Result<> outcome) mutable {
+      outcome ? on_response(std::string()) : on_response(fail(std::move(outcome).error()));
     });
   });
-  if (done) co_return Result<>{};
-  Error error = std::move(done).error();
+  if (result) co_return Result<>{};
+  Error error = std::move(result).error();
   if (error.code == Code::unavailable || error.code == Code::timeout)
     co_return fail(std::move(error).with_advice(errors::MembershipChangeMayComplete{}));
-  if (is_so(context.group->status(), change)) co_return Result<>{};
+  if (is_already_applied(services.cluster->status(), change)) co_return Result<>{};
   co_return fail(std::move(error));
 }
 
 }  // namespace
 
-Task<Result<>> change_group(Context& context, const Call& call, consensus::Change change) {
-  const AuditAction action = action_of(change.kind);
-  const std::string target = target_of(change);
-  CO_TRYV(authorize(context, call, Permission::operate, action, target));
-  CO_TRYV(check(change));
-  if (change.kind == Kind::promote) CO_TRYV(check_key_of_new_voter(context, change.node));
-  auto done = co_await ask_group(context, call, change);
-  record_audit(context, call, call.caller->name, action, target, done ? nullptr : &done.error());
-  co_return done;
+Task<Result<>> change_membership(ServiceContext& services, const RequestContext& ctx, consensus::MembershipChange change) {
+  const AuditAction action = membership_audit_action(change.kind);
+  const std::string target = membership_audit_target(change);
+  CO_TRYV(authorize(services, ctx, Permission::operate, action, target));
+  CO_TRYV(validate_membership_change(change));
+  if (change.kind == Kind::promote) CO_TRYV(check_new_voter_key(services, change.node));
+  auto result = co_await submit_membership_change(services, ctx, change);
+  record_audit(services, ctx, ctx.caller->name, action, target, result ? nullptr : &result.error());
+  co_return result;
 }
 
 }  // namespace cc::service

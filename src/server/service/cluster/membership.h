@@ -11,6 +11,6 @@ namespace cc::service {
 // Changes the group, and waits until the change is committed, or the new leader is elected. Writes an audit record.
 // Idempotent: no error if the group is already in the requested state. After unavailable and timeout the change may
 // still take effect.
-Task<Result<>> change_group(Context& context, const Call& call, consensus::Change change);
+Task<Result<>> change_membership(ServiceContext& services, const RequestContext& ctx, consensus::MembershipChange change);
 
 }  // namespace cc::service

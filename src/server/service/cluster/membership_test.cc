@@ -8,76 +8,76 @@
 namespace cc::service {
 namespace {
 
-using GroupChange = consensus::Change;
+using GroupChange = consensus::MembershipChange;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::SizeIs;
 using Kind = GroupChange::Kind;
 
-class Members : public testing::Test {
+class MembershipTest : public testing::Test {
  protected:
   Result<> change(GroupChange change) {
-    return node.run(change_group(node.context(), node.admin(), std::move(change)));
+    return node.run(change_membership(node.context(), node.admin_context(), std::move(change)));
   }
   void pretend_member(NodeId id, const std::string& address, consensus::Membership membership) {
-    node.group().pretend = [=](consensus::Status& status) {
-      status.servers.push_back({.id = id, .address = address, .membership = membership});
+    node.cluster().status_hook = [=](consensus::Status& status) {
+      status.members.push_back({.id = id, .address = address, .membership = membership});
     };
   }
   TestNode node;
 };
 
-TEST_F(Members, ForwardsChangesToTheGroupAndTheAuditLog) {
-  ASSERT_TRUE(change({.kind = Kind::add, .node = 4, .address = "10.0.0.4:7848"}));
-  ASSERT_TRUE(change({.kind = Kind::transfer}));
-  ASSERT_THAT(node.group().changes, SizeIs(2));
-  EXPECT_EQ(node.group().changes[0].kind, Kind::add);
-  EXPECT_EQ(node.group().changes[0].node, 4);
-  EXPECT_EQ(node.group().changes[0].address, "10.0.0.4:7848");
-  const auto records = node.audited({.action = "node.add"});
+TEST_F(MembershipTest, ForwardsChangesToTheGroupAndTheAuditLog) {
+  ASSERT_TRUE(change({.kind = Kind::add_voter, .node = 4, .address = "10.0.0.4:7848"}));
+  ASSERT_TRUE(change({.kind = Kind::transfer_leadership}));
+  ASSERT_THAT(node.cluster().changes, SizeIs(2));
+  EXPECT_EQ(node.cluster().changes[0].kind, Kind::add_voter);
+  EXPECT_EQ(node.cluster().changes[0].node, 4);
+  EXPECT_EQ(node.cluster().changes[0].address, "10.0.0.4:7848");
+  const auto records = node.audit_records({.action = "node.add"});
   ASSERT_THAT(records, SizeIs(1));
   EXPECT_EQ(records[0].actor, "admin");
   EXPECT_EQ(records[0].target, "node 4 at 10.0.0.4:7848");
   EXPECT_EQ(records[0].outcome, "done");
-  EXPECT_EQ(node.audited({.action = "node.transfer"}).at(0).target, "any node");
+  EXPECT_EQ(node.audit_records({.action = "node.transfer"}).at(0).target, "any node");
 }
 
-TEST_F(Members, RequiresThePermissionToOperate) {
-  node.user("vera", {{.role = Role::developer, .scope = {}}});
-  node.user("olga", {{.role = Role::operator_, .scope = {}}});
+TEST_F(MembershipTest, RequiresThePermissionToOperate) {
+  node.create_user("vera", {{.role = Role::developer, .scope = {}}});
+  node.create_user("olga", {{.role = Role::operator_, .scope = {}}});
   const auto refused =
-      node.run(change_group(node.context(), node.as(node.token("vera")), {.kind = Kind::remove, .node = 1}));
+      node.run(change_membership(node.context(), node.make_context(node.make_bearer_token("vera")), {.kind = Kind::remove, .node = 1}));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
-  EXPECT_THAT(node.group().changes, IsEmpty());
-  EXPECT_EQ(node.audited({.action = "node.remove"}).at(0).outcome, "permission_denied");
-  EXPECT_TRUE(node.run(change_group(node.context(), node.as(node.token("olga")), {.kind = Kind::remove, .node = 1})));
+  EXPECT_THAT(node.cluster().changes, IsEmpty());
+  EXPECT_EQ(node.audit_records({.action = "node.remove"}).at(0).outcome, "permission_denied");
+  EXPECT_TRUE(node.run(change_membership(node.context(), node.make_context(node.make_bearer_token("olga")), {.kind = Kind::remove, .node = 1})));
 }
 
-TEST_F(Members, RejectsInvalidChangesWithTheCorrectForm) {
+TEST_F(MembershipTest, RejectsInvalidChangesWithTheCorrectForm) {
   for (const std::string address : {"", "10.0.0.4", "10.0.0.4:", ":7848", "10.0.0.4:0", "10.0.0.4:70000", "a:b"}) {
-    const auto refused = change({.kind = Kind::add, .node = 4, .address = address});
+    const auto refused = change({.kind = Kind::add_voter, .node = 4, .address = address});
     ASSERT_FALSE(refused) << address;
     EXPECT_EQ(refused.error().code, Code::invalid_argument);
     EXPECT_THAT(refused.error().message, HasSubstr("host:port"));
   }
   EXPECT_EQ(change({.kind = Kind::promote, .node = 0}).error().code, Code::invalid_argument);
-  EXPECT_THAT(node.group().changes, IsEmpty());
+  EXPECT_THAT(node.cluster().changes, IsEmpty());
 }
 
-TEST_F(Members, ReturnsAndRecordsRejectionsOfTheGroup) {
-  node.group().refuse = [](const GroupChange&) { return fail(Code::invalid_argument, "it has no vote"); };
+TEST_F(MembershipTest, ReturnsAndRecordsRejectionsOfTheGroup) {
+  node.cluster().on_change = [](const GroupChange&) { return fail(Code::invalid_argument, "it has no vote"); };
   const auto refused = change({.kind = Kind::promote, .node = 2});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
-  EXPECT_EQ(node.audited({.action = "node.promote"}).at(0).message, "it has no vote");
+  EXPECT_EQ(node.audit_records({.action = "node.promote"}).at(0).message, "it has no vote");
 }
 
-TEST_F(Members, IsIdempotent) {
-  node.group().refuse = [](const GroupChange&) { return fail(Code::already_exists, "it is"); };
+TEST_F(MembershipTest, IsIdempotent) {
+  node.cluster().on_change = [](const GroupChange&) { return fail(Code::already_exists, "it is"); };
   pretend_member(4, "10.0.0.4:7848", consensus::Membership::joining);
-  EXPECT_TRUE(change({.kind = Kind::add, .node = 4, .address = "10.0.0.4:7848"}));
-  EXPECT_FALSE(change({.kind = Kind::add, .node = 4, .address = "10.0.0.5:7848"})) << "the address of another node";
+  EXPECT_TRUE(change({.kind = Kind::add_voter, .node = 4, .address = "10.0.0.4:7848"}));
+  EXPECT_FALSE(change({.kind = Kind::add_voter, .node = 4, .address = "10.0.0.5:7848"})) << "the address of another node";
   EXPECT_FALSE(change({.kind = Kind::add_observer, .node = 4, .address = "10.0.0.4:7848"}));
   EXPECT_FALSE(change({.kind = Kind::promote, .node = 4})) << "it does not vote yet";
   EXPECT_FALSE(change({.kind = Kind::remove, .node = 4}));
@@ -85,8 +85,8 @@ TEST_F(Members, IsIdempotent) {
   EXPECT_TRUE(change({.kind = Kind::demote, .node = 4}));
 }
 
-TEST_F(Members, ReportsThatAnUnansweredChangeMayContinue) {
-  node.group().refuse = [](const GroupChange&) { return fail(Code::unavailable, "there is no leader"); };
+TEST_F(MembershipTest, ReportsThatAnUnansweredChangeMayContinue) {
+  node.cluster().on_change = [](const GroupChange&) { return fail(Code::unavailable, "there is no leader"); };
   const auto unknown = change({.kind = Kind::remove, .node = 4});
   ASSERT_FALSE(unknown);
   EXPECT_EQ(unknown.error().code, Code::unavailable);

@@ -28,51 +28,51 @@ bool RecentProbes::contains(std::string_view id) const {
   return std::ranges::find(ids_, id) != ids_.end();
 }
 
-void RecentProbes::wait(std::weak_ptr<std::function<void()>> wake) {
-  std::erase_if(waiting_, [](const auto& each) { return each.expired(); });
-  waiting_.push_back(std::move(wake));
+void RecentProbes::add_waiter(std::weak_ptr<std::function<void()>> wake) {
+  std::erase_if(waiters_, [](const auto& waiter) { return waiter.expired(); });
+  waiters_.push_back(std::move(wake));
 }
 
 void RecentProbes::wake_all() {
-  for (const auto& each : std::exchange(waiting_, {}))
-    if (const auto wake = each.lock()) (*wake)();
+  for (const auto& waiter : std::exchange(waiters_, {}))
+    if (const auto wake = waiter.lock()) (*wake)();
 }
 
-Result<> authorize_probe(const Context& context, std::string_view id, std::string_view signature) {
+Result<> authorize_probe(const ServiceContext& services, std::string_view id, std::string_view signature) {
   const auto has_signed = [&](const std::string& key) {
-    return is_signed_by(key, identity::signed_text_of_probe(id), signature);
+    return verify_signature(key, identity::probe_signing_input(id), signature);
   };
   // The machine of an observer has only raft.secret.
-  if (std::ranges::any_of(context.directory->policy().token_keys, has_signed) ||
-      std::ranges::any_of(context.node_keys, has_signed))
+  if (std::ranges::any_of(services.user_directory->policy().token_public_keys, has_signed) ||
+      std::ranges::any_of(services.node_public_keys, has_signed))
     return {};
   return fail(errors::ProbeNotSigned{});
 }
 
-Task<Result<>> write_probe(Context& context, const Call& call, std::string id) {
-  if (context.probes.contains(id)) co_return Result<>();  // a repeated request does not fill the log
+Task<Result<>> write_probe(ServiceContext& services, const RequestContext& ctx, std::string id) {
+  if (services.probes.contains(id)) co_return Result<>();  // a repeated request does not fill the log
   log::Command command;
   command.mutable_write_probe()->set_id(std::move(id));
-  CO_TRYV(co_await propose(context, call, std::move(command)));
+  CO_TRYV(co_await propose(services, ctx, std::move(command)));
   co_return Result<>();
 }
 
-Task<ProbeReading> read_probe(Context& context, std::string id, Mono until) {
-  const bool was_there = context.probes.contains(id);
-  WatchTimer timer(context.io.get_executor());
+Task<ProbeResult> read_probe(ServiceContext& services, std::string id, SteadyTime deadline) {
+  const bool was_present = services.probes.contains(id);
+  WatchTimer timer(services.io.get_executor());
   const auto wake = std::make_shared<std::function<void()>>([&timer] { timer.cancel(); });
   bool in_time = true;
-  while (in_time && !context.probes.contains(id) && !context.stopping && context.clock.now() < until) {
-    context.probes.wait(wake);
-    timer.expires_after(until - context.clock.now());
+  while (in_time && !services.probes.contains(id) && !services.stopping && services.clock.now() < deadline) {
+    services.probes.add_waiter(wake);
+    timer.expires_after(deadline - services.clock.now());
     const auto [cancelled] = co_await timer.async_wait(asio::as_tuple(asio::deferred));
     in_time = cancelled.failed();
   }
-  const bool found = context.probes.contains(id);
-  ProbeReading reading{.found = found, .woken = found && in_time && !was_there, .revision = context.view.revision()};
-  if (context.archive != nullptr) reading.archive = context.archive->status(reading.revision);
-  if (context.edge != nullptr) reading.edge = context.edge->status();
-  co_return reading;
+  const bool found = services.probes.contains(id);
+  ProbeResult result{.found = found, .arrived_while_waiting = found && in_time && !was_present, .revision = services.view.revision()};
+  if (services.archive != nullptr) result.archive = services.archive->status(result.revision);
+  if (services.edge_copy != nullptr) result.edge = services.edge_copy->status();
+  co_return result;
 }
 
 }  // namespace cc::service

@@ -20,8 +20,8 @@
 
 namespace cc::service {
 
-struct Call;
-struct Context;
+struct RequestContext;
+struct ServiceContext;
 
 // The latest probes that one I/O thread has received, and the requests that wait for one.
 class RecentProbes {
@@ -29,27 +29,27 @@ class RecentProbes {
   void add(std::span<const std::string> ids);  // wakes the waiting requests
   bool contains(std::string_view id) const;
   // Calls `wake` once, at the next add() or wake_all(), if it still exists then.
-  void wait(std::weak_ptr<std::function<void()>> wake);
+  void add_waiter(std::weak_ptr<std::function<void()>> wake);
   void wake_all();
 
  private:
   std::deque<std::string> ids_;
-  std::vector<std::weak_ptr<std::function<void()>>> waiting_;
+  std::vector<std::weak_ptr<std::function<void()>>> waiters_;
 };
 
-// unauthenticated unless `signature` is identity::probe_signature() of the id.
-Result<> authorize_probe(const Context& context, std::string_view id, std::string_view signature);
+// unauthenticated unless `signature` is identity::sign_probe() of the id.
+Result<> authorize_probe(const ServiceContext& services, std::string_view id, std::string_view signature);
 
 // Returns when the probe is committed, and all I/O threads of this node have it. requires: authorize_probe().
-Task<Result<>> write_probe(Context& context, const Call& call, std::string id);
+Task<Result<>> write_probe(ServiceContext& services, const RequestContext& ctx, std::string id);
 
-struct ProbeReading {
+struct ProbeResult {
   bool found = false;
-  bool woken = false;  // the probe arrived while the request waited
+  bool arrived_while_waiting = false;  // the probe arrived while the request waited
   Revision revision = 0;
   std::optional<ProjectionStatus> archive{}, edge{};  // absent if the node has none
 };
-// Waits for the probe until `until`, or until the node stops. requires: authorize_probe().
-Task<ProbeReading> read_probe(Context& context, std::string id, Mono until);
+// Waits for the probe until `deadline`, or until the node stops. requires: authorize_probe().
+Task<ProbeResult> read_probe(ServiceContext& services, std::string id, SteadyTime deadline);
 
 }  // namespace cc::service

@@ -6,21 +6,21 @@
 namespace cc::service {
 namespace {
 
-class GroupOfLog final : public RaftGroup {
+class LogRaftCluster final : public RaftCluster {
  public:
-  explicit GroupOfLog(consensus::Log& log) : log_(log) {}
+  explicit LogRaftCluster(consensus::Log& log) : log_(log) {}
 
-  bool stale() const noexcept override { return log_.stale(); }
-  bool alone() const noexcept override { return log_.alone(); }
+  bool is_stale() const noexcept override { return log_.is_stale(); }
+  bool is_single_node() const noexcept override { return log_.is_single_node(); }
   consensus::Status status() const override { return log_.status(); }
-  void read_barrier(consensus::Log::Timeout timeout, consensus::Log::Then then) override {
-    log_.read_barrier(timeout, std::move(then));
+  void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override {
+    log_.read_barrier(timeout, std::move(on_done));
   }
-  void change(consensus::Change change, consensus::Log::Timeout timeout, consensus::Log::Then then) override {
-    log_.change(std::move(change), timeout, std::move(then));
+  void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override {
+    log_.change_membership(std::move(change), timeout, std::move(on_done));
   }
-  void call(consensus::PeerQuestion question, consensus::Log::Timeout timeout, consensus::Log::Answer answer) override {
-    log_.call(std::move(question), timeout, std::move(answer));
+  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response) override {
+    log_.query_peer(std::move(request), timeout, std::move(on_response));
   }
 
  private:
@@ -29,29 +29,29 @@ class GroupOfLog final : public RaftGroup {
 
 }  // namespace
 
-std::unique_ptr<RaftGroup> group_of(consensus::Log& log) {
-  return std::make_unique<GroupOfLog>(log);
+std::unique_ptr<RaftCluster> make_raft_cluster(consensus::Log& log) {
+  return std::make_unique<LogRaftCluster>(log);
 }
 
-bool follows_a_leader(const consensus::Status& status) {
+bool has_leader(const consensus::Status& status) {
   return status.role != consensus::Role::unavailable && !status.leader_id.empty() && !status.stale &&
          status.error.empty();
 }
 
 bool is_leader_stalled(const consensus::Status& status) {
-  const auto leader = std::ranges::find(status.servers, status.leader_id, &consensus::Status::Server::id);
-  return leader != status.servers.end() && leader->stalled;
+  const auto leader = std::ranges::find(status.members, status.leader_id, &consensus::Status::MemberStatus::id);
+  return leader != status.members.end() && leader->stalled;
 }
 
-bool takes_changes(const consensus::Status& status) {
-  return follows_a_leader(status) && !status.stalled && !status.left_behind && !is_leader_stalled(status);
+bool accepts_writes(const consensus::Status& status) {
+  return has_leader(status) && !status.stalled && !status.left_behind && !is_leader_stalled(status);
 }
 
-bool misses_changes(const consensus::Status& status) {
+bool is_out_of_sync(const consensus::Status& status) {
   return status.removed || status.catching_up || status.left_behind;
 }
 
-bool knows_members(const consensus::Status& status) {
+bool has_member_progress(const consensus::Status& status) {
   return status.role == consensus::Role::leader && !status.left_behind;
 }
 

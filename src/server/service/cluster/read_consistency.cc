@@ -17,21 +17,21 @@ namespace cc::service {
 namespace {
 
 // For a revision that a client names. Apollo's clients wait for five seconds.
-constexpr std::chrono::milliseconds kOnItsWay{500}, kOnItsWayToStaleNode{2000};
+constexpr std::chrono::milliseconds kClientRevisionTimeout{500}, kStaleClientRevisionTimeout{2000};
 
 // For each I/O thread. A barrier needs no login, stays in the log when its client disconnects, and stays there for ever
 // if the log thread hangs.
 constexpr long kMaxBarriers = 16'384;
 
 // Registers a wait with the session, which wakes it when the node stops.
-class Woken {
+class ScopedSessionWaiter {
  public:
-  Woken(SessionPtr session, std::function<void()> wake) : session_(std::move(session)), wake_(std::move(wake)) {
-    session_->add_wait(wake_);
+  ScopedSessionWaiter(SessionPtr session, std::function<void()> wake) : session_(std::move(session)), wake_(std::move(wake)) {
+    session_->add_waiter(wake_);
   }
-  Woken(const Woken&) = delete;
-  Woken& operator=(const Woken&) = delete;
-  ~Woken() { session_->remove_wait(wake_); }
+  ScopedSessionWaiter(const ScopedSessionWaiter&) = delete;
+  ScopedSessionWaiter& operator=(const ScopedSessionWaiter&) = delete;
+  ~ScopedSessionWaiter() { session_->remove_waiter(wake_); }
   const std::function<void()>& wake() const { return wake_; }
 
  private:
@@ -39,25 +39,25 @@ class Woken {
   std::function<void()> wake_;
 };
 
-Task<Result<>> await_revision(Context& context, SessionPtr session, Mono deadline, Revision wanted) {
-  const Mono began = context.clock.now();
-  const Mono until = std::min<Mono>(deadline, began + kLongestCatchUp);
-  asio::steady_timer timer(context.io);
-  const Woken woken(std::move(session), [&timer] { timer.cancel(); });
+Task<Result<>> await_revision(ServiceContext& services, SessionPtr session, SteadyTime deadline, Revision target) {
+  const SteadyTime start = services.clock.now();
+  const SteadyTime wait_deadline = std::min<SteadyTime>(deadline, start + kCatchUpTimeout);
+  asio::steady_timer timer(services.io);
+  const ScopedSessionWaiter session_waiter(std::move(session), [&timer] { timer.cancel(); });
   view::Waiter waiter;
-  while (context.view.revision() < wanted) {
-    if (context.stopping) co_return fail(errors::NodeStoppingUseAnother{});
-    const Mono now = context.clock.now();
-    if (now >= until) {
-      const Revision has = context.view.revision();
-      co_return fail(errors::RevisionNotReached{.revision = has,
-                                                .wanted = wanted,
+  while (services.view.revision() < target) {
+    if (services.stopping) co_return fail(errors::NodeStoppingUseAnother{});
+    const SteadyTime now = services.clock.now();
+    if (now >= wait_deadline) {
+      const Revision current = services.view.revision();
+      co_return fail(errors::RevisionNotReached{.revision = current,
+                                                .wanted = target,
                                                 .waited = format_duration(
-                                                    std::chrono::ceil<std::chrono::milliseconds>(now - began))},
-                     boost::json::serialize(boost::json::object{{"revision", has}, {"retry_after_seconds", 1}}));
+                                                    std::chrono::ceil<std::chrono::milliseconds>(now - start))},
+                     boost::json::serialize(boost::json::object{{"revision", current}, {"retry_after_seconds", 1}}));
     }
-    timer.expires_after(until - now);
-    if (!waiter.waiting()) context.view.wait_for(waiter, wanted, woken.wake());
+    timer.expires_after(wait_deadline - now);
+    if (!waiter.is_waiting()) services.view.wait_for_revision(waiter, target, session_waiter.wake());
     co_await timer.async_wait(asio::as_tuple(asio::deferred));
   }
   co_return Result<>{};
@@ -65,36 +65,36 @@ Task<Result<>> await_revision(Context& context, SessionPtr session, Mono deadlin
 
 }  // namespace
 
-Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline, GiveUp give_up) {
-  if (context.barriers.use_count() > kMaxBarriers) co_return fail(errors::NodeMayBeBehind{});
-  const auto ask = [&](consensus::Log::Timeout timeout, consensus::Log::Answer answer) {
-    context.group->read_barrier(timeout,
-                                [answer = std::move(answer), counted = context.barriers](Result<> done) mutable {
-                                  done ? answer(std::string()) : answer(fail(std::move(done).error()));
+Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline, AbortPolicy abort_policy) {
+  if (services.barrier_refcount.use_count() > kMaxBarriers) co_return fail(errors::NodeMayBeBehind{});
+  const auto send_barrier = [&](consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response) {
+    services.cluster->read_barrier(timeout,
+                                [on_response = std::move(on_response), barrier_ref = services.barrier_refcount](Result<> result) mutable {
+                                  result ? on_response(std::string()) : on_response(fail(std::move(result).error()));
                                 });
   };
-  CO_TRYV(co_await await_log(context, deadline, ask, give_up));
+  CO_TRYV(co_await await_log(services, deadline, send_barrier, abort_policy));
   co_return Result<>{};
 }
 
-Task<Result<>> await_consistency(Context& context, SessionPtr session, Mono deadline, ReadConsistency wanted) {
-  if (wanted.strong) {
-    if (auto reached = co_await await_what_is_acknowledged(context, deadline); !reached) {
+Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, SteadyTime deadline, ReadConsistency consistency) {
+  if (consistency.strong) {
+    if (auto reached = co_await await_read_barrier(services, deadline); !reached) {
       co_return fail(std::move(reached).error().with_advice(errors::ReadWithoutStrongConsistency{}));
     }
   }
-  if (context.view.revision() >= wanted.min_revision) co_return Result<>{};
-  co_return co_await await_revision(context, std::move(session), deadline, wanted.min_revision);
+  if (services.view.revision() >= consistency.min_revision) co_return Result<>{};
+  co_return co_await await_revision(services, std::move(session), deadline, consistency.min_revision);
 }
 
-Task<Result<>> await_revision_of_client(Context& context, SessionPtr session, Revision revision) {
-  if (context.view.revision() >= revision || context.group->alone()) co_return Result<>{};
-  if (const consensus::Status log = context.group->status(); !log.stale || log.catching_up) {
-    const Mono until = context.clock.now() + (context.group->stale() ? kOnItsWayToStaleNode : kOnItsWay);
-    if (co_await await_revision(context, std::move(session), until, revision)) co_return Result<>{};
+Task<Result<>> await_client_revision(ServiceContext& services, SessionPtr session, Revision revision) {
+  if (services.view.revision() >= revision || services.cluster->is_single_node()) co_return Result<>{};
+  if (const consensus::Status log = services.cluster->status(); !log.stale || log.catching_up) {
+    const SteadyTime wait_deadline = services.clock.now() + (services.cluster->is_stale() ? kStaleClientRevisionTimeout : kClientRevisionTimeout);
+    if (co_await await_revision(services, std::move(session), wait_deadline, revision)) co_return Result<>{};
   }
-  if (!context.group->stale() && !context.stopping) co_return Result<>{};
-  co_return fail(errors::NodeBehindClient{.wanted = revision, .revision = context.view.revision()});
+  if (!services.cluster->is_stale() && !services.stopping) co_return Result<>{};
+  co_return fail(errors::NodeBehindClient{.wanted = revision, .revision = services.view.revision()});
 }
 
 }  // namespace cc::service

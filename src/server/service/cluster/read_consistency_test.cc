@@ -17,14 +17,14 @@ class ReadConsistencyTest : public testing::Test {
   Revision publish(const std::string& content = "x") {
     return node
         .run(service::publish(
-            node.context(), node.admin(),
-            {.key = ConfigKey::parse("dev/shop/default/a").value(), .content = content, .format = Format::text}))
+            node.context(), node.admin_context(),
+            {.address = ConfigAddress::parse("dev/shop/default/a").value(), .content = content, .format = Format::text}))
         .value()
         .revision;
   }
-  auto start(ReadConsistency wanted) {
-    const Call call = node.admin();
-    return node.start(await_consistency(node.context(), call.session, call.deadline, wanted));
+  auto start(ReadConsistency consistency) {
+    const RequestContext ctx = node.admin_context();
+    return node.start(await_consistency(node.context(), ctx.session, ctx.deadline, consistency));
   }
 
   TestNode node;
@@ -48,9 +48,9 @@ TEST_F(ReadConsistencyTest, WaitsForALaterRevision) {
 
 TEST_F(ReadConsistencyTest, ReportsItsOwnRevisionAfterATimeout) {
   const Revision revision = publish();
-  const Call call = node.admin();
+  const RequestContext ctx = node.admin_context();
   auto waiting = node.start(await_consistency(
-      node.context(), call.session, node.clock().now() + std::chrono::milliseconds(5), {.min_revision = revision + 1}));
+      node.context(), ctx.session, node.clock().now() + std::chrono::milliseconds(5), {.min_revision = revision + 1}));
   EXPECT_FALSE(waiting->done());
   node.clock().advance(std::chrono::milliseconds(5));
   const auto late = waiting->value();
@@ -59,14 +59,14 @@ TEST_F(ReadConsistencyTest, ReportsItsOwnRevisionAfterATimeout) {
   EXPECT_THAT(late.error().message, HasSubstr("revision " + std::to_string(revision)));
   EXPECT_THAT(late.error().message, HasSubstr("another node"));
   EXPECT_THAT(late.error().details, HasSubstr("\"revision\":" + std::to_string(revision)));
-  EXPECT_EQ(call.session->waits(), 0u);
+  EXPECT_EQ(ctx.session->waiter_count(), 0u);
 }
 
 TEST_F(ReadConsistencyTest, LimitsTheWait) {
   auto waiting = start({.min_revision = 1'000});  // the timeout of the call is 30 s
-  node.clock().advance(kLongestCatchUp - std::chrono::milliseconds(1));
+  node.clock().advance(kCatchUpTimeout - std::chrono::milliseconds(1));
   node.context().sessions.wake_all();
-  node.settle();
+  node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   node.clock().advance(std::chrono::milliseconds(1));
   node.context().sessions.wake_all();
@@ -77,7 +77,7 @@ TEST_F(ReadConsistencyTest, LimitsTheWait) {
 
 TEST_F(ReadConsistencyTest, EndsTheWaitAtShutdown) {
   auto waiting = start({.min_revision = 1'000});
-  stop_waiting(node.context());
+  cancel_all_waits(node.context());
   const auto ended = waiting->value();
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code, Code::unavailable);
@@ -86,22 +86,22 @@ TEST_F(ReadConsistencyTest, EndsTheWaitAtShutdown) {
 TEST_F(ReadConsistencyTest, EndsTheWaitWhenTheClientDisconnects) {
   auto waiting = start({.min_revision = 1'000});
   waiting->cancel();
-  node.until([&] { return waiting->done(); });
-  EXPECT_TRUE(waiting->broken_off());
+  node.run_until([&] { return waiting->done(); });
+  EXPECT_TRUE(waiting->has_exception());
   node.view().update({}, 1'000);  // must not access freed memory
 }
 
 TEST_F(ReadConsistencyTest, WaitsForTheBarrierOnAStrongRead) {
-  node.group().hold_barriers = true;
+  node.cluster().hold_barriers = true;
   auto waiting = start({.strong = true});
   EXPECT_FALSE(waiting->done());
-  ASSERT_THAT(node.group().barriers, SizeIs(1));
-  node.group().barriers.front()({});
+  ASSERT_THAT(node.cluster().barriers, SizeIs(1));
+  node.cluster().barriers.front()({});
   EXPECT_TRUE(waiting->value());
 }
 
 TEST_F(ReadConsistencyTest, RejectsAStrongReadWithoutALeader) {
-  node.group().without_leader = true;
+  node.cluster().leaderless = true;
   const auto refused = start({.strong = true})->value();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
@@ -110,9 +110,9 @@ TEST_F(ReadConsistencyTest, RejectsAStrongReadWithoutALeader) {
 }
 
 TEST_F(ReadConsistencyTest, EndsAnUnansweredBarrierWithItsRequest) {
-  node.group().hold_barriers = true;
-  const Call call = node.admin();
-  const auto ended = node.run(await_consistency(node.context(), call.session, node.clock().now(), {.strong = true}));
+  node.cluster().hold_barriers = true;
+  const RequestContext ctx = node.admin_context();
+  const auto ended = node.run(await_consistency(node.context(), ctx.session, node.clock().now(), {.strong = true}));
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code, Code::timeout);
 }

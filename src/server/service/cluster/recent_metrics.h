@@ -15,26 +15,26 @@ namespace cc::service {
 // Thread-safe.
 class RecentMetrics {
  public:
-  static constexpr std::chrono::seconds kStep{10};
-  static constexpr std::size_t kMax = 360;  // number of samples: one hour
+  static constexpr std::chrono::seconds kSampleInterval{10};
+  static constexpr std::size_t kMaxSamples = 360;  // number of samples: one hour
   // In the order of contract::kMetricSeries. NaN: not measured, such as the latency without requests.
   using Sample = std::array<float, contract::kMetricSeries.size()>;
 
-  // The measurements of the last kStep.
-  void add(Wall now, const Sample& sample);
+  // The measurements of the last kSampleInterval.
+  void add(Timestamp now, const Sample& sample);
 
-  struct Recent {
-    Wall start{};                 // time of the first sample; the others follow at intervals of kStep
+  struct Window {
+    Timestamp start{};                 // time of the first sample; the others follow at intervals of kSampleInterval
     std::vector<Sample> samples;  // oldest first
   };
-  // The newest samples, `max` at most.
-  Recent read(std::size_t max) const;
+  // The newest samples, `max_samples` at most.
+  Window read(std::size_t max_samples) const;
 
  private:
   mutable std::mutex mutex_;
-  std::array<Sample, kMax> ring_{};  // guarded by mutex_, like all members below
+  std::array<Sample, kMaxSamples> ring_{};  // guarded by mutex_, like all members below
   std::size_t count_ = 0;            // number of samples that were added
-  Wall newest_{};
+  Timestamp last_sample_at_{};
 };
 
 }  // namespace cc::service

@@ -8,7 +8,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-std::vector<float> first_series(const RecentMetrics::Recent& recent) {
+std::vector<float> first_series(const RecentMetrics::Window& recent) {
   std::vector<float> values;
   for (const auto& sample : recent.samples)
     values.push_back(sample.front());
@@ -18,15 +18,15 @@ std::vector<float> first_series(const RecentMetrics::Recent& recent) {
 TEST(RecentMetrics, KeepsTheLastHour) {
   RecentMetrics metrics;
   EXPECT_THAT(metrics.read(10).samples, IsEmpty());
-  const Wall begin(std::chrono::hours(1));
-  for (std::size_t i = 0; i < RecentMetrics::kMax + 5; ++i)
-    metrics.add(begin + i * RecentMetrics::kStep, {static_cast<float>(i)});
+  const Timestamp begin(std::chrono::hours(1));
+  for (std::size_t i = 0; i < RecentMetrics::kMaxSamples + 5; ++i)
+    metrics.add(begin + i * RecentMetrics::kSampleInterval, {static_cast<float>(i)});
   EXPECT_THAT(first_series(metrics.read(2)), ElementsAre(363, 364));
-  EXPECT_EQ(metrics.read(2).start, begin + 363 * RecentMetrics::kStep);
+  EXPECT_EQ(metrics.read(2).start, begin + 363 * RecentMetrics::kSampleInterval);
   const auto all = metrics.read(1000);
-  EXPECT_EQ(all.samples.size(), RecentMetrics::kMax);
+  EXPECT_EQ(all.samples.size(), RecentMetrics::kMaxSamples);
   EXPECT_EQ(first_series(all).front(), 5);
-  EXPECT_EQ(all.start, begin + 5 * RecentMetrics::kStep);
+  EXPECT_EQ(all.start, begin + 5 * RecentMetrics::kSampleInterval);
 }
 
 TEST(RecentMetrics, UsesLittleMemory) {

@@ -15,78 +15,78 @@ namespace cc::service {
 namespace {
 
 // The log ends each wait itself, unless its thread hangs.
-constexpr std::chrono::seconds kLongestSettling{5};
+constexpr std::chrono::seconds kPropagationTimeout{5};
 
 // Null if `revision` is settled. Otherwise its timer ends when it is.
-std::shared_ptr<Pending> pending_until_settled(Context& context, Revision revision) {
-  if (revision <= settled_revision(context)) return nullptr;
-  const auto later = std::ranges::lower_bound(context.unsettled, revision, {}, &UnsettledChange::before);
-  UnsettledChange& change = *std::prev(later);
-  if (change.waiting) return change.waiting;
-  change.waiting = std::make_shared<Pending>(context.io, kLongestSettling);
-  context.log.when_settled(change.index, [&inbox = *context.answers, to = change.waiting]() mutable {
-    inbox.put({.to = std::move(to), .answer = std::string()});
+std::shared_ptr<PendingLogRequest> get_propagation_waiter(ServiceContext& services, Revision revision) {
+  if (revision <= propagated_revision(services)) return nullptr;
+  const auto later = std::ranges::lower_bound(services.propagation, revision, {}, &PendingPropagation::previous_revision);
+  PendingPropagation& change = *std::prev(later);
+  if (change.waiter) return change.waiter;
+  change.waiter = std::make_shared<PendingLogRequest>(services.io, kPropagationTimeout);
+  services.log.when_propagated(change.index, [&inbox = *services.log_responses, request = change.waiter]() mutable {
+    inbox.post({.request = std::move(request), .response = std::string()});
   });
-  return change.waiting;
+  return change.waiter;
 }
 
 }  // namespace
 
-void note_unsettled_change(Context& context) {
-  settled_revision(context);  // drops those that are settled
-  const consensus::Index index = context.log.delivered();
-  if (index > context.log.settled())
-    context.unsettled.push_back({.before = context.view.revision(), .index = index, .waiting = nullptr});
+void track_propagation(ServiceContext& services) {
+  propagated_revision(services);  // drops those that are settled
+  const consensus::Index index = services.log.delivered_index();
+  if (index > services.log.propagated_index())
+    services.propagation.push_back({.previous_revision = services.view.revision(), .index = index, .waiter = nullptr});
 }
 
-Revision settled_revision(Context& context) {
-  UnsettledChanges& changes = context.unsettled;
-  if (changes.empty()) return context.view.revision();
+Revision propagated_revision(ServiceContext& services) {
+  PropagationQueue& changes = services.propagation;
+  if (changes.empty()) return services.view.revision();
   // A wait that has ended counts, too: the log's index goes back when a node returns that is a little behind.
-  const auto is_over = [settled = context.log.settled()](const UnsettledChange& change) {
-    const auto& wait = change.waiting;
-    return change.index <= settled || (wait && (wait->answer || wait->timer.expiry() <= Mono::clock::now()));
+  const auto is_done = [propagated = services.log.propagated_index()](const PendingPropagation& change) {
+    const auto& wait = change.waiter;
+    return change.index <= propagated || (wait && (wait->response || wait->timer.expiry() <= SteadyTime::clock::now()));
   };
-  changes.erase(changes.begin(), std::find_if(changes.rbegin(), changes.rend(), is_over).base());
-  return changes.empty() ? context.view.revision() : changes.front().before;
+  changes.erase(changes.begin(), std::find_if(changes.rbegin(), changes.rend(), is_done).base());
+  return changes.empty() ? services.view.revision() : changes.front().previous_revision;
 }
 
-bool is_all_settled(Context& context) {
-  return settled_revision(context) == context.view.revision();
+bool is_fully_propagated(ServiceContext& services) {
+  return propagated_revision(services) == services.view.revision();
 }
 
-Task<> await_settled(Context& context, Revision revision) {
-  if (const auto pending = pending_until_settled(context, revision))
+Task<> await_propagation(ServiceContext& services, Revision revision) {
+  if (const auto pending = get_propagation_waiter(services, revision))
     co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
 }
 
-void when_settled(Context& context, Revision revision, std::function<void()> then) {
-  const auto pending = pending_until_settled(context, revision);
-  if (!pending) return asio::post(context.io, std::move(then));
-  pending->timer.async_wait([then = std::move(then)](const boost::system::error_code&) { then(); });
+void on_propagated(ServiceContext& services, Revision revision, std::function<void()> callback) {
+  const auto pending = get_propagation_waiter(services, revision);
+  if (!pending) return asio::post(services.io, std::move(callback));
+  pending->timer.async_wait([callback = std::move(callback)](const boost::system::error_code&) { callback(); });
 }
 
-Task<> await_settled_configs(Context& context, std::vector<view::Interest> read) {
-  static const InstanceIdentity kAnyInstance{.sees = InstanceIdentity::Sees::any};
-  const Revision settled = settled_revision(context), newest = context.view.revision();
-  for (view::Interest& interest : read)
-    interest.after = settled;
-  const auto oldest = context.view.oldest_change(read, {}, kAnyInstance);
-  return await_settled(context, oldest.found || oldest.revision < newest ? newest : settled);
+Task<> await_configs_propagated(ServiceContext& services, std::vector<view::WatchKey> watch_keys) {
+  static const InstanceIdentity kAnyInstance{.visibility = InstanceIdentity::GrayVisibility::any};
+  const Revision propagated = propagated_revision(services), latest = services.view.revision();
+  for (view::WatchKey& watch_key : watch_keys)
+    watch_key.after_revision = propagated;
+  const auto oldest = services.view.find_oldest_change(watch_keys, {}, kAnyInstance);
+  return await_propagation(services, oldest.found || oldest.revision < latest ? latest : propagated);
 }
 
-Task<> await_settled_config(Context& context, const ConfigKey& key) {
-  return await_settled_configs(context, {{.text = key.to_string()}});
+Task<> await_config_propagated(ServiceContext& services, const ConfigAddress& address) {
+  return await_configs_propagated(services, {{.address = address.to_string()}});
 }
 
-Task<> await_settled_applications(Context& context, std::string_view environment,
+Task<> await_applications_propagated(ServiceContext& services, std::string_view environment,
                                   std::span<const std::string> applications) {
-  const auto all_of = [&](std::string_view application) {
-    return view::Interest{.text = fmt::format("{}/{}/", environment, application), .prefix = true};
+  const auto make_prefix_key = [&](std::string_view application) {
+    return view::WatchKey{.address = fmt::format("{}/{}/", environment, application), .is_prefix = true};
   };
-  std::vector<view::Interest> read{all_of(context.directory->policy().shared_application)};
-  std::ranges::transform(applications, std::back_inserter(read), all_of);
-  return await_settled_configs(context, std::move(read));
+  std::vector<view::WatchKey> watch_keys{make_prefix_key(services.user_directory->policy().shared_application)};
+  std::ranges::transform(applications, std::back_inserter(watch_keys), make_prefix_key);
+  return await_configs_propagated(services, std::move(watch_keys));
 }
 
 }  // namespace cc::service

@@ -20,31 +20,31 @@
 namespace cc::service {
 
 // A change of the view of one I/O thread that may not be settled yet.
-struct UnsettledChange {
-  Revision before = 0;               // of the view
+struct PendingPropagation {
+  Revision previous_revision = 0;               // of the view
   consensus::Index index = 0;        // the change is settled when this entry is
-  std::shared_ptr<Pending> waiting;  // shared by all who wait; null until the first
+  std::shared_ptr<PendingLogRequest> waiter;  // shared by all who wait; null until the first
 };
-using UnsettledChanges = std::deque<UnsettledChange>;  // oldest first
+using PropagationQueue = std::deque<PendingPropagation>;  // oldest first
 
 // Call it before the view gets a newer revision.
-void note_unsettled_change(Context& context);
+void track_propagation(ServiceContext& services);
 
 // At most the revision of the view.
-Revision settled_revision(Context& context);
-bool is_all_settled(Context& context);
+Revision propagated_revision(ServiceContext& services);
+bool is_fully_propagated(ServiceContext& services);
 
 // These wait for about a lease at most: store/consensus/settling.h. requires: the view has `revision`
-Task<> await_settled(Context& context, Revision revision);
-// Runs `then` on this I/O thread, never before it returns.
-void when_settled(Context& context, Revision revision, std::function<void()> then);
+Task<> await_propagation(ServiceContext& services, Revision revision);
+// Runs `callback` on this I/O thread, never before it returns.
+void on_propagated(ServiceContext& services, Revision revision, std::function<void()> callback);
 
 // For a client that has read these configs, and cannot ask for a minimum revision next time: it must not find an older
-// value at another node. Waits only if one of them has just changed. Ignores Interest::after.
-Task<> await_settled_configs(Context& context, std::vector<view::Interest> read);
+// value at another node. Waits only if one of them has just changed. Ignores WatchKey::after.
+Task<> await_configs_propagated(ServiceContext& services, std::vector<view::WatchKey> watch_keys);
 // The same for one config; for all configs of these applications and of the shared one.
-Task<> await_settled_config(Context& context, const ConfigKey& key);
-Task<> await_settled_applications(Context& context, std::string_view environment,
+Task<> await_config_propagated(ServiceContext& services, const ConfigAddress& address);
+Task<> await_applications_propagated(ServiceContext& services, std::string_view environment,
                                   std::span<const std::string> applications);
 
 }  // namespace cc::service

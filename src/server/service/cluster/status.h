@@ -17,28 +17,28 @@
 namespace cc::service {
 
 // The members and the leader, as this node knows them.
-contract::Group group_status(const consensus::Status& log);
+contract::ClusterStatus cluster_status(const consensus::Status& raft_status);
 
-// For answer_question(): what this node knows of the members.
-std::string answer_about_members(const consensus::Status& log);
+// For handle_peer_request(): what this node knows of the members.
+std::string handle_members_request(const consensus::Status& raft_status);
 
 // A follower asks the leader which members are reachable, and each node asks those that are slow or stalled. Requires a
 // login or an access key. The checksum reads the whole state, and requires the permission `operate`.
-Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& call,
+Task<Result<contract::NodeStatus>> node_status(ServiceContext& services, const RequestContext& ctx,
                                                contract::NodeStatusRequest request = {});
 
 // In English: whether this node is stalled or slow, and its oldest unfinished work. Empty if it is neither.
-std::string trouble_with_work(const consensus::Status& log);
+std::string describe_slowness(const consensus::Status& raft_status);
 
 struct Health {
   bool serves_reads = false;  // false: load balancers should use other nodes; this one still answers
-  bool takes_changes = false;
+  bool accepts_writes = false;
   bool degraded = false;  // reads are served, but a check fails
   Revision revision = 0;
   std::vector<contract::HealthCheck> checks;
 };
-Health health(const Context& context);
+Health check_health(const ServiceContext& services);
 // The answer of /readyz: why clients should read, or make changes, at another node. Nothing if this one is ready.
-std::optional<std::string> why_not_ready(const Context& context, bool for_writes);
+std::optional<std::string> not_ready_reason(const ServiceContext& services, bool for_writes);
 
 }  // namespace cc::service

@@ -15,109 +15,109 @@
 
 namespace cc::service {
 
-std::vector<std::string> environments_served_by(const NodeId& node, const consensus::Status& status,
+std::vector<std::string> get_peer_environments(const NodeId& node, const consensus::Status& status,
                                                 const sealing::Keyring* keyring) {
-  const auto server = std::ranges::find(status.servers, node, &consensus::Status::Server::id);
-  if (keyring == nullptr || (server != status.servers.end() && server->membership == consensus::Membership::voter))
+  const auto server = std::ranges::find(status.members, node, &consensus::Status::MemberStatus::id);
+  if (keyring == nullptr || (server != status.members.end() && server->membership == consensus::Membership::voter))
     return {std::string(sealing::kAllEnvironments)};
-  const auto observer = std::ranges::find(keyring->observers(), node.text(), &sealing::Observer::node);
+  const auto observer = std::ranges::find(keyring->observers(), node.text(), &sealing::ObserverGrant::node);
   return observer == keyring->observers().end() ? std::vector<std::string>() : observer->environments;
 }
 
-Result<std::string> answer_question(const SurveySources& sources, std::string_view question,
-                                    const std::vector<std::string>& served) {
-  const auto in = consensus::parse_as<peer::Question>(question);
-  if (!in) return consensus::not_understood();
-  switch (in->topic_case()) {
-    case peer::Question::kMembers:
-      return answer_about_members(sources.group.status());
-    case peer::Question::kMetrics:
-      return answer_about_metrics(sources, in->metrics());
-    case peer::Question::kInstances:
-      return answer_about_instances(sources, in->instances(), served);
-    case peer::Question::kChangedConfigs:
-      return answer_about_changed_configs(sources, in->changed_configs());
-    case peer::Question::kKeyUses:
-      return answer_about_key_uses(sources, in->key_uses());
-    case peer::Question::TOPIC_NOT_SET:  // also a topic of a later release
+Result<std::string> handle_peer_request(const FanOutSources& sources, std::string_view request,
+                                    const std::vector<std::string>& peer_environments) {
+  const auto parsed = consensus::parse_as<peer::Query>(request);
+  if (!parsed) return consensus::unknown_message_error();
+  switch (parsed->topic_case()) {
+    case peer::Query::kMembers:
+      return handle_members_request(sources.cluster.status());
+    case peer::Query::kMetrics:
+      return handle_metrics_request(sources, parsed->metrics());
+    case peer::Query::kInstances:
+      return handle_instances_request(sources, parsed->instances(), peer_environments);
+    case peer::Query::kChangedConfigs:
+      return handle_changed_configs_request(sources, parsed->changed_configs());
+    case peer::Query::kKeyUses:
+      return handle_key_usage_request(sources, parsed->key_uses());
+    case peer::Query::TOPIC_NOT_SET:  // also a topic of a later release
       break;
   }
-  return consensus::not_understood();
+  return consensus::unknown_message_error();
 }
 
-Survey::Survey(const Context& context, Deadline until, const NodeId& only)
-    : Survey(SurveySources{.clock = context.clock,
-                           .group = *context.group,
-                           .instances = context.instances,
-                           .metrics = context.recent_metrics,
-                           .key_uses = context.sessions.key_uses()},
-             std::move(until), only) {}
+FanOut::FanOut(const ServiceContext& services, Deadline deadline, const NodeId& only_node)
+    : FanOut(FanOutSources{.clock = services.clock,
+                           .cluster = *services.cluster,
+                           .instances = services.instances,
+                           .metrics = services.recent_metrics,
+                           .key_usage = services.sessions.key_usage()},
+             std::move(deadline), only_node) {}
 
-Survey::Survey(const SurveySources& own, Deadline until, const NodeId& only) : own_(own), until_(std::move(until)) {
-  consensus::Status status = own_.group.status();
-  knows_reachable_ = knows_members(status);
+FanOut::FanOut(const FanOutSources& local, Deadline deadline, const NodeId& only_node) : local_(local), deadline_(std::move(deadline)) {
+  consensus::Status status = local_.cluster.status();
+  knows_reachable_ = has_member_progress(status);
   self_ = status.node_id;
-  remaining_ = std::move(status.servers);
+  remaining_ = std::move(status.members);
   // A node that waits to be added, or was removed, has clients too.
-  if (std::ranges::find(remaining_, self_, &consensus::Status::Server::id) == remaining_.end())
+  if (std::ranges::find(remaining_, self_, &consensus::Status::MemberStatus::id) == remaining_.end())
     remaining_.push_back({.id = self_, .address = {}, .membership = consensus::Membership::joining});
-  if (!only.empty()) std::erase_if(remaining_, [&](const auto& each) { return each.id != only; });
+  if (!only_node.empty()) std::erase_if(remaining_, [&](const auto& member) { return member.id != only_node; });
 }
 
-std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for,
-                                        const std::function<bool(const NodeId&)>& is_asked) {
-  std::vector<consensus::Status::Server> servers = remaining_;
-  if (is_asked) std::erase_if(servers, [&](const auto& each) { return !is_asked(each.id); });
-  constexpr std::size_t kLeastBytes = 16u << 10;
-  const std::size_t max = std::clamp(kBytesOfRound / std::max<std::size_t>(servers.size(), 1), kLeastBytes,
-                                     consensus::PeerQuestion::kMaxBytes);
-  const auto timeout = std::min<std::chrono::milliseconds>(kTimeout, until_.left());
-  const Mono end = std::chrono::steady_clock::now() + timeout;
+std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
+                                        const std::function<bool(const NodeId&)>& node_filter) {
+  std::vector<consensus::Status::MemberStatus> servers = remaining_;
+  if (node_filter) std::erase_if(servers, [&](const auto& member) { return !node_filter(member.id); });
+  constexpr std::size_t kMinBytes = 16u << 10;
+  const std::size_t max_bytes = std::clamp(kMaxBytesPerRound / std::max<std::size_t>(servers.size(), 1), kMinBytes,
+                                     consensus::PeerQuery::kMaxBytes);
+  const auto timeout = std::min<std::chrono::milliseconds>(kTimeout, deadline_.remaining());
+  const SteadyTime end = std::chrono::steady_clock::now() + timeout;
 
-  std::vector<std::pair<NodeId, std::future<std::optional<Answer>>>> asked;
-  for (const consensus::Status::Server& server : servers) {
-    std::promise<std::optional<Answer>> promise;
-    asked.emplace_back(server.id, promise.get_future());
-    auto keep = [&clock = own_.clock, node = server.id, site = server.site, sent = own_.clock.wall(),
+  std::vector<std::pair<NodeId, std::future<std::optional<Response>>>> pending;
+  for (const consensus::Status::MemberStatus& server : servers) {
+    std::promise<std::optional<Response>> promise;
+    pending.emplace_back(server.id, promise.get_future());
+    auto on_response = [&clock = local_.clock, node = server.id, site = server.site, sent = local_.clock.wall_time(),
                  promise = std::move(promise)](Result<std::string> bytes) mutable {
       if (!bytes) return promise.set_value(std::nullopt);
       promise.set_value(
-          Answer{.node = node, .site = site, .bytes = *std::move(bytes), .asked = sent, .received = clock.wall()});
+          Response{.node = node, .site = site, .payload = *std::move(bytes), .sent_at = sent, .received_at = clock.wall_time()});
     };
-    std::string question = question_for(server.id, max).SerializeAsString();
+    std::string request = make_request(server.id, max_bytes).SerializeAsString();
     if (server.id == self_) {
-      keep(answer_question(own_, question, {std::string(sealing::kAllEnvironments)}));
+      on_response(handle_peer_request(local_, request, {std::string(sealing::kAllEnvironments)}));
     } else {
-      own_.group.call({.to = server.id, .bytes = std::move(question), .max_answer_bytes = max}, timeout,
-                      std::move(keep));
+      local_.cluster.call_peer({.to = server.id, .payload = std::move(request), .max_response_bytes = max_bytes}, timeout,
+                      std::move(on_response));
     }
   }
 
-  std::vector<Answer> answers;
-  for (auto& [node, future] : asked) {
-    std::optional<Answer> answer = future.wait_until(end) == std::future_status::ready ? future.get() : std::nullopt;
-    if (answer) {
-      answers.push_back(*std::move(answer));
+  std::vector<Response> responses;
+  for (auto& [node, future] : pending) {
+    std::optional<Response> response = future.wait_until(end) == std::future_status::ready ? future.get() : std::nullopt;
+    if (response) {
+      responses.push_back(*std::move(response));
     } else {
-      give_up(node);
+      mark_missing(node);
     }
   }
-  return answers;
+  return responses;
 }
 
-void Survey::give_up(const NodeId& node) {
+void FanOut::mark_missing(const NodeId& node) {
   missing_.push_back(node);
-  std::erase_if(remaining_, [&](const auto& each) { return each.id == node; });
+  std::erase_if(remaining_, [&](const auto& member) { return member.id == node; });
 }
 
-void Survey::give_up_unreachable() {
+void FanOut::skip_unreachable() {
   if (!knows_reachable_) return;
-  for (const consensus::Status::Server& server : std::vector(remaining_)) {
-    if (!server.reachable && server.id != self_) give_up(server.id);
+  for (const consensus::Status::MemberStatus& server : std::vector(remaining_)) {
+    if (!server.reachable && server.id != self_) mark_missing(server.id);
   }
 }
 
-std::vector<NodeId> Survey::missing() const {
+std::vector<NodeId> FanOut::missing_nodes() const {
   std::vector<NodeId> sorted = missing_;
   std::ranges::sort(sorted);
   return sorted;

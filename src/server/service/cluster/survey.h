@@ -16,70 +16,70 @@
 #include "server/service/cluster/raft_group.h"
 
 namespace cc::peer {
-class Question;
+class Query;
 }  // namespace cc::peer
 
 namespace cc::sealing {
 class Keyring;
-}  // namespace cc::sealing
+}  // namespace cc::get_keyring
 
 namespace cc::service {
 
-class Instances;
-class KeyUses;
+class InstanceRegistry;
+class KeyUsageTracker;
 class RecentMetrics;
-struct Context;
+struct ServiceContext;
 
 // The thread-safe parts of a node from which it answers.
-struct SurveySources {
+struct FanOutSources {
   const Clock& clock;
-  RaftGroup& group;
-  const Instances* instances = nullptr;    // null: it has none
+  RaftCluster& cluster;
+  const InstanceRegistry* instances = nullptr;    // null: it has none
   const RecentMetrics* metrics = nullptr;  // likewise
-  const KeyUses* key_uses = nullptr;       // likewise
+  const KeyUsageTracker* key_usage = nullptr;       // likewise
 };
-// The environments whose secrets this node knows the other one to have; sealing::kAllEnvironments stands for all.
+// The environments whose secrets this node knows the other one to have; get_keyring::kAllEnvironments stands for all.
 // `keyring`: null if contents are not encrypted.
-std::vector<std::string> environments_served_by(const NodeId& node, const consensus::Status& status,
+std::vector<std::string> get_peer_environments(const NodeId& node, const consensus::Status& status,
                                                 const sealing::Keyring* keyring);
-// The consensus::Log::Responder of a node. It checks no permissions: the node that asks has done that. `served`:
-// environments_served_by() that node.
-Result<std::string> answer_question(const SurveySources& sources, std::string_view question,
-                                    const std::vector<std::string>& served);
+// The consensus::Log::QueryHandler of a node. It checks no permissions: the node that asks has done that. `peer_environments`:
+// get_peer_environments() that node.
+Result<std::string> handle_peer_request(const FanOutSources& sources, std::string_view request,
+                                    const std::vector<std::string>& peer_environments);
 
 // The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey, or in a job.
-class Survey {
+class FanOut {
  public:
   static constexpr std::chrono::seconds kTimeout{2};      // for one round
-  static constexpr std::size_t kBytesOfRound = 1u << 20;  // the answers of all nodes together
+  static constexpr std::size_t kMaxBytesPerRound = 1u << 20;  // the answers of all nodes together
 
-  // Of all members, or of `only` this one.
-  Survey(const Context& context, Deadline until, const NodeId& only = {});
-  Survey(const SurveySources& own, Deadline until, const NodeId& only = {});
+  // Of all members, or of `only_node` this one.
+  FanOut(const ServiceContext& services, Deadline deadline, const NodeId& only_node = {});
+  FanOut(const FanOutSources& local, Deadline deadline, const NodeId& only_node = {});
 
-  struct Answer {
+  struct Response {
     NodeId node;
     std::string site;
-    std::string bytes{};
-    Wall asked{}, received{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
+    std::string payload{};
+    Timestamp sent_at{}, received_at{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
   };
   // `max_bytes`: the share of this node's answer.
-  using QuestionFor = std::function<peer::Question(const NodeId& node, std::size_t max_bytes)>;
-  // Asks the remaining nodes at the same time, this one too; with `is_asked`, only some of them. A node that does not
+  using RequestFactory = std::function<peer::Query(const NodeId& node, std::size_t max_bytes)>;
+  // Asks the remaining nodes at the same time, this one too; with `node_filter`, only some of them. A node that does not
   // answer becomes missing.
-  std::vector<Answer> ask(const QuestionFor& question_for, const std::function<bool(const NodeId&)>& is_asked = {});
+  std::vector<Response> query(const RequestFactory& make_request, const std::function<bool(const NodeId&)>& node_filter = {});
 
-  bool has_remaining() const { return !remaining_.empty(); }
-  void give_up(const NodeId& node);     // it is missing, and is not asked again
-  void give_up_unreachable();           // the same for the nodes that this one, as the leader, has not heard from
-  std::vector<NodeId> missing() const;  // sorted
+  bool has_remaining_nodes() const { return !remaining_.empty(); }
+  void mark_missing(const NodeId& node);     // it is missing, and is not asked again
+  void skip_unreachable();           // the same for the nodes that this one, as the leader, has not heard from
+  std::vector<NodeId> missing_nodes() const;  // sorted
 
  private:
-  const SurveySources own_;
-  const Deadline until_;
+  const FanOutSources local_;
+  const Deadline deadline_;
   NodeId self_;
   bool knows_reachable_ = false;
-  std::vector<consensus::Status::Server> remaining_;
+  std::vector<consensus::Status::MemberStatus> remaining_;
   std::vector<NodeId> missing_;
 };
 

@@ -8,14 +8,14 @@
 
 namespace cc::service {
 
-// `start`: of their positions.
-inline std::vector<MergedInstance> instances_in(const Instances& instances, const std::string& start, Wall now) {
-  std::vector<MergedInstance> all;
-  instances.visit(start, "", {{"", ""}}, now, [&](const InstanceRecord& each) {
-    if (auto merged = merge_records({&each, 1}, {}, {.now = now})) all.push_back(*std::move(merged));
+// `prefix`: of their positions.
+inline std::vector<MergedInstance> list_local_instances(const InstanceRegistry& instances, const std::string& prefix, Timestamp now) {
+  std::vector<MergedInstance> result;
+  instances.visit(prefix, "", {{"", ""}}, now, [&](const InstanceRecord& record) {
+    if (auto merged = merge_records({&record, 1}, {}, {.now = now})) result.push_back(*std::move(merged));
     return true;
   });
-  return all;
+  return result;
 }
 
 }  // namespace cc::service

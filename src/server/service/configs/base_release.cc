@@ -8,32 +8,32 @@
 namespace cc::service {
 namespace {
 
-constexpr std::chrono::seconds kLongestBaseSearch{1};  // then the whole content is the faster answer
+constexpr std::chrono::seconds kBaseSearchTimeout{1};  // then the whole content is the faster answer
 
-bool is_base(const WantedBase& wanted, const ReleasePtr& release) {
-  return release && !release->deleted && !release->secret && wanted.matches(*release);
+bool is_base(const DeltaBaseQuery& query, const ReleasePtr& release) {
+  return release && !release->deleted && !release->secret && query.matches(*release);
 }
 
 }  // namespace
 
-bool allows_difference(const Context& context, const Release& release) {
-  return !release.secret && !release.shows_values && !is_secret(context, release.key);
+bool allows_delta(const ServiceContext& services, const Release& release) {
+  return !release.secret && !release.is_revealed && !is_secret(services, release.address);
 }
 
-ReleasePtr find_base_in_view(const Context& context, const InstanceIdentity& who, const WantedBase& wanted) {
-  const std::string key = wanted.key.to_string();
+ReleasePtr find_base_in_view(const ServiceContext& services, const InstanceIdentity& instance, const DeltaBaseQuery& query) {
+  const std::string address = query.address.to_string();
   for (const ReleasePtr& release :
-       {context.view.find(key), context.view.find(key, who), context.view.find_replaced(key, who)}) {
-    if (is_base(wanted, release)) return release;
+       {services.view.find(address), services.view.find(address, instance), services.view.find_previous_gray(address, instance)}) {
+    if (is_base(query, release)) return release;
   }
   return nullptr;
 }
 
 // Not in the archive: no read waits for PostgreSQL.
-ReleasePtr find_base_in_history(const SharedParts& node, const WantedBase& wanted) {
-  const state::Queries queries = node.queries.until(Deadline(node.clock, node.clock.now() + kLongestBaseSearch));
-  const ReleasePtr release = queries.release(wanted.key, wanted.version).value_or(nullptr);
-  return is_base(wanted, release) ? release : nullptr;
+ReleasePtr find_base_in_history(const SharedDependencies& dependencies, const DeltaBaseQuery& query) {
+  const state::Queries queries = dependencies.queries.with_deadline(Deadline(dependencies.clock, dependencies.clock.now() + kBaseSearchTimeout));
+  const ReleasePtr release = queries.get_release(query.address, query.release_number).value_or(nullptr);
+  return is_base(query, release) ? release : nullptr;
 }
 
 }  // namespace cc::service

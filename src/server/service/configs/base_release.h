@@ -13,27 +13,27 @@
 namespace cc::service {
 
 // A smaller content is sent whole: it needs only a few packets. In bytes.
-inline constexpr std::size_t kSmallestForDifference = 4u << 10;
+inline constexpr std::size_t kMinDeltaContentBytes = 4u << 10;
 // Whether a difference is worth sending. Sizes in bytes.
-constexpr bool difference_pays(std::size_t difference, std::size_t whole) {
-  return difference <= whole / 2;
+constexpr bool is_delta_worthwhile(std::size_t delta_bytes, std::size_t full_bytes) {
+  return delta_bytes <= full_bytes / 2;
 }
 
 // Whether this release, in the form that the caller gets, may be sent as a difference.
-bool allows_difference(const Context& context, const Release& release);
+bool allows_delta(const ServiceContext& services, const Release& release);
 
-// How the client names its base. requires: the caller may read the config, and allows_difference().
-struct WantedBase {
-  ConfigKey key;
-  Version version = 0;
+// How the client names its base. requires: the caller may read the config, and allows_delta().
+struct DeltaBaseQuery {
+  ConfigAddress address;
+  ReleaseNumber release_number = 0;
   std::function<bool(const Release&)> matches;
 };
 
 // Looks at the published release, at what the instance gets, and at what it got before the last change of a gray
 // release. Null if none matches.
-ReleasePtr find_base_in_view(const Context& context, const InstanceIdentity& who, const WantedBase& wanted);
+ReleasePtr find_base_in_view(const ServiceContext& services, const InstanceIdentity& instance, const DeltaBaseQuery& query);
 // Looks at that version in the history of this node. Null if it does not match, or cannot be read within a second.
 // Blocks: only for workers.
-ReleasePtr find_base_in_history(const SharedParts& node, const WantedBase& wanted);
+ReleasePtr find_base_in_history(const SharedDependencies& dependencies, const DeltaBaseQuery& query);
 
 }  // namespace cc::service

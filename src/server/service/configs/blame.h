@@ -17,15 +17,15 @@
 namespace cc::service {
 
 // Requires the permission to read; for a secret config also `reveal`.
-Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, contract::ConfigToBlame wanted);
+Task<Result<contract::BlameResponse>> blame_config(ServiceContext& services, const RequestContext& ctx, contract::BlameRequest request);
 
 struct KeyHistory {
-  contract::LastChange changed{};
-  std::optional<std::string> previous{};         // the value before that change, unless its release is secret
-  std::optional<contract::LastChange> origin{};  // if `changed` is a rollback: the change that it has restored
+  contract::LastChange last_change{};
+  std::optional<std::string> previous_value{};         // the value before that change, unless its release is secret
+  std::optional<contract::LastChange> origin{};  // if `last_change` is a rollback: the change that it has restored
 };
 // `config`: a published release or a gray release. requires: the caller may see it, and the document has the key
-Task<Result<KeyHistory>> blame_key(Context& context, const Call& call, const FlatConfig& config, std::size_t document,
+Task<Result<KeyHistory>> blame_key(ServiceContext& services, const RequestContext& ctx, const FlatConfig& config, std::size_t document_index,
                                    const std::string& key);
 
 }  // namespace cc::service

@@ -10,102 +10,102 @@ namespace cc::service {
 namespace {
 
 // Only callers who may see the content get its checksums. They have sent it, or their request has opened it.
-void hide_secret_checksums(const Context& context, const identity::Caller& caller, Published& published) {
-  const view::PackedRelease* const newest = context.view.look_up(published.key);
-  if (published.deleted || newest == nullptr || !newest->secret()) return;
-  const ReleasePtr release = context.view.find(published.key);
-  const bool shown = release->revision == published.revision && may_reveal(caller, release->key);
-  published.md5 = shown ? release->md5 : "";
-  published.sha256 = shown ? release->sha256 : "";
+void hide_secret_checksums(const ServiceContext& services, const identity::Caller& caller, PublishedConfig& published) {
+  const view::PackedRelease* const latest = services.view.find_packed(published.address);
+  if (published.deleted || latest == nullptr || !latest->secret()) return;
+  const ReleasePtr release = services.view.find(published.address);
+  const bool is_visible = release->revision == published.revision && can_reveal(caller, release->address);
+  published.md5 = is_visible ? release->md5 : "";
+  published.sha256 = is_visible ? release->sha256 : "";
 }
 
 }  // namespace
 
-std::vector<std::string> gray_release_names(const Context& context, std::string_view key) {
+std::vector<std::string> gray_release_names(const ServiceContext& services, std::string_view address) {
   std::vector<std::string> names;
-  const view::PackedRelease* const published = context.view.look_up(key);
+  const view::PackedRelease* const published = services.view.find_packed(address);
   if (published == nullptr || published->gray() == nullptr) return names;
   for (const ReleasePtr& gray : published->gray()->contents()) {
-    if (!start_of_rollout(gray->gray_name)) names.push_back(gray->gray_name);
+    if (!parse_rollout_revision(gray->gray_name)) names.push_back(gray->gray_name);
   }
   return names;
 }
 
-std::optional<RolloutStatus> rollout_in(const log::Outcome& outcome) {
-  if (outcome.rollout().keys().empty()) return std::nullopt;
-  const Revision start = outcome.rollout().start();
+std::optional<RolloutStatus> to_rollout_status(const log::Outcome& outcome) {
+  if (outcome.rollout().addresses().empty()) return std::nullopt;
+  const Revision start = outcome.rollout().start_revision();
   RolloutStatus rollout{.name = start != 0 ? rollout_name(start) : "", .revision = start};
-  for (const std::string& key : outcome.rollout().keys())
-    rollout.configs.push_back({.key = key});
+  for (const std::string& address : outcome.rollout().addresses())
+    rollout.configs.push_back({.address = address});
   return rollout;
 }
 
-Change change_of(const Context& context, const Call& call, log::Outcome outcome, Warnings warnings) {
-  Change change{.published = {},
+PublishResult to_publish_result(const ServiceContext& services, const RequestContext& ctx, log::Outcome outcome, WarningsByAddress warnings) {
+  PublishResult change{.published = {},
                 .revision = outcome.revision(),
                 .created = outcome.created(),
-                .repeated = outcome.repeated_request(),
-                .emergency = !call.emergency.empty(),
-                .dry_run = call.dry_run,
-                .together_with = {outcome.others().begin(), outcome.others().end()},
-                .rollout = rollout_in(outcome),
-                .abandoned = {outcome.abandoned().begin(), outcome.abandoned().end()}};
+                .replayed = outcome.is_duplicate(),
+                .emergency = !ctx.emergency_reason.empty(),
+                .dry_run = ctx.dry_run,
+                .grouped_configs = {outcome.linked_configs().begin(), outcome.linked_configs().end()},
+                .rollout = to_rollout_status(outcome),
+                .abandoned_rollouts = {outcome.abandoned_rollouts().begin(), outcome.abandoned_rollouts().end()}};
   change.published.reserve(static_cast<std::size_t>(outcome.published_size()));
-  for (log::Published& one : *outcome.mutable_published()) {
-    const bool deleted = one.sha256().empty();
-    change.published.push_back({.key = std::move(*one.mutable_key()),
-                                .version = one.version(),
-                                .revision = one.revision(),
-                                .md5 = std::move(*one.mutable_md5()),
-                                .sha256 = std::move(*one.mutable_sha256()),
-                                .unchanged = one.unchanged(),
-                                .format = std::move(*one.mutable_format()),
+  for (log::PublishResult& item : *outcome.mutable_published()) {
+    const bool deleted = item.sha256().empty();
+    change.published.push_back({.address = std::move(*item.mutable_address()),
+                                .release_number = item.release_number(),
+                                .revision = item.revision(),
+                                .md5 = std::move(*item.mutable_md5()),
+                                .sha256 = std::move(*item.mutable_sha256()),
+                                .unchanged = item.unchanged(),
+                                .format = std::move(*item.mutable_format()),
                                 .deleted = deleted,
-                                .first = one.first(),
-                                .at_once = one.at_once()});
-    if (const auto found = warnings.find(change.published.back().key);
-        found != warnings.end() && !checks_hidden_content(call))
+                                .is_first_release = item.is_first_release(),
+                                .rollout_skip_reason = item.immediate_reason()});
+    if (const auto found = warnings.find(change.published.back().address);
+        found != warnings.end() && !is_validating_hidden_content(ctx))
       change.published.back().warnings = std::move(found->second);
-    hide_secret_checksums(context, *call.caller, change.published.back());
-    change.published.back().gray_releases = gray_release_names(context, change.published.back().key);
+    hide_secret_checksums(services, *ctx.caller, change.published.back());
+    change.published.back().gray_releases = gray_release_names(services, change.published.back().address);
   }
-  for (const std::string& key : outcome.would_publish()) {
-    std::vector<std::string> names = gray_release_names(context, key);
-    if (!names.empty()) change.would_be_hidden.push_back({.key = key, .gray_releases = std::move(names)});
+  for (const std::string& address : outcome.would_publish()) {
+    std::vector<std::string> names = gray_release_names(services, address);
+    if (!names.empty()) change.shadowed_by_gray.push_back({.address = address, .gray_releases = std::move(names)});
   }
   return change;
 }
 
-void put(const ConfigKey& key, log::Key& into) {
-  into.set_environment(key.environment);
-  into.set_application(key.application);
-  into.set_cluster(key.cluster);
-  into.set_name(key.name);
+void to_proto(const ConfigAddress& address, log::ConfigAddress& out) {
+  out.set_environment(address.environment);
+  out.set_application(address.application);
+  out.set_cluster(address.cluster);
+  out.set_name(address.name);
 }
 
-Result<> take_as_published(const Context& context, const Call& call, const ConfigKey& key,
-                           std::optional<Expected>& expected) {
-  if (!expected || expected->any || expected->revision == 0) return {};
-  const view::PackedRelease* const published = context.view.look_up(key.to_string());
+Result<> resolve_expected_revision(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                           std::optional<ExpectedRevision>& expected) {
+  if (!expected || expected->match_any || expected->revision == 0) return {};
+  const view::PackedRelease* const published = services.view.find_packed(address.to_string());
   if (published == nullptr || published->gray() == nullptr) return {};
-  const ReleasePtr seen = context.view.find(published->key(), call.instance);
+  const ReleasePtr seen = services.view.find(published->address(), ctx.instance);
   if (seen->revision != expected->revision) return {};
   if (!seen->gray_name.empty()) {
-    return fail(errors::InstanceHasGrayRelease{.name = seen->gray_name, .key = seen->key_text});
+    return fail(errors::InstanceHasGrayRelease{.name = seen->gray_name, .key = seen->address_text});
   }
   expected->revision = published->revision();
   return {};
 }
 
-void put(const Expected& expected, log::Expected& into) {
-  into.set_revision(expected.revision);
-  into.set_any(expected.any);
+void to_proto(const ExpectedRevision& expected, log::Precondition& out) {
+  out.set_revision(expected.revision);
+  out.set_must_exist(expected.match_any);
 }
 
-void put_type(const ReleaseInfo& release, log::PublishConfigs::One& into) {
-  into.set_format(std::string(to_string(release.format)));
-  into.set_declared_type(release.declared_type.empty() ? into.format() : release.declared_type);
-  into.set_encrypted_data_key(release.encrypted_data_key);
+void copy_type_fields(const ReleaseInfo& release, log::PublishConfigs::Item& out) {
+  out.set_format(std::string(to_string(release.format)));
+  out.set_declared_type(release.declared_type.empty() ? out.format() : release.declared_type);
+  out.set_encrypted_data_key(release.encrypted_data_key);
 }
 
 }  // namespace cc::service

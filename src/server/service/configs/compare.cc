@@ -23,60 +23,60 @@
 namespace cc::service {
 namespace {
 
-using contract::Difference;
-using contract::Moment;
+using contract::DiffKind;
+using contract::PointInTime;
 
 // A config at one of the two places: its published release, or its tombstone.
-struct Standing {
+struct ComparedSide {
   ReleasePtr release;
   bool is_secret = false, is_hidden = false;
-  bool may_see = false;  // whether the caller may see its secret contents
+  bool can_see = false;  // whether the caller may see its secret contents
 };
 
 // The configs of both places that have one name; one of them may be null.
 struct ConfigPair {
   std::string_view name;  // relative to the places; a part of a key
-  view::PackedPtr left{}, right{};
+  view::PackedReleasePtr left{}, right{};
 };
 
 constexpr char kByComparedName = 'd';
 // In bytes of contents. A slice takes about a second at most, and other long work has its turn in between.
-constexpr std::uint64_t kCostOfSlice = 1u << 20, kCostOfPair = 1000, kReadForOneParsed = 32;
-constexpr int kSlicesOfPage = 4;
+constexpr std::uint64_t kSliceBudget = 1u << 20, kPairCost = 1000, kParseToReadCostRatio = 32;
+constexpr int kSlicesPerPage = 4;
 
-bool is_config(std::string_view place) {
-  return std::ranges::count(place, '/') >= 3;
+bool is_config_path(std::string_view scope) {
+  return std::ranges::count(scope, '/') >= 3;
 }
 
 // With tombstones, in order of key. `after`: a name relative to the place, or "".
-std::vector<view::PackedPtr> releases_to_compare(const Context& context, const Call& call, const std::string& place,
+std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext& services, const RequestContext& ctx, const std::string& scope,
                                                  const std::string& after) {
-  std::vector<view::PackedPtr> found;
-  if (!is_config(place)) {
-    found = list_readable(context.view, *call.caller, place + '/', after.empty() ? "" : place + '/' + after, SIZE_MAX,
-                          view::Tombstones::include);
-  } else if (after.empty() && may_read_all_below(*call.caller, place)) {
-    found = context.view.list(place, "", 1, view::Tombstones::include);
-    std::erase_if(found, [&](const view::PackedPtr& first) { return first->key() != place; });
+  std::vector<view::PackedReleasePtr> found;
+  if (!is_config_path(scope)) {
+    found = list_readable_configs(services.view, *ctx.caller, scope + '/', after.empty() ? "" : scope + '/' + after, SIZE_MAX,
+                          view::TombstonePolicy::include);
+  } else if (after.empty() && can_read_prefix(*ctx.caller, scope)) {
+    found = services.view.list(scope, "", 1, view::TombstonePolicy::include);
+    std::erase_if(found, [&](const view::PackedReleasePtr& first) { return first->address() != scope; });
   }
-  if (call.caller->kind == identity::Caller::Kind::anonymous)
-    std::erase_if(found, [](const view::PackedPtr& each) { return each->secret(); });
+  if (ctx.caller->kind == identity::Caller::Kind::anonymous)
+    std::erase_if(found, [](const view::PackedReleasePtr& entry) { return entry->secret(); });
   return found;
 }
 
-std::vector<ConfigPair> pair_by_name(const contract::ComparedPlaces& places, std::span<view::PackedPtr> left,
-                                     std::span<view::PackedPtr> right) {
-  const auto first_name = [](std::span<view::PackedPtr> side, const std::string& place) -> std::string_view {
+std::vector<ConfigPair> pair_by_name(const contract::CompareRequest& request, std::span<view::PackedReleasePtr> left,
+                                     std::span<view::PackedReleasePtr> right) {
+  const auto first_name = [](std::span<view::PackedReleasePtr> side, const std::string& scope) -> std::string_view {
     if (side.empty()) return "\xff";  // after all names: UTF-8 does not have this byte
-    return side.front()->key().substr(place.size() + (is_config(place) ? 0 : 1));
+    return side.front()->address().substr(scope.size() + (is_config_path(scope) ? 0 : 1));
   };
-  const auto take_first = [](std::span<view::PackedPtr>& side) {
+  const auto take_first = [](std::span<view::PackedReleasePtr>& side) {
     return std::move(std::exchange(side, side.subspan(1)).front());
   };
   std::vector<ConfigPair> pairs;
   while (!left.empty() || !right.empty()) {
-    const std::string_view on_left = first_name(left, places.left.place),
-                           on_right = first_name(right, places.right.place);
+    const std::string_view on_left = first_name(left, request.left.scope),
+                           on_right = first_name(right, request.right.scope);
     pairs.push_back({.name = std::min(on_left, on_right),
                      .left = on_left <= on_right ? take_first(left) : nullptr,
                      .right = on_right <= on_left ? take_first(right) : nullptr});
@@ -84,81 +84,81 @@ std::vector<ConfigPair> pair_by_name(const contract::ComparedPlaces& places, std
   return pairs;
 }
 
-Standing standing_now(const Call& call, const contract::ComparedPlaces& places, const view::PackedRelease& packed) {
+ComparedSide current_side(const RequestContext& ctx, const contract::CompareRequest& request, const view::PackedRelease& packed) {
   // The same value has different ciphertexts in different configs, but one in all releases of a config. Encrypted
   // values are environment-specific, which only shows while they are encrypted.
-  const bool in_clear = !places.ignore_environment_keys && places.left.at.index() == 0 && places.right.at.index() == 0;
+  const bool decrypt = !request.ignore_environment_keys && request.left.as_of.index() == 0 && request.right.as_of.index() == 0;
   const ReleasePtr release = packed.unpack();
-  const bool may_see = !places.skip_secrets && may_reveal(*call.caller, release->key);
-  return {.release = in_clear && may_see ? with_values_for(*call.caller, release) : release,
-          .is_secret = release->secret || release->with_values != nullptr,
-          .is_hidden = release->secret && !may_see,
-          .may_see = may_see};
+  const bool can_see = !request.skip_secrets && can_reveal(*ctx.caller, release->address);
+  return {.release = decrypt && can_see ? decrypt_values_if_permitted(*ctx.caller, release) : release,
+          .is_secret = release->secret || release->revealed_copy != nullptr,
+          .is_hidden = release->secret && !can_see,
+          .can_see = can_see};
 }
 
 // The release at that time; null when there was none.
-Result<ReleasePtr> at_moment(const HistorySource& source, const ReleasePtr& now, const Moment& at) {
-  if (was_published_at(*now, at)) return now->deleted ? nullptr : now;
-  TRY(const Version version, source.version_at(now->key, at));
-  if (version == 0) return nullptr;
-  TRY(auto release, source.release(now->key, version));
+Result<ReleasePtr> load_release_at(const HistorySource& source, const ReleasePtr& current, const PointInTime& at) {
+  if (is_published_as_of(*current, at)) return current->deleted ? nullptr : current;
+  TRY(const ReleaseNumber release_number, source.release_number_at(current->address, at));
+  if (release_number == 0) return nullptr;
+  TRY(auto release, source.load_release(current->address, release_number));
   return std::move(release.value);
 }
 
 // The config as it was at that time. A release from when it was secret stays secret.
-Result<Standing> standing_at(const HistorySource& source, const Standing& now, const Moment& at) {
-  Standing then = now;
-  TRY(then.release, at_moment(source, now.release, at));
-  if (then.release && then.release->secret) {
-    then.is_secret = true;
-    then.is_hidden = !now.may_see;
+Result<ComparedSide> load_side_at(const HistorySource& source, const ComparedSide& current, const PointInTime& at) {
+  ComparedSide past = current;
+  TRY(past.release, load_release_at(source, current.release, at));
+  if (past.release && past.release->secret) {
+    past.is_secret = true;
+    past.is_hidden = !current.can_see;
   }
-  return then;
+  return past;
 }
 
-ComparedKey compared_key(ChangedKey row, bool is_masked) {
+KeyDiff to_compared_key(ChangedKey row, bool is_masked) {
   const auto value = [&](std::optional<std::string>& text) {
     return text && is_masked ? std::optional(std::string(kMask)) : std::move(text);
   };
   return {.key = std::move(row.key),
           .left = value(row.before),
           .right = value(row.after),
-          .item = is_masked ? "" : std::move(row.item_name),
+          .item_name = is_masked ? "" : std::move(row.item_name),
           .moved = row.kind == ChangedKey::Kind::moved};
 }
 
-// compare_keys(), with the `mask` and `naming` of changed_keys().
-std::optional<std::vector<ComparedKey>> masked_keys(Format left_format, std::string_view left, Format right_format,
-                                                    std::string_view right, bool is_secret, const Deadline& until,
-                                                    std::string_view mask, const Pairing::Naming& naming = {}) {
+// compare_keys(), with the `mask` and `naming` of diff_keys().
+std::optional<std::vector<KeyDiff>> diff_keys_masked(Format left_format, std::string_view left, Format right_format,
+                                                    std::string_view right, bool is_secret, const Deadline& deadline,
+                                                    std::string_view mask, const KeyMatching::NameNormalizer& naming = {}) {
   // The key of a line is a part of its text.
-  if (is_secret && !(has_flat_keys(left_format) && has_flat_keys(right_format))) return std::nullopt;
-  auto changed = changed_keys(left_format, left, right_format, right, until, mask, naming);
+  if (is_secret && !(can_flatten(left_format) && can_flatten(right_format))) return std::nullopt;
+  auto changed = diff_keys(left_format, left, right_format, right, deadline, mask, naming);
   if (!changed) return std::nullopt;
-  std::vector<ComparedKey> compared;
-  for (ChangedKey& each : *changed)
-    compared.push_back(compared_key(std::move(each), is_secret));
+  std::vector<KeyDiff> compared;
+  for (ChangedKey& entry : *changed)
+    compared.push_back(to_compared_key(std::move(entry), is_secret));
   return compared;
 }
 
 // nullopt if both are equal, or neither exists.
-std::optional<ComparedConfig> compare_configs(const Call& call, const ReleasePtr& left, const ReleasePtr& right,
-                                              bool is_secret, bool is_hidden, const Deadline& until,
+std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
+                                              bool is_secret, bool is_hidden, const Deadline& deadline,
                                               std::string_view mask) {
   if (!left && !right) return std::nullopt;
-  ComparedConfig compared{.name = {}};
-  if (left) compared.left = left->version;
-  if (right) compared.right = right->version;
+  ConfigDiff compared{.name = {}};
+  if (left) compared.left_release = left->number;
+  if (right) compared.right_release = right->number;
   if (!left || !right) {
-    compared.difference = left ? Difference::left_only : Difference::right_only;
+    compared.kind = left ? DiffKind::left_only : DiffKind::right_only;
   } else if (is_hidden) {
-    compared.difference = Difference::hidden;
+    compared.kind = DiffKind::hidden;
   } else if (left == right ||
-             (open_content(call, *left) == open_content(call, *right) && left->format == right->format)) {
+             (reveal_content(ctx, *left) == reveal_content(ctx, *right) && left->format == right->format)) {
     return std::nullopt;
-  } else if (auto keys = masked_keys(left->format, open_content(call, *left), right->format, open_content(call, *right),
-                                     is_secret, until, mask)) {
-    compared.difference = keys->empty() ? Difference::text : Difference::keys;
+  } else if (auto keys = diff_keys_masked(left->format, reveal_content(ctx, *left), right->format, reveal_content(ctx, *right),
+                                     is_secret, deadline, mask)) {
+    compared.kind = keys->empty() ? DiffKind::text : DiffKind::keys;
     compared.keys = *std::move(keys);
   }
   return compared;
@@ -166,29 +166,29 @@ std::optional<ComparedConfig> compare_configs(const Call& call, const ReleasePtr
 
 // The values of `left` that `promoted` replaces. They are listed unasked, also in the log of a pipeline, so passwords
 // are masked.
-std::vector<ComparedKey> specific_keys(const Release& left, std::string_view content, std::string_view promoted,
-                                       const PromotionRules& rules, const Deadline& until) {
-  if (!has_flat_keys(left.format) && (rules.is_secret || is_credential_file(left.key.name, content)))
-    return {compared_key({.key = left.key.name, .before = "", .after = ""}, true)};
-  return masked_keys(left.format, content, left.format, promoted, rules.is_secret, until, kMask, rules.naming())
-      .value_or(std::vector<ComparedKey>());
+std::vector<KeyDiff> diff_environment_keys(const Release& left, std::string_view content, std::string_view promoted,
+                                       const PromotionRules& rules, const Deadline& deadline) {
+  if (!can_flatten(left.format) && (rules.is_secret || is_credential_file(left.address.name, content)))
+    return {to_compared_key({.key = left.address.name, .before = "", .after = ""}, true)};
+  return diff_keys_masked(left.format, content, left.format, promoted, rules.is_secret, deadline, kMask, rules.name_normalizer())
+      .value_or(std::vector<KeyDiff>());
 }
 
 // The left release as a promotion would write it to the right. `specific` gets the values that this changes. If it
 // cannot be promoted, it is compared as it is.
-ReleasePtr with_values_of_right(const Call& call, const ReleasePtr& left, const ReleasePtr& right,
-                                const std::vector<EnvironmentKeys>& keys, const Deadline& until,
-                                std::vector<ComparedKey>& specific) {
+ReleasePtr apply_target_values(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
+                                const std::vector<EnvironmentKeys>& keys, const Deadline& deadline,
+                                std::vector<KeyDiff>& specific) {
   if (!left || !right || left == right || left->format != right->format) return left;
-  const std::string &on_left = open_content(call, *left), &on_right = open_content(call, *right);
+  const std::string &on_left = reveal_content(ctx, *left), &on_right = reveal_content(ctx, *right);
   if (on_left == on_right) return left;
-  const PromotionRules rules{.specific = PropertyPatterns(patterns_for(keys, right->key.application)),
+  const PromotionRules rules{.environment_specific_keys = KeyPatterns(application_key_patterns(keys, right->address.application)),
                              .is_secret = left->secret || right->secret,
-                             .from = left->key.environment,
-                             .to = right->key.environment};
-  auto promoted = promote_text(left->format, right->key.name, on_left, on_right, rules, until);
+                             .source_environment = left->address.environment,
+                             .target_environment = right->address.environment};
+  auto promoted = promote_text(left->format, right->address.name, on_left, on_right, rules, deadline);
   if (!promoted || promoted->content == on_left) return left;
-  specific = specific_keys(*left, on_left, promoted->content, rules, until);
+  specific = diff_environment_keys(*left, on_left, promoted->content, rules, deadline);
   auto copy = std::make_shared<Release>(*left);
   copy->content = std::move(promoted->content);
   return copy;
@@ -199,84 +199,84 @@ std::uint64_t size_or_zero(const ReleasePtr& release) {
 }
 
 // `keys`: the patterns of environment-specific keys, if these are ignored. Returns its cost.
-Result<std::uint64_t> compare_pair(const Call& call, const HistorySource& source,
-                                   const contract::ComparedPlaces& places, const ConfigPair& pair,
-                                   const std::optional<std::vector<EnvironmentKeys>>& keys, Comparison& into) {
-  Standing before, after;
+Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySource& source,
+                                   const contract::CompareRequest& request, const ConfigPair& pair,
+                                   const std::optional<std::vector<EnvironmentKeys>>& keys, CompareResponse& out) {
+  ComparedSide before, after;
   if (pair.left) {
-    TRY(before, standing_at(source, standing_now(call, places, *pair.left), places.left.at));
+    TRY(before, load_side_at(source, current_side(ctx, request, *pair.left), request.left.as_of));
   }
   if (pair.right) {
-    TRY(after, standing_at(source, standing_now(call, places, *pair.right), places.right.at));
+    TRY(after, load_side_at(source, current_side(ctx, request, *pair.right), request.right.as_of));
   }
   const bool is_hidden = before.is_hidden || after.is_hidden, is_secret = before.is_secret || after.is_secret;
   // The end of a page must not tell the size of a hidden content.
   const auto size = [&] { return is_hidden ? 0 : size_or_zero(before.release) + size_or_zero(after.release); };
-  const std::uint64_t cost_of_reading = kCostOfPair + size() / kReadForOneParsed;
-  if (!is_hidden) leave_out_equal_sections(call, before.release, after.release);
-  ComparedConfig specific{.name = std::string(pair.name), .difference = Difference::keys, .left = {}, .right = {}};
+  const std::uint64_t read_cost = kPairCost + size() / kParseToReadCostRatio;
+  if (!is_hidden) strip_equal_release_sections(ctx, before.release, after.release);
+  ConfigDiff specific{.name = std::string(pair.name), .kind = DiffKind::keys, .left_release = {}, .right_release = {}};
   if (keys && !is_hidden)
-    before.release = with_values_of_right(call, before.release, after.release, *keys, source.until(), specific.keys);
-  if (!specific.keys.empty()) into.environment_specific.push_back(std::move(specific));
+    before.release = apply_target_values(ctx, before.release, after.release, *keys, source.deadline(), specific.keys);
+  if (!specific.keys.empty()) out.environment_specific.push_back(std::move(specific));
   auto compared =
-      compare_configs(call, before.release, after.release, is_secret, is_hidden, source.until(), keys ? kMask : "");
-  if (source.until().passed()) return fail(errors::CompareTimeout{});
+      compare_configs(ctx, before.release, after.release, is_secret, is_hidden, source.deadline(), keys ? kMask : "");
+  if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
   if (compared) {
     compared->name = pair.name;
-    into.configs.push_back(*std::move(compared));
+    out.configs.push_back(*std::move(compared));
   } else if (before.release) {
-    ++into.equal;
+    ++out.equal_count;
   }
-  return cost_of_reading + size();
+  return read_cost + size();
 }
 
 // not_found for a mistyped name, because a place without configs would have no differences. A cluster or a config can
 // be missing in one of the places, which the comparison shows.
-Result<> check_place_exists(const state::Queries& queries, const std::string& place, bool has_configs,
+Result<> check_scope_exists(const state::Queries& queries, const std::string& scope, bool has_configs,
                             bool other_has_configs) {
-  const ConfigKey parts = ConfigKey::of(parts_of(is_config(place) ? place : place + '/'));
-  TRY(const auto environments, queries.environments());
+  const ConfigAddress parts = ConfigAddress::from_parts(split_address(is_config_path(scope) ? scope : scope + '/'));
+  TRY(const auto environments, queries.list_environments());
   if (std::ranges::find(environments, parts.environment, &Environment::name) == environments.end())
     return fail(errors::UnknownEnvironment{.name = parts.environment});
   if (has_configs || parts.application.empty()) return {};
-  TRYV(queries.application(parts.application));
+  TRYV(queries.get_application(parts.application));
   if (other_has_configs || parts.cluster.empty()) return {};
-  TRY(const auto clusters, queries.clusters(parts.environment, parts.application));
+  TRY(const auto clusters, queries.list_clusters(parts.environment, parts.application));
   if (std::ranges::find(clusters, parts.cluster, &Cluster::name) == clusters.end()) {
     return fail(errors::ComparedClusterNotFound{
         .environment = parts.environment, .application = parts.application, .cluster = parts.cluster});
   }
   if (parts.name.empty()) return {};
-  return fail(errors::ConfigNotFound{.key = place});
+  return fail(errors::ConfigNotFound{.key = scope});
 }
 
 }  // namespace
 
-Result<> check_place(const std::string& place, const Limits& limits) {
-  if (is_config(place)) {
-    TRYV(ConfigKey::parse(place));
+Result<> validate_scope_path(const std::string& scope, const Limits& limits) {
+  if (is_config_path(scope)) {
+    TRYV(ConfigAddress::parse(scope));
     return {};
   }
-  std::string_view rest = place;
-  for (const std::string_view what : {"environment", "application", "cluster"}) {
+  std::string_view rest = scope;
+  for (const std::string_view label : {"environment", "application", "cluster"}) {
     const std::size_t slash = rest.find('/');
-    TRYV(check_name(rest.substr(0, slash), what, limits.name));
+    TRYV(validate_name(rest.substr(0, slash), label, limits.max_name_bytes));
     if (slash == std::string_view::npos) return {};
     rest.remove_prefix(slash + 1);
   }
   return {};
 }
 
-std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
-                                                     std::string_view right, bool is_secret, const Deadline& until) {
-  return masked_keys(left_format, left, right_format, right, is_secret, until, "");
+std::optional<std::vector<KeyDiff>> compare_keys(Format left_format, std::string_view left, Format right_format,
+                                                     std::string_view right, bool is_secret, const Deadline& deadline) {
+  return diff_keys_masked(left_format, left, right_format, right, is_secret, deadline, "");
 }
 
-void leave_out_equal_sections(const Call& call, ReleasePtr& left, ReleasePtr& right) {
+void strip_equal_release_sections(const RequestContext& ctx, ReleasePtr& left, ReleasePtr& right) {
   if (!left || !right || left == right || left->format != right->format) return;
-  const std::string &on_left = open_content(call, *left), &on_right = open_content(call, *right);
+  const std::string &on_left = reveal_content(ctx, *left), &on_right = reveal_content(ctx, *right);
   if (on_left == on_right) return;
-  auto shorter = without_equal_sections(left->format, on_left, on_right);
+  auto shorter = remove_equal_sections(left->format, on_left, on_right);
   if (!shorter) return;
   const auto replace = [](ReleasePtr& release, std::string content) {
     auto copy = std::make_shared<Release>(*release);
@@ -287,57 +287,57 @@ void leave_out_equal_sections(const Call& call, ReleasePtr& left, ReleasePtr& ri
   replace(right, std::move(shorter->back()));
 }
 
-Task<Result<Comparison>> compare(Context& context, const Call& call, contract::ComparedPlaces places) {
-  const ComparedPlace &left = places.left, &right = places.right;
-  for (const ComparedPlace* place : {&left, &right}) {
-    CO_TRYV(check_place(place->place, context.limits));
-    const std::string text = place->place + (is_config(place->place) ? "" : "/");
-    const KeyParts parts = parts_of(text);
-    if (!call.caller->may_somewhere(Permission::read, parts.environment, parts.application))
-      CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_compare, place->place, parts.environment,
+Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const RequestContext& ctx, contract::CompareRequest request) {
+  const CompareSide &left = request.left, &right = request.right;
+  for (const CompareSide* scope : {&left, &right}) {
+    CO_TRYV(validate_scope_path(scope->scope, services.limits));
+    const std::string text = scope->scope + (is_config_path(scope->scope) ? "" : "/");
+    const AddressParts parts = split_address(text);
+    if (!ctx.caller->has_permission_anywhere(Permission::read, parts.environment, parts.application))
+      CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_compare, scope->scope, parts.environment,
                         parts.application));
   }
-  const auto depth = [](const ComparedPlace& place) { return std::min<long>(std::ranges::count(place.place, '/'), 3); };
+  const auto depth = [](const CompareSide& scope) { return std::min<long>(std::ranges::count(scope.scope, '/'), 3); };
   if (depth(left) != depth(right)) {
-    co_return fail(errors::CompareDifferentKinds{.left = left.place, .right = right.place});
+    co_return fail(errors::CompareDifferentKinds{.left = left.scope, .right = right.scope});
   }
   CO_TRY(const std::string after,
-         state::decode_cursor({.limit = places.limit.value_or(1), .cursor = places.cursor}, kByComparedName));
-  auto on_left = releases_to_compare(context, call, left.place, after);
-  auto on_right = releases_to_compare(context, call, right.place, after);
+         state::decode_cursor({.limit = request.limit.value_or(1), .cursor = request.cursor}, kByComparedName));
+  auto on_left = list_compared_releases(services, ctx, left.scope, after);
+  auto on_right = list_compared_releases(services, ctx, right.scope, after);
   std::vector<ConfigPair> pairs;
   std::optional<std::vector<EnvironmentKeys>> keys;
-  CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
-    pairs = pair_by_name(places, on_left, on_right);
-    if (places.ignore_environment_keys) {
-      TRY(keys, queries.environment_keys());
+  CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<> {
+    pairs = pair_by_name(request, on_left, on_right);
+    if (request.ignore_environment_keys) {
+      TRY(keys, queries.list_environment_keys());
     }
     if (!after.empty()) return {};
-    TRYV(check_place_exists(queries, left.place, !on_left.empty(), !on_right.empty()));
-    TRYV(check_place_exists(queries, right.place, !on_right.empty(), !on_left.empty()));
-    if (is_config(left.place)) return {};
-    TRYV(check_has_deleted_configs(queries, left.place, left.at));
-    return check_has_deleted_configs(queries, right.place, right.at);
+    TRYV(check_scope_exists(queries, left.scope, !on_left.empty(), !on_right.empty()));
+    TRYV(check_scope_exists(queries, right.scope, !on_right.empty(), !on_left.empty()));
+    if (is_config_path(left.scope)) return {};
+    TRYV(check_tombstones_retained(queries, left.scope, left.as_of));
+    return check_tombstones_retained(queries, right.scope, right.as_of);
   }));
 
-  Comparison comparison;
+  CompareResponse comparison;
   std::size_t done = 0;
   const auto has_more = [&] {
     const std::size_t listed = std::max(comparison.configs.size(), comparison.environment_specific.size());
-    return done < pairs.size() && listed < places.limit.value_or(UINT64_MAX);
+    return done < pairs.size() && listed < request.limit.value_or(UINT64_MAX);
   };
   const auto compare_slice = [&](const HistorySource& source) -> Result<> {
-    for (std::uint64_t cost = 0; cost < kCostOfSlice && has_more(); ++done) {
-      TRY(const std::uint64_t of_pair, compare_pair(call, source, places, pairs[done], keys, comparison));
-      cost += of_pair;
+    for (std::uint64_t cost = 0; cost < kSliceBudget && has_more(); ++done) {
+      TRY(const std::uint64_t pair_cost, compare_pair(ctx, source, request, pairs[done], keys, comparison));
+      cost += pair_cost;
     }
     return {};
   };
-  const Work work = depth(left) == 0 ? Work::scan : Work::parse;
-  for (int slices = 0; has_more() && (!places.limit || slices < kSlicesOfPage); ++slices)
-    CO_TRYV(co_await query_history(context, call, work, compare_slice));
+  const WorkKind work = depth(left) == 0 ? WorkKind::scan : WorkKind::parse;
+  for (int slices = 0; has_more() && (!request.limit || slices < kSlicesPerPage); ++slices)
+    CO_TRYV(co_await query_history(services, ctx, work, compare_slice));
   comparison.remaining = pairs.size() - done;
-  if (comparison.remaining != 0) comparison.next = state::make_cursor(kByComparedName, pairs[done - 1].name);
+  if (comparison.remaining != 0) comparison.next = state::encode_cursor(kByComparedName, pairs[done - 1].name);
   co_return comparison;
 }
 

@@ -14,17 +14,17 @@ namespace cc::service {
 
 inline constexpr std::string_view kDefaultCluster = "default";
 
-// The clusters to search, in order: those in `named`, without duplicates, then `default`.
-std::vector<std::string> clusters_to_search(std::span<const std::string_view> named);
+// The clusters to search, in order: those in `requested`, without duplicates, then `default`.
+std::vector<std::string> cluster_search_order(std::span<const std::string_view> requested);
 
-// The release that `who` gets; null if there is no such config, or if it was deleted. A name from a client may contain
+// The release that `instance` gets; null if there is no such config, or if it was deleted. A name from a client may contain
 // '/': configs of another application found that way are not returned.
 ReleasePtr find_config(const view::View& view, std::string_view environment, std::string_view application,
-                       std::string_view cluster, std::string_view name, const InstanceIdentity& who);
+                       std::string_view cluster, std::string_view name, const InstanceIdentity& instance);
 
 // The first published config among `names`, in the first cluster that has one of them. Null when there is none.
 ReleasePtr find_config(const view::View& view, std::string_view environment, std::string_view application,
                        std::span<const std::string> clusters, std::span<const std::string> names,
-                       const InstanceIdentity& who);
+                       const InstanceIdentity& instance);
 
 }  // namespace cc::service

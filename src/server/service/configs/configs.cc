@@ -14,189 +14,189 @@
 
 namespace cc::service {
 
-state::Visible visible_to(const Call& call, Permission permission) {
-  return [caller = call.caller, permission](const ConfigKey& key) { return caller->may(permission, key); };
+state::VisibilityFilter make_visibility_filter(const RequestContext& ctx, Permission permission) {
+  return [caller = ctx.caller, permission](const ConfigAddress& address) { return caller->has_permission(permission, address); };
 }
 
-Result<ReleasePtr> read_config(Context& context, const Call& call, const ConfigKey& key, Values values) {
-  TRYV(authorize(context, call, Permission::read, AuditAction::config_read, key));
-  ReleasePtr release = context.view.find(key.to_string(), call.instance);
-  if (release && !release->deleted) context.reads->add(release->key.environment);
-  if (values == Values::sealed && release && !release->secret) return release;
-  return show(context, call, std::move(release));
+Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ValueMode value_mode) {
+  TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read, address));
+  ReleasePtr release = services.view.find(address.to_string(), ctx.instance);
+  if (release && !release->deleted) services.read_counts->add(release->address.environment);
+  if (value_mode == ValueMode::encrypted && release && !release->secret) return release;
+  return reveal_or_mask(services, ctx, std::move(release));
 }
 
-Task<Result<Answer<ReleasePtr>>> read_release(Context& context, const Call& call, const ConfigKey& key,
-                                              Version version) {
-  CO_TRYV(authorize(context, call, Permission::read, AuditAction::release_read, key));
-  ReleasePtr published = context.view.find(key.to_string());
-  Answer<ReleasePtr> found;
-  if (published && !published->deleted && published->version == version) {
+Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                              ReleaseNumber release_number) {
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::release_read, address));
+  ReleasePtr published = services.view.find(address.to_string());
+  QueryResult<ReleasePtr> found;
+  if (published && !published->deleted && published->number == release_number) {
     found.value = std::move(published);
   } else {
-    CO_TRY(found, co_await query_history(context, call, Work::query,
-                                         [&](const HistorySource& source) { return source.release(key, version); }));
+    CO_TRY(found, co_await query_history(services, ctx, WorkKind::query,
+                                         [&](const HistorySource& source) { return source.load_release(address, release_number); }));
   }
   // Older releases are for comparison, not for applications: encrypted values are not decrypted.
-  CO_TRY(found.value, show(context, call, with_sealed_values(std::move(found.value))));
+  CO_TRY(found.value, reveal_or_mask(services, ctx, with_encrypted_values(std::move(found.value))));
   co_return found;
 }
 
 namespace {
 
-log::Command command_of(const Context& context, const Call& call, const NewRelease& release, Format format,
-                        const CheckedContent& sums) {
-  const ConfigKey& key = release.key;
+log::Command make_publish_command(const ServiceContext& services, const RequestContext& ctx, const PublishRequest& request, Format format,
+                        const ContentCheckResult& check_result) {
+  const ConfigAddress& address = request.address;
   log::Command command;
-  log::PublishConfigs& publishing = *command.mutable_publish_configs();
-  publishing.set_comment(release.comment);
-  publishing.set_by_other_protocol(release.by_other_protocol);
-  auto& one = *publishing.add_configs();
-  put(key, *one.mutable_key());
-  one.set_format(std::string(to_string(format)));
-  if (is_secret(context, key)) mark_same_as_published(context.view.find(key.to_string()), sums, one);
-  const bool secret = release.secret.value_or(is_secret(context, key));
-  put_warnings(secret, sums.warnings, one);
-  put_content(context.keyring.get(), key, secret, release.content, sums, one);
-  if (release.secret) one.set_secret(*release.secret);
-  if (!release.declared_type.empty()) one.set_declared_type(release.declared_type);
-  if (!release.encrypted_data_key.empty()) one.set_encrypted_data_key(release.encrypted_data_key);
-  if (release.expected) put(*release.expected, *one.mutable_expected());
-  if (!release.force) skip_unchanged(context, call, publishing);
+  log::PublishConfigs& payload = *command.mutable_publish_configs();
+  payload.set_comment(request.comment);
+  payload.set_from_compat_protocol(request.via_compat_protocol);
+  auto& item = *payload.add_configs();
+  to_proto(address, *item.mutable_address());
+  item.set_format(std::string(to_string(format)));
+  if (is_secret(services, address)) mark_same_as_published(services.view.find(address.to_string()), check_result, item);
+  const bool secret = request.secret.value_or(is_secret(services, address));
+  set_command_warnings(secret, check_result.warnings, item);
+  set_command_content(services.keyring.get(), address, secret, request.content, check_result, item);
+  if (request.secret) item.set_secret(*request.secret);
+  if (!request.declared_type.empty()) item.set_declared_type(request.declared_type);
+  if (!request.encrypted_data_key.empty()) item.set_encrypted_data_key(request.encrypted_data_key);
+  if (request.expected) to_proto(*request.expected, *item.mutable_expected());
+  if (!request.force) enable_skip_unchanged(services, ctx, payload);
   return command;
 }
 
 }  // namespace
 
-Task<Result<Change>> publish(Context& context, const Call& call, NewRelease release) {
-  const ConfigKey& key = release.key;
-  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::config_publish, key));
-  CO_TRYV(authorize_secrecy(context, call, key, release.secret));
-  CO_TRYV(check_text(context.limits, release.comment, "comment"));
-  CO_TRYV(check_size(context.limits, release.content, key.name));
-  CO_TRYV(check_declared(release.declared_type, release.encrypted_data_key));
-  CO_TRYV(check_new_key(context, key));
-  CO_TRYV(take_as_published(context, call, key, release.expected));
-  if (!release.may_be_empty) CO_TRYV(check_not_emptied(context, key, release.content));
-  if (release.secret.value_or(is_secret(context, key))) CO_TRYV(check_not_masked(release.content, key.name));
-  const Format format = release.format ? *release.format : format_of(context, key, release.content);
+Task<Result<PublishResult>> publish(ServiceContext& services, const RequestContext& ctx, PublishRequest request) {
+  const ConfigAddress& address = request.address;
+  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
+  CO_TRYV(authorize_secrecy_change(services, ctx, address, request.secret));
+  CO_TRYV(validate_text(services.limits, request.comment, "comment"));
+  CO_TRYV(validate_content_size(services.limits, request.content, address.name));
+  CO_TRYV(validate_nacos_metadata(request.declared_type, request.encrypted_data_key));
+  CO_TRYV(validate_new_address(services, address));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected));
+  if (!request.allow_empty) CO_TRYV(check_not_emptied(services, address, request.content));
+  if (request.secret.value_or(is_secret(services, address))) CO_TRYV(check_not_masked(request.content, address.name));
+  const Format format = request.format ? *request.format : default_config_format(services, address, request.content);
   Result<log::Outcome> outcome;
   ProposalRetry retry;
-  Warnings warnings;
+  WarningsByAddress warnings;
   do {
-    const ContentPolicy policy = content_policy(context, key, release.secret.value_or(is_secret(context, key)));
-    CO_TRY(CheckedContent sums,
-           co_await check_and_seal(context, call, policy, key.name, format, release.content, in_clear(release.force)));
-    outcome = co_await propose(context, call, command_of(context, call, release, format, sums));
-    warnings[key.to_string()] = std::move(sums.warnings);
-  } while (co_await retry.must_retry(context, call, outcome));
+    const ContentPolicy policy = make_content_policy(services, address, request.secret.value_or(is_secret(services, address)));
+    CO_TRY(ContentCheckResult check_result,
+           co_await check_and_encrypt(services, ctx, policy, address.name, format, request.content, to_plaintext_policy(request.force)));
+    outcome = co_await propose(services, ctx, make_publish_command(services, ctx, request, format, check_result));
+    warnings[address.to_string()] = std::move(check_result.warnings);
+  } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return change_of(context, call, *std::move(outcome), std::move(warnings));
+  co_return to_publish_result(services, ctx, *std::move(outcome), std::move(warnings));
 }
 
-Task<Result<>> put_draft(Context& context, const Call& call, const ConfigKey& key, std::string_view name, bool force,
-                         log::PublishConfigs::One& into, Warnings& warnings) {
+Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string_view name, bool force,
+                         log::PublishConfigs::Item& out, WarningsByAddress& warnings) {
   // When a request is repeated, the draft is already gone. The log then returns the first outcome, so nothing unchecked
   // is published.
-  auto draft = co_await query_state(context, call, Work::query,
-                                    [&](const state::Queries& queries) { return queries.draft(key); });
+  auto draft = co_await query_state(services, ctx, WorkKind::query,
+                                    [&](const state::Queries& queries) { return queries.get_draft(address); });
   const bool makes_secret = draft && draft->secret;
-  if (makes_secret && into.has_secret() && !into.secret())
-    CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_publish, key));
-  const bool secret = into.has_secret() ? into.secret() : makes_secret || is_secret(context, key);
+  if (makes_secret && out.has_secret() && !out.secret())
+    CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address));
+  const bool secret = out.has_secret() ? out.secret() : makes_secret || is_secret(services, address);
   Format format = Format::text;
-  std::string kept_md5 = "no draft";
-  CheckedContent sums;
+  std::string draft_md5 = "no draft";
+  ContentCheckResult check_result;
   if (draft) {
     format = draft->format;
-    kept_md5 = draft->md5;
-    const bool hidden = hides_draft(context, call, key, *draft);
-    CO_TRY(draft, open_draft_for_check(context.keyring.get(), call, *std::move(draft), is_secret(context, key)));
+    draft_md5 = draft->md5;
+    const bool hidden = is_draft_hidden(services, ctx, address, *draft);
+    CO_TRY(draft, decrypt_draft_for_validation(services.keyring.get(), ctx, *std::move(draft), is_secret(services, address)));
     if (secret) CO_TRYV(check_not_masked(draft->content, name));
-    auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
-                                           draft->content, in_clear(force));
-    end_check(call);
+    auto checked = co_await check_and_encrypt(services, ctx, make_content_policy(services, address, secret), name, format,
+                                           draft->content, to_plaintext_policy(force));
+    end_secret_validation(ctx);
     if (!checked && hidden) {
       co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = draft->author});
     }
-    CO_TRY(sums, std::move(checked));
-    put_warnings(secret, sums.warnings, into);
-    if (!hidden) warnings[key.to_string()] = sums.warnings;
+    CO_TRY(check_result, std::move(checked));
+    set_command_warnings(secret, check_result.warnings, out);
+    if (!hidden) warnings[address.to_string()] = check_result.warnings;
   } else if (draft.error().code != Code::not_found) {
     co_return fail(std::move(draft).error());
   }
-  put(key, *into.mutable_key());
-  into.set_from_draft(true);
-  into.set_only_on_base(!force);
-  into.set_format(std::string(to_string(format)));
-  if (sums.schemas != 0) into.set_schemas(sums.schemas);
-  if (draft && context.keyring) {
-    put_content(context.keyring.get(), key, secret, std::move(draft->content), std::move(sums), into);
-    into.set_opened(true);
+  to_proto(address, *out.mutable_address());
+  out.set_from_draft(true);
+  out.set_require_current_base(!force);
+  out.set_format(std::string(to_string(format)));
+  if (check_result.schema_revision != 0) out.set_schema_revision(check_result.schema_revision);
+  if (draft && services.keyring) {
+    set_command_content(services.keyring.get(), address, secret, std::move(draft->content), std::move(check_result), out);
+    out.set_has_draft_content(true);
   }
-  into.set_md5(std::move(kept_md5));
+  out.set_md5(std::move(draft_md5));
   co_return Result<>{};
 }
 
-Task<Result<Change>> publish_draft(Context& context, const Call& call, DraftToPublish wanted) {
-  const ConfigKey& key = wanted.key;
-  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::config_publish, key));
-  CO_TRYV(authorize_secrecy(context, call, key, wanted.secret));
-  CO_TRYV(check_text(context.limits, wanted.comment, "comment"));
-  CO_TRYV(take_as_published(context, call, key, wanted.expected));
+Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx, PublishDraftRequest request) {
+  const ConfigAddress& address = request.address;
+  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
+  CO_TRYV(authorize_secrecy_change(services, ctx, address, request.secret));
+  CO_TRYV(validate_text(services.limits, request.comment, "comment"));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected));
   Result<log::Outcome> outcome;
   ProposalRetry retry;
-  Warnings warnings;
+  WarningsByAddress warnings;
   do {
     log::Command command;
-    log::PublishConfigs& publishing = *command.mutable_publish_configs();
-    publishing.set_comment(wanted.comment);
-    publishing.set_by_other_protocol(wanted.by_other_protocol);
-    auto& one = *publishing.add_configs();
-    if (wanted.secret) one.set_secret(*wanted.secret);
-    CO_TRYV(co_await put_draft(context, call, key, key.name, wanted.force, one, warnings));
-    if (wanted.expected) put(*wanted.expected, *one.mutable_expected());
-    if (wanted.expected_draft) put(*wanted.expected_draft, *one.mutable_expected_draft());
-    if (!wanted.force) skip_unchanged(context, call, publishing);
-    outcome = co_await propose(context, call, std::move(command));
-  } while (co_await retry.must_retry(context, call, outcome));
+    log::PublishConfigs& payload = *command.mutable_publish_configs();
+    payload.set_comment(request.comment);
+    payload.set_from_compat_protocol(request.via_compat_protocol);
+    auto& item = *payload.add_configs();
+    if (request.secret) item.set_secret(*request.secret);
+    CO_TRYV(co_await add_draft_to_command(services, ctx, address, address.name, request.force, item, warnings));
+    if (request.expected) to_proto(*request.expected, *item.mutable_expected());
+    if (request.expected_draft) to_proto(*request.expected_draft, *item.mutable_expected_draft());
+    if (!request.force) enable_skip_unchanged(services, ctx, payload);
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return change_of(context, call, *std::move(outcome), std::move(warnings));
+  co_return to_publish_result(services, ctx, *std::move(outcome), std::move(warnings));
 }
 
-Task<Result<Change>> delete_config(Context& context, const Call& call, const ConfigKey& key, std::string comment,
-                                   std::optional<Expected> expected) {
-  CO_TRYV(authorize(context, call, Permission::remove, AuditAction::config_delete, key));
-  CO_TRYV(check_text(context.limits, comment, "comment"));
-  CO_TRYV(take_as_published(context, call, key, expected));
+Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string comment,
+                                   std::optional<ExpectedRevision> expected) {
+  CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::config_delete, address));
+  CO_TRYV(validate_text(services.limits, comment, "comment"));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, expected));
   log::Command command;
-  log::DeleteConfig& deleting = *command.mutable_delete_config();
-  put(key, *deleting.mutable_key());
-  deleting.set_comment(std::move(comment));
-  if (expected) put(*expected, *deleting.mutable_expected());
-  CO_TRY(log::Outcome outcome, co_await propose(context, call, std::move(command)));
-  co_return change_of(context, call, std::move(outcome));
+  log::DeleteConfig& payload = *command.mutable_delete_config();
+  to_proto(address, *payload.mutable_address());
+  payload.set_comment(std::move(comment));
+  if (expected) to_proto(*expected, *payload.mutable_expected());
+  CO_TRY(log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
+  co_return to_publish_result(services, ctx, std::move(outcome));
 }
 
-Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call& call, state::ConfigFilter filter,
+Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
                                                     PageRequest page) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::config_list, filter.environment,
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::config_list, filter.environment,
                               filter.application));
-  filter.open = [&, keyring = context.keyring](std::string_view key, Version version,
+  filter.decrypt = [&, keyring = services.keyring](std::string_view address, ReleaseNumber release_number,
                                                std::string_view content) -> std::optional<std::string> {
-    if (!can_decrypt(keyring.get(), key)) return std::nullopt;
-    return open_text(keyring.get(), call, {.config = key, .content = content, .is_secret = true, .version = version});
+    if (!can_decrypt(keyring.get(), address)) return std::nullopt;
+    return reveal_text(keyring.get(), ctx, {.address = address, .content = content, .is_secret = true, .release_number = release_number});
   };
-  filter.without_secrets = call.caller->kind == identity::Caller::Kind::anonymous;
-  filter.scopes = readable_scopes(*call.caller);
-  filter.secret_scopes = readable_scopes(*call.caller, Permission::reveal);
-  const Work work = filter.in == state::ConfigFilter::In::names ? Work::query : Work::scan;
-  CO_TRY(auto found, co_await query_state(context, call, work, [&](const state::Queries& queries) {
-           return queries.configs(filter, page, visible_to(call, Permission::read));
+  filter.exclude_secrets = ctx.caller->kind == identity::Caller::Kind::anonymous;
+  filter.scopes = readable_scopes(*ctx.caller);
+  filter.secret_scopes = readable_scopes(*ctx.caller, Permission::reveal);
+  const WorkKind work = filter.search_in == state::ConfigFilter::SearchTarget::names ? WorkKind::query : WorkKind::scan;
+  CO_TRY(auto found, co_await query_state(services, ctx, work, [&](const state::Queries& queries) {
+           return queries.list_configs(filter, page, make_visibility_filter(ctx, Permission::read));
          }));
-  if (filter.without_secrets) found.remaining = 0;  // it counts them too
-  for (state::FoundConfig& config : found.items)
-    hide_checksums(context, call, config);
+  if (filter.exclude_secrets) found.remaining = 0;  // it counts them too
+  for (state::ConfigSearchResult& config : found.items)
+    hide_checksums(services, ctx, config);
   co_return found;
 }
 

@@ -18,114 +18,114 @@
 namespace cc::service {
 namespace {
 
-Result<Format> format_of(const state::Queries& queries, const ConfigKey& key, Format without_draft) {
-  auto draft = queries.draft(key);
+Result<Format> load_draft_format(const state::Queries& queries, const ConfigAddress& address, Format fallback) {
+  auto draft = queries.get_draft(address);
   if (draft) return draft->format;
   if (draft.error().code != Code::not_found) return fail(std::move(draft).error());
-  return without_draft;
+  return fallback;
 }
 
 }  // namespace
 
-Task<Result<Draft>> read_draft(Context& context, const Call& call, const ConfigKey& key) {
-  CO_TRYV(authorize(context, call, Permission::read_draft, AuditAction::draft_read, key));
-  CO_TRY(Draft draft, co_await query_state(context, call, Work::query,
-                                           [&](const state::Queries& queries) { return queries.draft(key); }));
-  co_return open_draft(context.keyring.get(), call, std::move(draft), is_secret(context, key));
+Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
+  CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::draft_read, address));
+  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::query,
+                                           [&](const state::Queries& queries) { return queries.get_draft(address); }));
+  co_return reveal_draft(services.keyring.get(), ctx, std::move(draft), is_secret(services, address));
 }
 
-Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft draft) {
-  const ConfigKey& key = draft.key;
-  CO_TRYV(authorize(context, call, Permission::edit_draft, AuditAction::draft_save, key));
-  CO_TRYV(check_size(context.limits, draft.content, key.name));
-  CO_TRYV(check_new_key(context, key));
-  if (is_secret(context, key)) CO_TRYV(check_not_masked(draft.content, key.name));
-  if (!draft.may_be_empty && is_blank_text(draft.content)) {
-    CO_TRYV(check_not_emptied(context, key, draft.content));
-    auto before = co_await query_state(context, call, Work::query,
-                                       [&](const state::Queries& queries) { return queries.draft(key); });
-    if (before) before = open_draft(context.keyring.get(), call, *std::move(before), is_secret(context, key));
+Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request) {
+  const ConfigAddress& address = request.address;
+  CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::draft_save, address));
+  CO_TRYV(validate_content_size(services.limits, request.content, address.name));
+  CO_TRYV(validate_new_address(services, address));
+  if (is_secret(services, address)) CO_TRYV(check_not_masked(request.content, address.name));
+  if (!request.allow_empty && is_blank_text(request.content)) {
+    CO_TRYV(check_not_emptied(services, address, request.content));
+    auto before = co_await query_state(services, ctx, WorkKind::query,
+                                       [&](const state::Queries& queries) { return queries.get_draft(address); });
+    if (before) before = reveal_draft(services.keyring.get(), ctx, *std::move(before), is_secret(services, address));
     if (before && !is_blank_text(before->content))
-      co_return fail(errors::EmptyContentReplacesDraft{.key = key.to_string()});
+      co_return fail(errors::EmptyContentReplacesDraft{.key = address.to_string()});
   }
-  if (const auto at = find_invalid_utf8(draft.content); at != std::string::npos) {
-    co_return fail(errors::DraftNotUtf8{.name = key.name, .byte = at});
+  if (const auto offset = find_invalid_utf8(request.content); offset != std::string::npos) {
+    co_return fail(errors::DraftNotUtf8{.name = address.name, .byte = offset});
   }
-  const bool format_given = draft.format.has_value();
-  const ReleasePtr published = context.view.find(key.to_string());
-  const Version newest = published && !published->deleted ? published->version : 0;
-  if (!format_given) {
-    const Format without_draft = newest != 0 ? published->format : format_of_new_config(key.name, draft.content);
-    CO_TRY(draft.format, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-             return format_of(queries, key, without_draft);
+  const bool has_format = request.format.has_value();
+  const ReleasePtr published = services.view.find(address.to_string());
+  const ReleaseNumber latest = published && !published->deleted ? published->number : 0;
+  if (!has_format) {
+    const Format fallback = latest != 0 ? published->format : detect_format(address.name, request.content);
+    CO_TRY(request.format, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+             return load_draft_format(queries, address, fallback);
            }));
   }
-  auto sums = co_await check_content_async(context, call, content_policy(context, key, is_secret(context, key)),
-                                           *draft.format, draft.content, key.name);
-  if (!sums && sums.error().code != Code::invalid_argument) co_return fail(sums.error());
+  auto check_result = co_await check_content_async(services, ctx, make_content_policy(services, address, is_secret(services, address)),
+                                           *request.format, request.content, address.name);
+  if (!check_result && check_result.error().code != Code::invalid_argument) co_return fail(check_result.error());
   // Other users can read the draft: values that were decrypted for its author are encrypted again.
-  if (published && published->with_values && try_open(call, published->key_text, published->version)) {
-    CO_TRY(draft.content,
-           co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) {
-             const sealing::Document before{.format = published->format, .content = open_content(call, *published)};
+  if (published && published->revealed_copy && try_reveal(ctx, published->address_text, published->number)) {
+    CO_TRY(request.content,
+           co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
+             const sealing::Document before{.format = published->format, .content = reveal_content(ctx, *published)};
              // Invalid content is treated as text.
-             const sealing::Document now{.format = sums ? *draft.format : Format::text, .content = draft.content};
-             return sealing::reseal_values(*keyring, key, before, now, sealing::PlaintextPolicy::taken, until);
+             const sealing::Document after{.format = check_result ? *request.format : Format::text, .content = request.content};
+             return sealing::restore_encrypted_values(*keyring, address, before, after, sealing::PlaintextPolicy::allow, deadline);
            }));
   }
-  const std::string md5 = md5_hex(draft.content);
+  const std::string md5 = md5_hex(request.content);
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   do {
     log::Command command;
-    log::SaveDraft& saving = *command.mutable_save_draft();
-    put(key, *saving.mutable_key());
-    saving.set_format(std::string(to_string(*draft.format)));
-    put_content(context.keyring.get(), key, draft.content, md5, saving);
-    saving.set_base_version(draft.base.value_or(newest));
-    saving.set_only_own(!draft.force);
-    if (draft.expected) put(*draft.expected, *saving.mutable_expected());
-    outcome = co_await propose(context, call, std::move(command));
-  } while (co_await retry.must_retry(context, call, outcome));
+    log::SaveDraft& payload = *command.mutable_save_draft();
+    to_proto(address, *payload.mutable_address());
+    payload.set_format(std::string(to_string(*request.format)));
+    set_command_content(services.keyring.get(), address, request.content, md5, payload);
+    payload.set_base_release(request.base_release.value_or(latest));
+    payload.set_require_own_draft(!request.force);
+    if (request.expected) to_proto(*request.expected, *payload.mutable_expected());
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return SavedDraft{.key = key.to_string(),
+  co_return DraftResult{.address = address.to_string(),
                        .md5 = md5,
                        .revision = outcome->revision(),
-                       .base = outcome->published_size() == 1 ? outcome->published(0).version() : 0,
-                       .repeated = outcome->repeated_request(),
-                       .problem = sums ? std::nullopt : std::optional(sums.error()),
-                       .warnings = sums ? std::move(sums->warnings) : std::vector<lint::Problem>()};
+                       .base_release = outcome->published_size() == 1 ? outcome->published(0).release_number() : 0,
+                       .replayed = outcome->is_duplicate(),
+                       .validation_error = check_result ? std::nullopt : std::optional(check_result.error()),
+                       .warnings = check_result ? std::move(check_result->warnings) : std::vector<lint::Problem>()};
 }
 
-Task<Result<SavedDraft>> discard_draft(Context& context, const Call& call, const ConfigKey& key,
-                                       std::optional<Expected> expected, bool force) {
-  CO_TRYV(authorize(context, call, Permission::edit_draft, AuditAction::draft_discard, key));
+Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                       std::optional<ExpectedRevision> expected, bool force) {
+  CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::draft_discard, address));
   log::Command command;
-  log::DiscardDraft& discarding = *command.mutable_discard_draft();
-  put(key, *discarding.mutable_key());
-  discarding.set_only_own(!force);
-  if (expected) put(*expected, *discarding.mutable_expected());
-  CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
-  co_return SavedDraft{
-      .key = key.to_string(), .md5 = {}, .revision = outcome.revision(), .repeated = outcome.repeated_request()};
+  log::DiscardDraft& payload = *command.mutable_discard_draft();
+  to_proto(address, *payload.mutable_address());
+  payload.set_require_own_draft(!force);
+  if (expected) to_proto(*expected, *payload.mutable_expected());
+  CO_TRY(const log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
+  co_return DraftResult{
+      .address = address.to_string(), .md5 = {}, .revision = outcome.revision(), .replayed = outcome.is_duplicate()};
 }
 
-Task<Result<Page<Draft>>> list_drafts(Context& context, const Call& call, state::ConfigFilter filter,
+Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
                                       PageRequest page) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::draft_list, filter.environment,
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::draft_list, filter.environment,
                               filter.application));
-  filter.open = [keyring = context.keyring](std::string_view key, Version, std::string_view content) {
-    return decrypt_unguarded(keyring.get(), key, content);  // for sizes and checksums
+  filter.decrypt = [keyring = services.keyring](std::string_view address, ReleaseNumber, std::string_view content) {
+    return decrypt_unguarded(keyring.get(), address, content);  // for sizes and checksums
   };
-  CO_TRY(auto found, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-           return queries.drafts(filter, page, visible_to(call, Permission::read_draft));
+  CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_drafts(filter, page, make_visibility_filter(ctx, Permission::read_draft));
          }));
   for (Draft& draft : found.items) {
-    const ConfigKey key = ConfigKey::of(parts_of(draft.key));
-    const bool secret = is_secret(context, key, draft), own = call.caller->is(draft.author);
-    if (secret && own) note_private(call);
-    if (!can_decrypt(context.keyring.get(), draft.key) || (secret && !own && !lists_secrets_for(call, key)))
-      mask(draft);
+    const ConfigAddress address = ConfigAddress::from_parts(split_address(draft.address));
+    const bool secret = is_secret(services, address, draft), is_author = ctx.caller->matches_actor(draft.author);
+    if (secret && is_author) mark_response_private(ctx);
+    if (!can_decrypt(services.keyring.get(), draft.address) || (secret && !is_author && !try_reveal_metadata(ctx, address)))
+      mask_draft(draft);
   }
   co_return found;
 }

@@ -13,55 +13,55 @@
 namespace cc::service {
 namespace {
 
-std::vector<std::string> patterns_of_all(const std::vector<EnvironmentKeys>& all) {
-  const auto own = std::ranges::find(all, std::string(), &EnvironmentKeys::application);
-  return own != all.end() ? own->patterns : std::vector<std::string>();
+std::vector<std::string> global_key_patterns(const std::vector<EnvironmentKeys>& entries) {
+  const auto it = std::ranges::find(entries, std::string(), &EnvironmentKeys::application);
+  return it != entries.end() ? it->patterns : std::vector<std::string>();
 }
 
-Task<Result<AllEnvironmentKeys>> find_environment_keys(Context& context, const Call& call) {
-  CO_TRY(std::vector<EnvironmentKeys> all,
-         co_await query_state(context, call, Work::query,
-                              [](const state::Queries& queries) { return queries.environment_keys(); }));
-  AllEnvironmentKeys found{.patterns = patterns_of_all(all),
-                           .are_usual = all.empty() || !all.front().application.empty()};
-  for (EnvironmentKeys& each : all) {
-    if (!each.application.empty() && call.caller->may_somewhere(Permission::read, "", each.application))
-      found.applications.push_back(std::move(each));
+Task<Result<EnvironmentKeysResponse>> find_environment_keys(ServiceContext& services, const RequestContext& ctx) {
+  CO_TRY(std::vector<EnvironmentKeys> entries,
+         co_await query_state(services, ctx, WorkKind::query,
+                              [](const state::Queries& queries) { return queries.list_environment_keys(); }));
+  EnvironmentKeysResponse found{.patterns = global_key_patterns(entries),
+                           .is_default = entries.empty() || !entries.front().application.empty()};
+  for (EnvironmentKeys& entry : entries) {
+    if (!entry.application.empty() && ctx.caller->has_permission_anywhere(Permission::read, "", entry.application))
+      found.applications.push_back(std::move(entry));
   }
   co_return found;
 }
 
 }  // namespace
 
-std::vector<std::string> patterns_for(const std::vector<EnvironmentKeys>& all, const std::string& application) {
-  std::vector<std::string> patterns = patterns_of_all(all);
-  const auto own = std::ranges::find(all, application, &EnvironmentKeys::application);
-  if (!application.empty() && own != all.end())
-    patterns.insert(patterns.end(), own->patterns.begin(), own->patterns.end());
+std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeys>& entries, const std::string& application) {
+  std::vector<std::string> patterns = global_key_patterns(entries);
+  const auto it = std::ranges::find(entries, application, &EnvironmentKeys::application);
+  if (!application.empty() && it != entries.end())
+    patterns.insert(patterns.end(), it->patterns.begin(), it->patterns.end());
   return patterns;
 }
 
-Task<Result<AllEnvironmentKeys>> read_environment_keys(Context& context, const Call& call) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::environment_keys_list));
-  co_return co_await find_environment_keys(context, call);
+Task<Result<EnvironmentKeysResponse>> read_environment_keys(ServiceContext& services, const RequestContext& ctx) {
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::environment_keys_list));
+  co_return co_await find_environment_keys(services, ctx);
 }
 
-Task<Result<PutResult<AllEnvironmentKeys>>> put_environment_keys(Context& context, const Call& call,
-                                                                 contract::EnvironmentKeysChange change) {
+Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services, const RequestContext& ctx,
+                                                                 contract::PutEnvironmentKeysRequest change) {
   auto& [application, patterns] = change;
-  CO_TRYV(authorize(context, call, Permission::manage_applications, AuditAction::environment_keys_update,
+  CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::environment_keys_update,
                     application.empty() ? "*" : application, "", application));
-  if (patterns) CO_TRYV(check_key_patterns(*patterns));
-  if (!application.empty()) CO_TRYV(check_name(application, "application", context.limits.name));
+  if (patterns) CO_TRYV(validate_key_patterns(*patterns));
+  if (!application.empty()) CO_TRYV(validate_name(application, "application", services.limits.max_name_bytes));
   log::Command command;
-  auto& what = *command.mutable_put_environment_keys();
-  what.set_application(std::move(application));
-  what.set_reset(!patterns.has_value());
-  for (std::string& each : patterns.value_or(std::vector<std::string>()))
-    what.add_patterns(std::move(each));
-  CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
-  CO_TRY(AllEnvironmentKeys found, co_await find_environment_keys(context, call));
-  co_return PutResult<AllEnvironmentKeys>{.item = std::move(found), .repeated = done.repeated};
+  auto& payload = *command.mutable_put_environment_keys();
+  payload.set_application(std::move(application));
+  payload.set_reset(!patterns.has_value());
+  for (std::string& pattern : patterns.value_or(std::vector<std::string>()))
+    payload.add_patterns(std::move(pattern));
+  CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
+  CO_TRY(EnvironmentKeysResponse found, co_await find_environment_keys(services, ctx));
+  co_return PutResult<EnvironmentKeysResponse>{.item = std::move(found), .replayed = result.replayed};
 }
 
 }  // namespace cc::service

@@ -13,15 +13,15 @@
 
 namespace cc::service {
 
-using contract::AllEnvironmentKeys;
+using contract::EnvironmentKeysResponse;
 
 // Contains only applications that the caller may read.
-Task<Result<AllEnvironmentKeys>> read_environment_keys(Context& context, const Call& call);
+Task<Result<EnvironmentKeysResponse>> read_environment_keys(ServiceContext& services, const RequestContext& ctx);
 // Returns all patterns after the change.
-Task<Result<PutResult<AllEnvironmentKeys>>> put_environment_keys(Context& context, const Call& call,
-                                                                 contract::EnvironmentKeysChange change);
+Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services, const RequestContext& ctx,
+                                                                 contract::PutEnvironmentKeysRequest change);
 
 // The patterns that apply to an application: those for all applications come first.
-std::vector<std::string> patterns_for(const std::vector<EnvironmentKeys>& all, const std::string& application);
+std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeys>& entries, const std::string& application);
 
 }  // namespace cc::service

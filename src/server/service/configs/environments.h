@@ -17,43 +17,43 @@
 
 namespace cc::service {
 
-using contract::ApplicationChange;
-using contract::ClusterName;
+using contract::PutApplicationRequest;
+using contract::ClusterRef;
 
 // Checks the approvals, freeze times and steps, and looks up the offsets of time zones.
-Result<> prepare_change_rules(Context& context, EnvironmentChange& change);
+Result<> prepare_change_rules(ServiceContext& services, EnvironmentChange& change);
 
 // Sorted by `order`, then by name.
-Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page);
+Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx, PageRequest page);
 // For the applications that the caller may read.
-Task<Result<std::vector<state::RulesOfApplications>>> list_rules_of_teams(Context& context, const Call& call);
-Task<Result<Environment>> read_environment(Context& context, const Call& call, std::string name);
-Task<Result<PutResult<Environment>>> put_environment(Context& context, const Call& call, EnvironmentChange change);
-struct EnvironmentCopy : contract::CopiedEnvironment {
-  bool repeated = false;
+Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& services, const RequestContext& ctx);
+Task<Result<Environment>> read_environment(ServiceContext& services, const RequestContext& ctx, std::string name);
+Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentChange change);
+struct CopyEnvironmentResult : contract::CopyEnvironmentResponse {
+  bool replayed = false;
 };
 // Creates the environment with the published configs of another one, in one commit. Refused unless the caller may see
 // all of them, also the secret ones.
-Task<Result<EnvironmentCopy>> copy_environment(Context& context, const Call& call, contract::EnvironmentToCopy wanted);
-Task<Result<CommitResult>> delete_environment(Context& context, const Call& call,
+Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, const RequestContext& ctx, contract::CopyEnvironmentRequest request);
+Task<Result<CommitResult>> delete_environment(ServiceContext& services, const RequestContext& ctx,
                                               std::string name);  // conflict if it is not empty
 
 // A page may be shorter than its limit, because items that the caller may not see are removed from it.
-Task<Result<Page<Application>>> list_applications(Context& context, const Call& call, PageRequest page);
-Task<Result<Application>> read_application(Context& context, const Call& call, std::string name);
-Task<Result<PutResult<Application>>> put_application(Context& context, const Call& call, ApplicationChange change);
-struct ApplicationDeletion : contract::DeletedApplication {
-  bool repeated = false;
+Task<Result<Page<Application>>> list_applications(ServiceContext& services, const RequestContext& ctx, PageRequest page);
+Task<Result<Application>> read_application(ServiceContext& services, const RequestContext& ctx, std::string name);
+Task<Result<PutResult<Application>>> put_application(ServiceContext& services, const RequestContext& ctx, PutApplicationRequest change);
+struct DeleteApplicationResult : contract::DeleteApplicationResponse {
+  bool replayed = false;
 };
-// The rules of the environments apply to its configs. With Call::dry_run, the result is the preview.
-Task<Result<ApplicationDeletion>> delete_application(Context& context, const Call& call,
-                                                     contract::ApplicationToDelete wanted);
+// The rules of the environments apply to its configs. With RequestContext::dry_run, the result is the preview.
+Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& services, const RequestContext& ctx,
+                                                     contract::DeleteApplicationRequest request);
 
 // Empty environment or application: any.
-Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
+Task<Result<Page<Cluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
                                           std::string application, PageRequest page);
-Task<Result<PutResult<Cluster>>> put_cluster(Context& context, const Call& call, ClusterName cluster,
+Task<Result<PutResult<Cluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster,
                                              std::optional<std::string> description);
-Task<Result<CommitResult>> delete_cluster(Context& context, const Call& call, ClusterName cluster);
+Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster);
 
 }  // namespace cc::service

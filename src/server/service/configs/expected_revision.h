@@ -6,16 +6,16 @@
 namespace cc::service {
 
 // A change is refused with conflict if the current revision is different.
-struct Expected {
-  Expected(Revision revision_) : revision(revision_) {}
-  static Expected anything() {
-    Expected expected(0);
-    expected.any = true;
+struct ExpectedRevision {
+  ExpectedRevision(Revision value) : revision(value) {}
+  static ExpectedRevision any_revision() {
+    ExpectedRevision expected(0);
+    expected.match_any = true;
     return expected;
   }
 
   Revision revision;  // 0: it must not exist
-  bool any = false;   // any revision, but it must exist
+  bool match_any = false;   // any revision, but it must exist
 };
 
 }  // namespace cc::service

@@ -24,84 +24,84 @@ namespace {
 // --- the instance ---
 
 struct IdentifiedInstance {
-  InstanceIdentity who{};
-  std::optional<contract::ExplainedInstance> described{};
+  InstanceIdentity identity{};
+  std::optional<contract::InstanceSummary> described{};
   std::string protocol{};
   std::set<std::string> configs{};  // the keys of those that it has got
 };
 
 // People know the name or the address of an instance, but rarely all that it sends. So its latest request is preferred.
-Task<Result<IdentifiedInstance>> identify_instance(Context& context, const Call& call,
-                                                   const contract::KeyToExplain& wanted) {
+Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, const RequestContext& ctx,
+                                                   const contract::ExplainKeyRequest& query) {
   constexpr std::size_t kMaxRecords = 20'000;
-  if (!wanted.address.empty() && !parse_ip(wanted.address))
-    co_return fail(errors::ExplainAddressInvalid{.address = wanted.address});
+  if (!query.ip.empty() && !parse_ip(query.ip))
+    co_return fail(errors::ExplainAddressInvalid{.address = query.ip});
   IdentifiedInstance assumed{
-      .who = identify(wanted.instance, wanted.labels, wanted.address),
-      .described = contract::ExplainedInstance{.name = wanted.instance, .address = wanted.address}};
-  if (assumed.who.application.empty()) assumed.who.application = wanted.application;
-  if (!wanted.labels.empty() || !wanted.address.empty()) co_return assumed;
-  if (wanted.instance.empty()) co_return IdentifiedInstance{};
+      .identity = make_instance_identity(query.instance, query.labels, query.ip),
+      .described = contract::InstanceSummary{.name = query.instance, .ip = query.ip}};
+  if (assumed.identity.application.empty()) assumed.identity.application = query.application;
+  if (!query.labels.empty() || !query.ip.empty()) co_return assumed;
+  if (query.instance.empty()) co_return IdentifiedInstance{};
 
-  InstanceRange range{.key = wanted.environment + "/" + wanted.application + "/", .is_prefix = true};
-  CO_TRY(const InstanceListing listing, co_await list_instances(context, call, range, kMaxRecords));
-  const auto address = parse_ip(wanted.instance);
+  InstanceRange range{.address = query.environment + "/" + query.application + "/", .is_prefix = true};
+  CO_TRY(const InstancePage listing, co_await list_instances(services, ctx, range, kMaxRecords));
+  const auto address = parse_ip(query.instance);
   const Instance* latest = nullptr;
-  for (const Instance& each : listing.items) {
-    const bool matches = address ? each.who.address == *address : each.name == wanted.instance;
-    if (matches && each.who.sees == InstanceIdentity::Sees::own && (latest == nullptr || each.seen > latest->seen))
-      latest = &each;
+  for (const Instance& item : listing.items) {
+    const bool matches = address ? item.identity.ip == *address : item.name == query.instance;
+    if (matches && item.identity.visibility == InstanceIdentity::GrayVisibility::matching && (latest == nullptr || item.last_seen_at > latest->last_seen_at))
+      latest = &item;
   }
   if (latest == nullptr) co_return assumed;
   IdentifiedInstance found{
-      .who = latest->who,
-      .described = contract::ExplainedInstance{.name = latest->name, .address = latest->address, .seen = latest->seen},
+      .identity = latest->identity,
+      .described = contract::InstanceSummary{.name = latest->name, .ip = latest->ip, .last_seen_at = latest->last_seen_at},
       .protocol = latest->protocol};
   // It may also read other applications, such as a second group of Nacos.
-  range.key = wanted.environment + "/";
-  CO_TRY(const InstanceListing others, co_await list_instances(context, call, range, kMaxRecords));
-  for (const InstanceListing* const part : {&listing, &others}) {
-    for (const Instance& each : part->items) {
-      if (each.owner == latest->owner && each.member_name() == latest->member_name() &&
-          each.who.application == latest->who.application && each.version != 0)
-        found.configs.insert(each.key);
+  range.address = query.environment + "/";
+  CO_TRY(const InstancePage others, co_await list_instances(services, ctx, range, kMaxRecords));
+  for (const InstancePage* const part : {&listing, &others}) {
+    for (const Instance& item : part->items) {
+      if (item.owner == latest->owner && item.member_name() == latest->member_name() &&
+          item.identity.application == latest->identity.application && item.release_number != 0)
+        found.configs.insert(item.address);
     }
   }
   co_return found;
 }
 
 // Whether the instance reads other configs than `selected`, which the request has not chosen.
-bool reads_other_configs(const IdentifiedInstance& instance, const contract::KeyToExplain& wanted,
+bool reads_other_configs(const IdentifiedInstance& instance, const contract::ExplainKeyRequest& query,
                          const PropertySources& selected) {
-  if (instance.configs.empty() || wanted.configs || wanted.profiles || !wanted.apollo_namespace.empty()) return false;
-  return instance.protocol == "nacos" || std::ranges::none_of(selected, [&](const PropertySource& each) {
-           return instance.configs.contains(each.config->release->key_text);
+  if (instance.configs.empty() || query.configs || query.profiles || !query.apollo_namespace.empty()) return false;
+  return instance.protocol == "nacos" || std::ranges::none_of(selected, [&](const PropertySource& item) {
+           return instance.configs.contains(item.config->release->address_text);
          });
 }
 
 // The server does not know in which order the instance merges them: those of the application come first, by name.
 // Configs without keys are left out.
-Task<Result<ClientSources>> select_configs_of_instance(Context& context, const Call& call,
-                                                       const contract::KeyToExplain& wanted,
+Task<Result<ClientSources>> select_instance_configs(ServiceContext& services, const RequestContext& ctx,
+                                                       const contract::ExplainKeyRequest& query,
                                                        const std::set<std::string>& configs) {
   constexpr std::size_t kMaxConfigs = 100;
   std::vector<std::string> keys(configs.begin(), configs.end());
   std::ranges::sort(keys, {}, [&](const std::string& key) {
-    return std::pair(parts_of(key).application != wanted.application, std::string_view(key));
+    return std::pair(split_address(key).application != query.application, std::string_view(key));
   });
   keys.resize(std::min(keys.size(), kMaxConfigs));
   ClientSources found;
   for (const std::string& key : keys) {
-    ReleasePtr release = context.view.find(key, call.instance);
+    ReleasePtr release = services.view.find(key, ctx.instance);
     if (!release || release->deleted) continue;
-    const Result<FlatConfigPtr> config = co_await inspect_config(context, call, std::move(release));
+    const Result<FlatConfigPtr> config = co_await inspect_config(services, ctx, std::move(release));
     if (!config && config.error().code != Code::invalid_argument) co_return fail(config.error());
     if (!config) continue;
     for (const FlatDocument& document : std::views::reverse((*config)->documents)) {
-      if (document.on_profile.empty()) found.sources.push_back({.config = *config, .document = &document, .name = key});
+      if (document.profile_expressions.empty()) found.sources.push_back({.config = *config, .document = &document, .name = key});
     }
   }
-  found.merge = [all = found.sources] { return merged_keys(all); };
+  found.merge = [all_sources = found.sources] { return merge_sources(all_sources); };
   co_return found;
 }
 
@@ -109,24 +109,24 @@ Task<Result<ClientSources>> select_configs_of_instance(Context& context, const C
 
 // Sources that the instance would get without its gray releases, or in the cluster `default`.
 struct ReplacedSources {
-  const char* by;  // contract::KeySource::overridden_by
+  const char* overridden_by;  // contract::KeySource::overridden_by
   PropertySources sources;
 };
 
-std::size_t document_number(const PropertySource& source) {
+std::size_t document_index(const PropertySource& source) {
   return static_cast<std::size_t>(source.document - source.config->documents.data());
 }
 
 // Finds the key in documents, in each only once.
 class KeyLocator {
  public:
-  KeyLocator(const Call& call, std::string_view key) : call_(call), key_(key) {}
+  KeyLocator(const RequestContext& ctx, std::string_view key) : ctx_(ctx), key_(key) {}
 
   Result<std::optional<contract::KeySource>> find(const PropertySource& source) {
     const Release& release = *source.config->release;
     const FlatKeys& keys = source.document->keys;
     const auto found = std::ranges::find(keys, key_, &FlatKey::key);
-    if (found == keys.end() || !seen_.emplace(release.key_text, release.gray_name, document_number(source)).second)
+    if (found == keys.end() || !seen_.emplace(release.address_text, release.gray_name, document_index(source)).second)
       return std::nullopt;
     TRY(contract::KeySource located, locate(source, static_cast<std::size_t>(found - keys.begin())));
     return std::optional(std::move(located));
@@ -137,19 +137,19 @@ class KeyLocator {
     const Release& release = *source.config->release;
     const std::string& value = source.document->keys.at(index).value;
     if (parsed_ != source.config) {  // the documents of a config usually follow each other
-      TRY(with_lines_, flatten_with_lines(release.format, open_content(call_, release)));
+      TRY(with_lines_, flatten_with_lines(release.format, reveal_content(ctx_, release)));
       parsed_ = source.config;
     }
-    return contract::KeySource{.config = release.key_text,
-                               .line = with_lines_.at(document_number(source)).lines.at(index),
-                               .version = release.version,
-                               .gray = release.gray_name,
+    return contract::KeySource{.config = release.address_text,
+                               .line = with_lines_.at(document_index(source)).lines.at(index),
+                               .release_number = release.number,
+                               .gray_name = release.gray_name,
                                .value = value,
-                               .secret = release.secret || sealing::has_sealed_values(value)};
+                               .secret = release.secret || sealing::has_encrypted_values(value)};
   }
 
  private:
-  const Call& call_;
+  const RequestContext& ctx_;
   std::string_view key_;
   std::set<std::tuple<std::string, std::string, std::size_t>> seen_;  // config, gray release, document
   FlatConfigPtr parsed_;
@@ -160,216 +160,216 @@ class KeyLocator {
 std::string relaxed_key_name(std::string_view key) {
   std::string name;
   for (const char c : key) {
-    if (c != '-' && c != '_') name.push_back(lower(c));
+    if (c != '-' && c != '_') name.push_back(to_ascii_lower(c));
   }
   return name;
 }
 
 // The key that is nearest to a mistyped one, if there is one. The limits keep the work small.
-std::vector<std::string> keys_with_other_spelling(std::string_view key, const FlatKeys& merged) {
-  constexpr std::size_t kLongestKey = 100, kMaxCompared = 1000, kMaxMistakes = 2;
-  if (key.size() > kLongestKey) return {};
+std::vector<std::string> find_misspelled_keys(std::string_view key, const FlatKeys& merged) {
+  constexpr std::size_t kMaxKey = 100, kMaxCompared = 1000, kMaxEditDistance = 2;
+  if (key.size() > kMaxKey) return {};
   std::vector<std::string_view> candidates;
-  for (const FlatKey& one : merged) {
-    if (one.key != key && one.key.size() <= key.size() + kMaxMistakes && key.size() <= one.key.size() + kMaxMistakes)
-      candidates.push_back(one.key);
+  for (const FlatKey& entry : merged) {
+    if (entry.key != key && entry.key.size() <= key.size() + kMaxEditDistance && key.size() <= entry.key.size() + kMaxEditDistance)
+      candidates.push_back(entry.key);
     if (candidates.size() == kMaxCompared) break;
   }
-  const std::string_view near = closest_match(key, candidates);
-  if (near.empty()) return {};
-  return {std::string(near)};
+  const std::string_view closest = find_closest_match(key, candidates);
+  if (closest.empty()) return {};
+  return {std::string(closest)};
 }
 
-std::vector<std::string> keys_similar_to(std::string_view key, const FlatKeys& merged, bool also_containing) {
+std::vector<std::string> find_similar_keys(std::string_view key, const FlatKeys& merged, bool match_substring) {
   constexpr std::size_t kMaxSimilar = 20;
-  const std::string wanted = relaxed_key_name(key);
+  const std::string relaxed = relaxed_key_name(key);
   std::vector<std::string> similar;
-  for (const FlatKey& one : merged) {
-    const std::string name = relaxed_key_name(one.key);
-    if (one.key != key && (also_containing ? name.contains(wanted) : name == wanted)) similar.push_back(one.key);
+  for (const FlatKey& entry : merged) {
+    const std::string name = relaxed_key_name(entry.key);
+    if (entry.key != key && (match_substring ? name.contains(relaxed) : name == relaxed)) similar.push_back(entry.key);
     if (similar.size() == kMaxSimilar) break;
   }
-  if (similar.empty() && also_containing) return keys_with_other_spelling(key, merged);
+  if (similar.empty() && match_substring) return find_misspelled_keys(key, merged);
   return similar;
 }
 
-bool has_sealed_directive(const FlatDocument& document) {
-  return std::ranges::any_of(document.directives, sealing::has_sealed_values, &FlatKey::value) ||
-         std::ranges::any_of(document.on_profile, sealing::has_sealed_values);
+bool has_encrypted_directive(const FlatDocument& document) {
+  return std::ranges::any_of(document.directives, sealing::has_encrypted_values, &FlatKey::value) ||
+         std::ranges::any_of(document.profile_expressions, sealing::has_encrypted_values);
 }
 
-void list_merged_configs(const PropertySources& sources, contract::Explanation& into) {
+void list_merged_configs(const PropertySources& sources, contract::ExplainKeyResponse& out) {
   std::set<const FlatConfig*> listed;
   for (const PropertySource& source : sources) {
     if (!listed.insert(source.config.get()).second) continue;
     const Release& release = *source.config->release;
-    into.configs.push_back(release.key_text);
+    out.configs.push_back(release.address_text);
     if (is_masked(release)) {
-      into.unread.push_back({.name = release.key_text, .reason = contract::kUnreadSecret});
-    } else if (std::ranges::any_of(source.config->documents, has_sealed_directive)) {
-      into.unread.push_back({.name = release.key_text, .reason = contract::kUnreadDirective});
+      out.unreadable.push_back({.name = release.address_text, .reason = contract::kUnreadableSecret});
+    } else if (std::ranges::any_of(source.config->documents, has_encrypted_directive)) {
+      out.unreadable.push_back({.name = release.address_text, .reason = contract::kUnreadableDirective});
     }
   }
 }
 
 // Fills in all that needs no history. Returns the source of the value; null if the key has none. Blocks.
-Result<const PropertySource*> locate_key(const Call& call, const ClientSources& given,
-                                         const std::vector<ReplacedSources>& replaced, const Deadline& until,
-                                         contract::Explanation& into) {
-  const FlatKeys merged = given.merge();
-  const auto value = std::ranges::find(merged, into.key, &FlatKey::key);
+Result<const PropertySource*> locate_key(const RequestContext& ctx, const ClientSources& client_sources,
+                                         const std::vector<ReplacedSources>& replaced, const Deadline& deadline,
+                                         contract::ExplainKeyResponse& out) {
+  const FlatKeys merged = client_sources.merge();
+  const auto value = std::ranges::find(merged, out.key, &FlatKey::key);
   const bool has_value = value != merged.end();
-  into.similar = keys_similar_to(into.key, merged, !has_value);
-  list_merged_configs(given.sources, into);
+  out.similar_keys = find_similar_keys(out.key, merged, !has_value);
+  list_merged_configs(client_sources.sources, out);
 
-  KeyLocator locator(call, into.key);
+  KeyLocator locator(ctx, out.key);
   const PropertySource* winner = nullptr;
   const auto add = [&](const PropertySource& source, const char* overridden_by) -> Result<> {
-    if (until.passed()) return fail(errors::ExplainTimeout{});
+    if (deadline.is_expired()) return fail(errors::ExplainTimeout{});
     TRY(std::optional<contract::KeySource> found, locator.find(source));
     if (!found) return {};
     if (has_value && winner == nullptr && found->value == value->value) {
       winner = &source;
-      into.source = std::move(found);
+      out.source = std::move(found);
     } else {
       found->overridden_by = overridden_by;
-      into.overridden.push_back(*std::move(found));
+      out.overridden.push_back(*std::move(found));
     }
     return {};
   };
-  for (const PropertySource& source : given.sources)
-    TRYV(add(source, has_value ? contract::kByPriority : contract::kByList));
-  for (const auto& [by, sources] : replaced) {
+  for (const PropertySource& source : client_sources.sources)
+    TRYV(add(source, has_value ? contract::kOverriddenByPriority : contract::kOverriddenByList));
+  for (const auto& [cause, sources] : replaced) {
     for (const PropertySource& source : sources)
-      TRYV(add(source, by));
+      TRYV(add(source, cause));
   }
   return winner;
 }
 
 // Fills in all keys, in place of one. The source that it returns is always null. Blocks.
-Result<const PropertySource*> list_all_keys(const Call& call, const ClientSources& given, std::string_view application,
-                                            const Deadline& until, contract::Explanation& into) {
-  const FlatKeys merged = given.merge();
+Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const ClientSources& client_sources, std::string_view application,
+                                            const Deadline& deadline, contract::ExplainKeyResponse& out) {
+  const FlatKeys merged = client_sources.merge();
   std::set<std::string_view> with_value;
-  for (const FlatKey& each : merged)
-    with_value.insert(each.key);
-  list_merged_configs(given.sources, into);
+  for (const FlatKey& item : merged)
+    with_value.insert(item.key);
+  list_merged_configs(client_sources.sources, out);
 
-  KeyLocator locator(call, {});
-  std::map<std::string_view, contract::ListedKey> rows;
-  for (const PropertySource& source : given.sources) {
-    if (until.passed()) return fail(errors::ExplainTimeout{});
-    const bool is_own = source.config->release->key.application == application;
+  KeyLocator locator(ctx, {});
+  std::map<std::string_view, contract::KeyInheritance> rows;
+  for (const PropertySource& source : client_sources.sources) {
+    if (deadline.is_expired()) return fail(errors::ExplainTimeout{});
+    const bool is_own = source.config->release->address.application == application;
     const FlatKeys& keys = source.document->keys;
     for (std::size_t index = 0; index < keys.size(); ++index) {
       const std::string& name = keys[index].key;
       const bool is_first = !rows.contains(name);
-      if (is_first && rows.size() == contract::Explanation::kMaxKeys) {
-        into.has_more_keys = true;
+      if (is_first && rows.size() == contract::ExplainKeyResponse::kMaxKeys) {
+        out.has_more_keys = true;
         continue;
       }
-      contract::ListedKey& row = rows[name];
-      std::optional<contract::KeySource>& side = is_own ? row.own : row.inherited;
+      contract::KeyInheritance& row = rows[name];
+      std::optional<contract::KeySource>& side = is_own ? row.local : row.inherited;
       if (side) continue;
       row.key = name;
       TRY(side, locator.locate(source, index));
-      side->overridden_by = !with_value.contains(name) ? contract::kByList : is_first ? "" : contract::kByPriority;
+      side->overridden_by = !with_value.contains(name) ? contract::kOverriddenByList : is_first ? "" : contract::kOverriddenByPriority;
     }
   }
   for (auto& [name, row] : rows)
-    into.keys.push_back(std::move(row));
+    out.keys.push_back(std::move(row));
   return static_cast<const PropertySource*>(nullptr);
 }
 
 // Removes a secret value, or decrypts it.
-void hide_or_reveal(const Context& context, const Call& call, bool reveal, contract::KeySource& source) {
-  const ConfigKey key = ConfigKey::of(parts_of(source.config));
-  source.secret = source.secret || is_secret(context, key);
+void hide_or_reveal(const ServiceContext& services, const RequestContext& ctx, bool reveal, contract::KeySource& source) {
+  const ConfigAddress address = ConfigAddress::from_parts(split_address(source.config));
+  source.secret = source.secret || is_secret(services, address);
   if (!source.secret) return;
-  if (!reveal || !try_open(call, source.config, source.version)) return source.value.reset();
-  if (context.keyring) source.value = sealing::open_values(*context.keyring, key, Format::text, *source.value);
+  if (!reveal || !try_reveal(ctx, source.config, source.release_number)) return source.value.reset();
+  if (services.keyring) source.value = sealing::decrypt_values(*services.keyring, address, Format::text, *source.value);
 }
 
 // What cannot be selected is left out: the instance does not depend on it.
-Task<std::vector<ReplacedSources>> select_replaced(Context& context, Call call, contract::KeyToExplain wanted,
-                                                   SelectClientSources select) {
+Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, RequestContext ctx, contract::ExplainKeyRequest query,
+                                                   ClientSourceSelector selector) {
   std::vector<ReplacedSources> replaced;
-  if (std::exchange(call.instance, {}) != InstanceIdentity{}) {
-    if (auto published = co_await select(context, call, wanted))
-      replaced.push_back({.by = contract::kByGrayRelease, .sources = std::move(published->sources)});
+  if (std::exchange(ctx.instance, {}) != InstanceIdentity{}) {
+    if (auto published = co_await selector(services, ctx, query))
+      replaced.push_back({.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
   }
-  if (wanted.cluster != kDefaultCluster || !wanted.data_center.empty()) {
-    wanted.cluster = kDefaultCluster;
-    wanted.data_center.clear();
-    if (auto fallback = co_await select(context, call, wanted))
-      replaced.push_back({.by = contract::kByCluster, .sources = std::move(fallback->sources)});
+  if (query.cluster != kDefaultCluster || !query.data_center.empty()) {
+    query.cluster = kDefaultCluster;
+    query.data_center.clear();
+    if (auto fallback = co_await selector(services, ctx, query))
+      replaced.push_back({.overridden_by = contract::kOverriddenByCluster, .sources = std::move(fallback->sources)});
   }
   co_return replaced;
 }
 
 }  // namespace
 
-Task<Result<ClientSources>> select_merged_sources(Context& context, const Call& call,
-                                                  const contract::KeyToExplain& wanted) {
+Task<Result<ClientSources>> select_merged_sources(ServiceContext& services, const RequestContext& ctx,
+                                                  const contract::ExplainKeyRequest& query) {
   SourcesRequest request{
-      .environment = wanted.environment, .applications = {wanted.application}, .cluster = wanted.cluster};
-  if (wanted.profiles) request.profiles = source_names_in(*wanted.profiles);
-  std::vector<std::string> left_out = choose_configs(context, call, wanted.configs, request);
-  CO_TRYV(authorize_sources(context, call, request));
-  CO_TRY(PropertySources sources, co_await inspect_sources(context, call, request));
-  const std::string& shared = context.directory->policy().shared_application;
+      .environment = query.environment, .applications = {query.application}, .cluster = query.cluster};
+  if (query.profiles) request.profiles = parse_name_list(*query.profiles);
+  std::vector<std::string> omitted = apply_config_selection(services, ctx, query.configs, request);
+  CO_TRYV(authorize_sources(services, ctx, request));
+  CO_TRY(PropertySources sources, co_await inspect_sources(services, ctx, request));
+  const std::string& shared = services.user_directory->policy().shared_application;
   ClientSources found{
       .sources = sources,
-      .lacks_shared = !shared.empty() && !call.caller->may(Permission::read, wanted.environment, shared),
-      .left_out = without_sources(std::move(left_out), sources)};
-  found.merge = [all = std::move(sources)] { return merged_keys(all); };
+      .is_shared_hidden = !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
+      .omitted = remove_selected_names(std::move(omitted), sources)};
+  found.merge = [all_sources = std::move(sources)] { return merge_sources(all_sources); };
   co_return found;
 }
 
-Task<Result<contract::Explanation>> explain_key(Context& context, Call call, const contract::KeyToExplain& wanted,
-                                                SelectClientSources select) {
-  CO_TRYV(check_name(wanted.environment, "environment", context.limits.name));
-  CO_TRYV(check_name(wanted.application, "application", context.limits.name));
-  CO_TRYV(check_name(wanted.cluster, "cluster", context.limits.name));
-  CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_read,
-                    wanted.environment + "/" + wanted.application, wanted.environment, wanted.application));
-  CO_TRY(IdentifiedInstance instance, co_await identify_instance(context, call, wanted));
-  call.instance = std::move(instance.who);
-  CO_TRY(ClientSources given, co_await select(context, call, wanted));
+Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services, RequestContext ctx, const contract::ExplainKeyRequest& query,
+                                                ClientSourceSelector selector) {
+  CO_TRYV(validate_name(query.environment, "environment", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(query.application, "application", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(query.cluster, "cluster", services.limits.max_name_bytes));
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read,
+                    query.environment + "/" + query.application, query.environment, query.application));
+  CO_TRY(IdentifiedInstance instance, co_await identify_instance(services, ctx, query));
+  ctx.instance = std::move(instance.identity);
+  CO_TRY(ClientSources client_sources, co_await selector(services, ctx, query));
   std::vector<ReplacedSources> replaced;
-  if (reads_other_configs(instance, wanted, given.sources)) {
-    CO_TRY(given, co_await select_configs_of_instance(context, call, wanted, instance.configs));
-    Call without_gray = call;
+  if (reads_other_configs(instance, query, client_sources.sources)) {
+    CO_TRY(client_sources, co_await select_instance_configs(services, ctx, query, instance.configs));
+    RequestContext without_gray = ctx;
     without_gray.instance = {};
-    if (auto published = co_await select_configs_of_instance(context, without_gray, wanted, instance.configs))
-      replaced.push_back({.by = contract::kByGrayRelease, .sources = std::move(published->sources)});
-  } else if (!wanted.key.empty()) {
-    replaced = co_await select_replaced(context, call, wanted, select);
+    if (auto published = co_await select_instance_configs(services, without_gray, query, instance.configs))
+      replaced.push_back({.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
+  } else if (!query.key.empty()) {
+    replaced = co_await select_replaced(services, ctx, query, selector);
   }
 
-  contract::Explanation explanation{.key = wanted.key, .instance = std::move(instance.described)};
-  CO_TRY(const PropertySource* const winner, co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
-           return wanted.key.empty() ? list_all_keys(call, given, wanted.application, until, explanation)
-                                     : locate_key(call, given, replaced, until, explanation);
+  contract::ExplainKeyResponse explanation{.key = query.key, .instance = std::move(instance.described)};
+  CO_TRY(const PropertySource* const winner, co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
+           return query.key.empty() ? list_all_keys(ctx, client_sources, query.application, deadline, explanation)
+                                     : locate_key(ctx, client_sources, replaced, deadline, explanation);
          }));
-  explanation.left_out = std::move(given.left_out);
-  if (given.lacks_shared) {
-    explanation.unread.push_back({.name = wanted.environment + "/" + context.directory->policy().shared_application,
-                                  .reason = contract::kUnreadShared});
+  explanation.omitted_configs = std::move(client_sources.omitted);
+  if (client_sources.is_shared_hidden) {
+    explanation.unreadable.push_back({.name = query.environment + "/" + services.user_directory->policy().shared_application,
+                                  .reason = contract::kUnreadableSharedApplication});
   }
   if (winner != nullptr) {
-    CO_TRY(KeyHistory past, co_await blame_key(context, call, *winner->config, document_number(*winner), wanted.key));
-    explanation.changed = std::move(past.changed);
-    explanation.origin = std::move(past.origin);
-    hide_or_reveal(context, call, wanted.reveal, *explanation.source);
-    if (!explanation.source->secret && past.previous && !sealing::has_sealed_values(*past.previous))
-      explanation.previous = std::move(past.previous);
+    CO_TRY(KeyHistory key_history, co_await blame_key(services, ctx, *winner->config, document_index(*winner), query.key));
+    explanation.last_change = std::move(key_history.last_change);
+    explanation.origin = std::move(key_history.origin);
+    hide_or_reveal(services, ctx, query.reveal, *explanation.source);
+    if (!explanation.source->secret && key_history.previous_value && !sealing::has_encrypted_values(*key_history.previous_value))
+      explanation.previous_value = std::move(key_history.previous_value);
   }
-  for (contract::KeySource& each : explanation.overridden)
-    hide_or_reveal(context, call, wanted.reveal, each);
-  for (contract::ListedKey& each : explanation.keys) {
-    if (each.own) hide_or_reveal(context, call, wanted.reveal, *each.own);
-    if (each.inherited) hide_or_reveal(context, call, wanted.reveal, *each.inherited);
+  for (contract::KeySource& item : explanation.overridden)
+    hide_or_reveal(services, ctx, query.reveal, item);
+  for (contract::KeyInheritance& item : explanation.keys) {
+    if (item.local) hide_or_reveal(services, ctx, query.reveal, *item.local);
+    if (item.inherited) hide_or_reveal(services, ctx, query.reveal, *item.inherited);
   }
   co_return explanation;
 }

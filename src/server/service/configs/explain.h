@@ -19,17 +19,17 @@ namespace cc::service {
 struct ClientSources {
   PropertySources sources{};
   std::function<FlatKeys()> merge{};  // its keys and values; called on a worker
-  bool lacks_shared = false;  // it may also get configs of the shared application, which the caller may not read
-  std::vector<std::string> left_out{};  // see choose_configs()
+  bool is_shared_hidden = false;  // it may also get configs of the shared application, which the caller may not read
+  std::vector<std::string> omitted{};  // see apply_config_selection()
 };
-// The sources for Call::instance.
-using SelectClientSources = Task<Result<ClientSources>> (*)(Context&, const Call&, const contract::KeyToExplain&);
+// The sources for RequestContext::instance.
+using ClientSourceSelector = Task<Result<ClientSources>> (*)(ServiceContext&, const RequestContext&, const contract::ExplainKeyRequest&);
 // For clients of Spring Cloud Config, and of /v1/merged.
-Task<Result<ClientSources>> select_merged_sources(Context& context, const Call& call,
-                                                  const contract::KeyToExplain& wanted);
+Task<Result<ClientSources>> select_merged_sources(ServiceContext& services, const RequestContext& ctx,
+                                                  const contract::ExplainKeyRequest& query);
 
 // Without a key, it lists all keys. Requires the permission to read the application. Revealed values are audited.
-Task<Result<contract::Explanation>> explain_key(Context& context, Call call, const contract::KeyToExplain& wanted,
-                                                SelectClientSources select);
+Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services, RequestContext ctx, const contract::ExplainKeyRequest& query,
+                                                ClientSourceSelector selector);
 
 }  // namespace cc::service

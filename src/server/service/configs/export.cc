@@ -19,49 +19,49 @@ namespace cc::service {
 namespace {
 
 // Masks contents that the caller may not see.
-Result<> show_all(const sealing::Keyring* keyring, const Call& call, std::vector<view::PackedPtr>& releases) {
-  if (call.caller->kind == identity::Caller::Kind::anonymous)
-    std::erase_if(releases, [](const view::PackedPtr& release) { return release->secret(); });
-  for (view::PackedPtr& release : releases) {
+Result<> mask_hidden_releases(const sealing::Keyring* keyring, const RequestContext& ctx, std::vector<view::PackedReleasePtr>& releases) {
+  if (ctx.caller->kind == identity::Caller::Kind::anonymous)
+    std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->secret(); });
+  for (view::PackedReleasePtr& release : releases) {
     if (!release->secret()) continue;
-    if (!try_open(call, release->key(), release->version())) {
-      release = view::PackedRelease::pack(masked_for(*call.caller, release->unpack()));
-    } else if (!can_decrypt(keyring, release->key())) {
-      TRYV(check_served(*release->unpack()));
+    if (!try_reveal(ctx, release->address(), release->number())) {
+      release = view::PackedRelease::pack(mask_unless_permitted(*ctx.caller, release->unpack()));
+    } else if (!can_decrypt(keyring, release->address())) {
+      TRYV(check_decryptable(*release->unpack()));
     }
   }
   return {};
 }
 
 // An import has the same limit, and holds everything in memory.
-Result<> check_total(const Limits& limits, const std::vector<view::PackedPtr>& releases) {
+Result<> check_export_size(const Limits& limits, const std::vector<view::PackedReleasePtr>& releases) {
   std::uint64_t total = 0;
-  for (const view::PackedPtr& release : releases)
+  for (const view::PackedReleasePtr& release : releases)
     total += release->content_size();
-  if (total <= limits.transfer) return {};
-  return fail(errors::ExportTooLarge{.size = format_size(total), .limit = format_size(limits.transfer)},
-              boost::json::serialize(boost::json::object{{"size_bytes", total}, {"limit_bytes", limits.transfer}}));
+  if (total <= limits.max_transfer_bytes) return {};
+  return fail(errors::ExportTooLarge{.size = format_size(total), .limit = format_size(limits.max_transfer_bytes)},
+              boost::json::serialize(boost::json::object{{"size_bytes", total}, {"limit_bytes", limits.max_transfer_bytes}}));
 }
 
 }  // namespace
 
-Export::Export(std::any note, std::vector<view::PackedPtr> releases, std::string place, const std::string& cluster_id)
-    : note_(std::move(note)),
+ExportStream::ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix, const std::string& cluster_id)
+    : secret_accesses_(std::move(secret_accesses)),
       releases_(std::move(releases)),
-      place_(std::move(place)),
-      listing_{.origin = {.cluster_id = cluster_id, .place = place_.substr(0, place_.size() - 1)}, .configs = {}} {}
+      prefix_(std::move(prefix)),
+      manifest_{.origin = {.cluster_id = cluster_id, .scope = prefix_.substr(0, prefix_.size() - 1)}, .configs = {}} {}
 
-std::uint64_t Export::largest() const {
+std::uint64_t ExportStream::max_config_bytes() const {
   std::uint64_t max = 0;
-  for (const view::PackedPtr& release : releases_)
+  for (const view::PackedReleasePtr& release : releases_)
     max = std::max(max, release->content_size());
   return max;
 }
 
-Result<> Export::add(const Release& release) {
-  const std::string name = release.key_text.substr(place_.size());
-  TRYV(zip_.add(name, opened_content(note_, release)));
-  listing_.configs.emplace(name, ManifestEntry{.format = release.format,
+Result<> ExportStream::add(const Release& release) {
+  const std::string name = release.address_text.substr(prefix_.size());
+  TRYV(zip_.add(name, content_if_revealed(secret_accesses_, release)));
+  manifest_.configs.emplace(name, ManifestEntry{.format = release.format,
                                                .secret = release.secret,
                                                .revision = release.revision,
                                                .md5 = is_masked(release) ? md5_hex(kMask) : release.md5,
@@ -70,48 +70,48 @@ Result<> Export::add(const Release& release) {
   return {};
 }
 
-Result<std::string> Export::next(std::size_t enough) {
+Result<std::string> ExportStream::next_chunk(std::size_t min_bytes) {
   std::string bytes;
-  while (next_ < releases_.size()) {
-    TRYV(add(*std::exchange(releases_[next_], nullptr)->unpack()));
-    ++next_;
-    bytes += zip_.take();
-    if (bytes.size() >= enough) return bytes;
+  while (next_index_ < releases_.size()) {
+    TRYV(add(*std::exchange(releases_[next_index_], nullptr)->unpack()));
+    ++next_index_;
+    bytes += zip_.take_output();
+    if (bytes.size() >= min_bytes) return bytes;
   }
-  if (!releases_.empty()) TRYV(zip_.add(std::string(kManifestFile), write_manifest(listing_)));
+  if (!releases_.empty()) TRYV(zip_.add(std::string(kManifestFile), serialize_manifest(manifest_)));
   TRY(const std::string rest, zip_.finish());
   finished_ = true;
   return bytes + rest;
 }
 
-Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const std::string& environment,
+Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                        const std::string& application) {
-  const std::string prefix = prefix_of(environment, application);
-  CO_TRYV(check_name(environment, "environment"));
-  if (!application.empty()) CO_TRYV(check_name(application, "application"));
-  std::vector<view::PackedPtr> releases = list_readable(context.view, *call.caller, prefix);
-  CO_TRYV(show_all(context.keyring.get(), call, releases));
+  const std::string prefix = transfer_prefix(environment, application);
+  CO_TRYV(validate_name(environment, "environment"));
+  if (!application.empty()) CO_TRYV(validate_name(application, "application"));
+  std::vector<view::PackedReleasePtr> releases = list_readable_configs(services.view, *ctx.caller, prefix);
+  CO_TRYV(mask_hidden_releases(services.keyring.get(), ctx, releases));
   if (releases.empty()) {
-    CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_export, prefix, environment, application));
-    CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-      return must_exist(queries, environment, application);
+    CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_export, prefix, environment, application));
+    CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+      return check_transfer_scope_exists(queries, environment, application);
     }));
   }
-  CO_TRYV(check_total(context.limits, releases));
-  co_return std::make_shared<Export>(call.note != nullptr ? *call.note : std::any(), std::move(releases), prefix,
-                                     context.cluster_id);
+  CO_TRYV(check_export_size(services.limits, releases));
+  co_return std::make_shared<ExportStream>(ctx.secret_accesses != nullptr ? *ctx.secret_accesses : std::any(), std::move(releases), prefix,
+                                     services.cluster_id);
 }
 
-Task<Result<std::string>> next_piece(Context& context, identity::Owner owner, Export& from, std::size_t enough) {
-  Result<std::string> piece;
-  co_await context.workers.run(Work::scan, std::move(owner), [&] {
+Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream, std::size_t min_bytes) {
+  Result<std::string> chunk;
+  co_await services.workers.run(WorkKind::scan, std::move(owner), [&] {
     try {
-      piece = from.next(enough);
+      chunk = stream.next_chunk(min_bytes);
     } catch (const std::bad_alloc&) {
-      piece = fail(out_of_memory());
+      chunk = fail(out_of_memory_error());
     }
   });
-  co_return piece;
+  co_return chunk;
 }
 
 }  // namespace cc::service

@@ -16,35 +16,35 @@
 namespace cc::service {
 
 // Produces the zip in pieces, so that memory use does not depend on its size.
-class Export {
+class ExportStream {
  public:
-  // `place`: "dev/", "dev/shop/". All `releases` are below it. `note`: of the request that has opened them.
-  Export(std::any note, std::vector<view::PackedPtr> releases, std::string place, const std::string& cluster_id);
+  // `prefix`: "dev/", "dev/shop/". All `releases` are below it. `secret_accesses`: of the request that has opened them.
+  ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix, const std::string& cluster_id);
 
-  // The next piece, `enough` bytes or slightly more; the last one may be shorter. Blocks.
-  Result<std::string> next(std::size_t enough);
-  bool finished() const { return finished_; }
-  std::uint64_t largest() const;  // size of the largest config
+  // The next piece, `min_bytes` bytes or slightly more; the last one may be shorter. Blocks.
+  Result<std::string> next_chunk(std::size_t min_bytes);
+  bool is_finished() const { return finished_; }
+  std::uint64_t max_config_bytes() const;  // size of the largest config
 
  private:
   Result<> add(const Release& release);
 
-  const std::any note_;
-  std::vector<view::PackedPtr> releases_;
-  std::size_t next_ = 0;
-  std::string place_;
-  ExportManifest listing_;
+  const std::any secret_accesses_;
+  std::vector<view::PackedReleasePtr> releases_;
+  std::size_t next_index_ = 0;
+  std::string prefix_;
+  ExportManifest manifest_;
   ZipWriter zip_;
   bool finished_ = false;
 };
-using ExportPtr = std::shared_ptr<Export>;
+using ExportStreamPtr = std::shared_ptr<ExportStream>;
 
 // Exports the published configs that the caller may read, with secrets masked, as <app>/<cluster>/<name>, or for one
 // application as <cluster>/<name>, and kManifestFile with format and revision of each. not_found when the environment
 // or application does not exist; exhausted when the total size exceeds limits.transfer.
-Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const std::string& environment,
+Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                        const std::string& application);
-// Export::next() on a worker thread.
-Task<Result<std::string>> next_piece(Context& context, identity::Owner owner, Export& from, std::size_t enough);
+// ExportStream::next_chunk() on a worker thread.
+Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream, std::size_t min_bytes);
 
 }  // namespace cc::service

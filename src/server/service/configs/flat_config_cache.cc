@@ -19,7 +19,7 @@ namespace cc::service {
 namespace {
 
 // Includes the content of the release: when it is replaced, only this cache refers to it.
-std::size_t size_of(const FlatConfig& config) {
+std::size_t flat_config_bytes(const FlatConfig& config) {
   std::size_t bytes =
       sizeof(FlatConfig) + config.release->content.size() + config.documents.size() * sizeof(FlatDocument);
   for (const FlatDocument& document : config.documents) {
@@ -27,89 +27,89 @@ std::size_t size_of(const FlatConfig& config) {
       for (const auto& [key, value, type] : *keys)
         bytes += sizeof(FlatKey) + key.size() + value.size();
     }
-    for (const std::string& expression : document.on_profile)
+    for (const std::string& expression : document.profile_expressions)
       bytes += sizeof(std::string) + expression.size();
   }
   return bytes;
 }
 
-Result<FlatConfigPtr> make_flat_config(Workers& workers, const ReleasePtr& release) {
-  auto documents = flatten(release->format, release->content.unguarded());
-  if (!documents) return fail(std::move(documents).error().with_context(release->key_text));
+Result<FlatConfigPtr> make_flat_config(WorkerPools& workers, const ReleasePtr& release) {
+  auto documents = flatten(release->format, release->content.unchecked_bytes());
+  if (!documents) return fail(std::move(documents).error().with_context(release->address_text));
   FlatConfig config{.release = release, .documents = *std::move(documents)};
-  config.bytes = size_of(config);
-  constexpr std::size_t kSlowToFree = 256u << 10;
-  if (config.bytes < kSlowToFree) return std::make_shared<const FlatConfig>(std::move(config));
+  config.memory_bytes = flat_config_bytes(config);
+  constexpr std::size_t kAsyncFreeBytes = 256u << 10;
+  if (config.memory_bytes < kAsyncFreeBytes) return std::make_shared<const FlatConfig>(std::move(config));
   return FlatConfigPtr(new FlatConfig(std::move(config)), [&workers](const FlatConfig* unused) {
-    asio::post(workers.of(Work::read), [freed = std::unique_ptr<const FlatConfig>(unused)] {});
+    asio::post(workers.pool(WorkKind::read), [freed = std::unique_ptr<const FlatConfig>(unused)] {});
   });
 }
 
 }  // namespace
 
-FlatConfigCache::Flattened FlatConfigCache::find(std::string_view key, const ReleasePtr& release) {
-  const Kept* known = configs_.find(key);
-  return known != nullptr && view::same(known->release, release) ? known->config : nullptr;
+FlatConfigCache::ParseResultPtr FlatConfigCache::find(std::string_view key, const ReleasePtr& release) {
+  const Entry* cached = configs_.find(key);
+  return cached != nullptr && view::is_same_release(cached->release, release) ? cached->config : nullptr;
 }
 
-void FlatConfigCache::keep(std::string_view key, const ReleasePtr& release, const Flattened& config) {
-  const Kept* newer = configs_.find(key);
+void FlatConfigCache::store(std::string_view key, const ReleasePtr& release, const ParseResultPtr& config) {
+  const Entry* newer = configs_.find(key);
   if (newer != nullptr && newer->release->revision > release->revision) return;
   configs_.put(key, {.release = release, .config = config},
-               *config ? (**config)->bytes : sizeof(Kept) + release->content.size(),
-               release->key.environment + '/' + release->key.application);
+               *config ? (**config)->memory_bytes : sizeof(Entry) + release->content.size(),
+               release->address.environment + '/' + release->address.application);
 }
 
 // A request begins only in its owner's turn. Otherwise an owner with a long queue would delay all others who need the
 // same config.
-Task<Result<>> FlatConfigCache::compute_once(Context& context, const Call& call, std::string_view key,
+Task<Result<>> FlatConfigCache::compute_once(ServiceContext& services, const RequestContext& ctx, std::string_view key,
                                              const ReleasePtr& release, const std::function<void()>& parse,
-                                             Flattened& made) {
-  std::optional<ResponseTurn> turn;
+                                             ParseResultPtr& result) {
+  std::optional<ResponseQueueTicket> ticket;
   for (;;) {
-    made = find(key, release);
-    if (made) co_return Result<>{};
-    if (const auto computing = computing_.find(release); computing != computing_.end()) {
-      turn.reset();
-      const auto done = computing->second;
+    result = find(key, release);
+    if (result) co_return Result<>{};
+    if (const auto it = in_flight_.find(release); it != in_flight_.end()) {
+      ticket.reset();
+      const auto done = it->second;
       co_await done->async_wait(asio::as_tuple(asio::deferred));
-    } else if (turn) {
+    } else if (ticket) {
       break;
     } else {
-      CO_TRYV(co_await turn.emplace(context, call.owner()).wait(call.deadline));
+      CO_TRYV(co_await ticket.emplace(services, ctx.owner()).wait(ctx.deadline));
     }
   }
-  struct Computing {
+  struct InFlightGuard {
     FlatConfigCache& configs;
     const ReleasePtr& release;
-    ~Computing() { configs.computing_.extract(release).mapped()->cancel(); }
+    ~InFlightGuard() { configs.in_flight_.extract(release).mapped()->cancel(); }
   };
-  computing_.emplace(release, std::make_shared<asio::steady_timer>(context.io, asio::steady_timer::time_point::max()));
-  const Computing computing{*this, release};
-  CO_TRYV(co_await turn->run(parse));
-  keep(key, release, made);
+  in_flight_.emplace(release, std::make_shared<asio::steady_timer>(services.io, asio::steady_timer::time_point::max()));
+  const InFlightGuard guard{*this, release};
+  CO_TRYV(co_await ticket->run(parse));
+  store(key, release, result);
   co_return Result<>{};
 }
 
-Task<Result<FlatConfigPtr>> FlatConfigCache::get(Context& context, const Call& call, ReleasePtr release, Work work) {
-  if (release->is_guarded() && !try_open(call, release->key_text, release->version))
-    co_return fail(errors::SecretNotOpened{.key = release->key_text});
-  const std::string key = is_given(*release) ? release->key_text + release->etag : release->key_text;
-  Flattened made = find(key, release);
-  if (made) co_return *made;
+Task<Result<FlatConfigPtr>> FlatConfigCache::get(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind) {
+  if (release->requires_reveal() && !try_reveal(ctx, release->address_text, release->number))
+    co_return fail(errors::SecretNotOpened{.key = release->address_text});
+  const std::string key = has_gray_etag(*release) ? release->address_text + release->etag : release->address_text;
+  ParseResultPtr result = find(key, release);
+  if (result) co_return *result;
   const std::function<void()> parse = [&] {
-    made = std::make_shared<const Result<FlatConfigPtr>>(make_flat_config(context.workers, release));
+    result = std::make_shared<const Result<FlatConfigPtr>>(make_flat_config(services.workers, release));
   };
-  if (is_quick_to_parse(release->content.unguarded())) {
-    CO_TRYV(co_await run_short_work(context, call, parse));
-  } else if (work == Work::read) {
-    CO_TRYV(co_await compute_once(context, call, key, release, parse, made));
-    co_return *made;
+  if (is_cheap_to_parse(release->content.unchecked_bytes())) {
+    CO_TRYV(co_await run_with_cpu_budget(services, ctx, parse));
+  } else if (work_kind == WorkKind::read) {
+    CO_TRYV(co_await compute_once(services, ctx, key, release, parse, result));
+    co_return *result;
   } else {
-    CO_TRYV(co_await run_on_worker(context, call, work, [&](const Deadline&) { parse(); }));
+    CO_TRYV(co_await run_worker_job(services, ctx, work_kind, [&](const Deadline&) { parse(); }));
   }
-  keep(key, release, made);
-  co_return *made;
+  store(key, release, result);
+  co_return *result;
 }
 
 }  // namespace cc::service

@@ -19,13 +19,13 @@
 
 namespace cc::service {
 
-struct Call;
-struct Context;
+struct RequestContext;
+struct ServiceContext;
 
 struct FlatConfig {
   ReleasePtr release;
   FlatDocuments documents;
-  std::size_t bytes = 0;  // in memory
+  std::size_t memory_bytes = 0;  // in memory
 };
 using FlatConfigPtr = std::shared_ptr<const FlatConfig>;
 
@@ -35,26 +35,26 @@ class FlatConfigCache {
 
   explicit FlatConfigCache(std::size_t max_bytes = kMaxBytes) : configs_(max_bytes) {}
 
-  // Parses the config on a worker of type `work`, unless that is quick. With Work::read, it does so once for all
+  // Parses the config on a worker of type `work_kind`, unless that is quick. With WorkKind::read, it does so once for all
   // concurrent requests; these never wait for other types. exhausted when its keys are too large: see flatten().
   // requires: the release is published, and the caller may read it.
-  Task<Result<FlatConfigPtr>> get(Context& context, const Call& call, ReleasePtr release, Work work = Work::read);
+  Task<Result<FlatConfigPtr>> get(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind = WorkKind::read);
 
   std::size_t bytes() const { return configs_.bytes(); }
 
  private:
-  using Flattened = std::shared_ptr<const Result<FlatConfigPtr>>;
-  struct Kept {
+  using ParseResultPtr = std::shared_ptr<const Result<FlatConfigPtr>>;
+  struct Entry {
     ReleasePtr release;
-    Flattened config;
+    ParseResultPtr config;
   };
-  Flattened find(std::string_view key, const ReleasePtr& release);
-  void keep(std::string_view key, const ReleasePtr& release, const Flattened& config);
-  Task<Result<>> compute_once(Context& context, const Call& call, std::string_view key, const ReleasePtr& release,
-                              const std::function<void()>& parse, Flattened& made);
+  ParseResultPtr find(std::string_view key, const ReleasePtr& release);
+  void store(std::string_view key, const ReleasePtr& release, const ParseResultPtr& config);
+  Task<Result<>> compute_once(ServiceContext& services, const RequestContext& ctx, std::string_view key, const ReleasePtr& release,
+                              const std::function<void()>& parse, ParseResultPtr& result);
 
-  LruCache<Kept> configs_;  // by key; the newest requested release of each config, and each gray release
-  std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> computing_;  // cancelled when parsing is done
+  LruCache<Entry> configs_;  // by key; the newest requested release of each config, and each gray release
+  std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> in_flight_;  // cancelled when parsing is done
 };
 
 }  // namespace cc::service

@@ -11,40 +11,40 @@
 
 namespace cc::service {
 
-bool was_made_at(Revision revision, Wall time, const contract::Moment& at) {
-  if (const auto* const until = std::get_if<Revision>(&at)) return revision <= *until;
-  if (const auto* const until = std::get_if<Wall>(&at)) return time <= *until;
+bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& moment) {
+  if (const auto* const limit = std::get_if<Revision>(&moment)) return revision <= *limit;
+  if (const auto* const limit = std::get_if<Timestamp>(&moment)) return time <= *limit;
   return true;
 }
 
-bool was_published_at(const ReleaseInfo& release, const contract::Moment& at) {
-  return was_made_at(release.revision, release.time, at);
+bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& moment) {
+  return is_committed_as_of(release.revision, release.time, moment);
 }
 
-Result<> check_has_deleted_configs(const state::Queries& queries, const std::string& place,
-                                   const contract::Moment& at) {
-  if (std::holds_alternative<std::monostate>(at)) return {};
-  TRY(const state::Forgotten forgotten, queries.forgotten());
-  if (forgotten.revision == 0 || was_made_at(forgotten.revision, forgotten.time, at)) return {};
-  return fail(errors::DeletedConfigsNotKept{.place = place, .time = format_time(forgotten.time)});
+Result<> check_tombstones_retained(const state::Queries& queries, const std::string& scope,
+                                   const contract::PointInTime& moment) {
+  if (std::holds_alternative<std::monostate>(moment)) return {};
+  TRY(const state::PurgeWatermark purged, queries.get_purge_watermark());
+  if (purged.revision == 0 || is_committed_as_of(purged.revision, purged.time, moment)) return {};
+  return fail(errors::DeletedConfigsNotKept{.place = scope, .time = format_time(purged.time)});
 }
 
-Result<Version> HistorySource::version_at(const ConfigKey& key, const contract::Moment& at, Restores restores) const {
-  std::optional<ReleaseInfo> later;  // the oldest release after `at` so far
+Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& address, const contract::PointInTime& moment, GapPolicy gap_policy) const {
+  std::optional<ReleaseInfo> later;  // the oldest release after `moment` so far
   // What happened between a backup and its restore is unknown.
-  const auto check_restore = [&](const ReleaseInfo* then) -> Result<> {
-    if (restores == Restores::ignore || !later || later->author != "restore") return {};
-    if (then != nullptr && at == contract::Moment(then->revision)) return {};
-    TRY(const auto backup, here_.restored_backup(later->revision));
-    if (!was_made_at(backup.revision + 1, backup.time + std::chrono::seconds(1), at) && backup.revision != 0) return {};
-    return fail(errors::HistoryLostByRestore{.key = key.to_string(), .revision = later->revision});
+  const auto check_restore = [&](const ReleaseInfo* candidate) -> Result<> {
+    if (gap_policy == GapPolicy::ignore || !later || later->author != "restore") return {};
+    if (candidate != nullptr && moment == contract::PointInTime(candidate->revision)) return {};
+    TRY(const auto backup, local_queries_.get_restored_backup(later->revision));
+    if (!is_committed_as_of(backup.revision + 1, backup.time + std::chrono::seconds(1), moment) && backup.revision != 0) return {};
+    return fail(errors::HistoryLostByRestore{.key = address.to_string(), .revision = later->revision});
   };
   for (PageRequest page{.limit = 4, .cursor = {}};; page.limit = PageRequest::kMaxItems) {
-    TRY(const auto found, history(key, page));
+    TRY(const auto found, list_releases(address, page));
     for (const ReleaseInfo& info : found.value.items) {
-      if (was_published_at(info, at)) {
+      if (is_published_as_of(info, moment)) {
         TRYV(check_restore(&info));
-        return info.deleted ? 0 : info.version;
+        return info.deleted ? 0 : info.number;
       }
       later = info;
     }
@@ -53,62 +53,62 @@ Result<Version> HistorySource::version_at(const ConfigKey& key, const contract::
   }
   TRYV(check_restore(nullptr));
   // The other product may have had the config for longer: Nacos deletes history after 30 days.
-  if (restores == Restores::refuse && later && is_imported_author(later->author) && std::holds_alternative<Wall>(at))
-    return fail(errors::ImportedHistoryBeginsLater{.key = key.to_string(), .time = format_time(later->time)});
-  if (!later || later->version != 1 || later->deleted) {
-    TRY(const bool is_complete, here_.has_first_release(key));
-    if (!is_complete) return fail(errors::HistoryNotKept{.key = key.to_string()});
+  if (gap_policy == GapPolicy::reject && later && is_imported_author(later->author) && std::holds_alternative<Timestamp>(moment))
+    return fail(errors::ImportedHistoryBeginsLater{.key = address.to_string(), .time = format_time(later->time)});
+  if (!later || later->number != 1 || later->deleted) {
+    TRY(const bool is_complete, local_queries_.has_full_history(address));
+    if (!is_complete) return fail(errors::HistoryNotKept{.key = address.to_string()});
   }
-  TRYV(check_has_deleted_configs(here_, key.to_string(), at));  // it may have existed once before
+  TRYV(check_tombstones_retained(local_queries_, address.to_string(), moment));  // it may have existed once before
   return 0;
 }
 
-Result<Answer<Page<ReleaseInfo>>> HistorySource::history(const ConfigKey& key, const PageRequest& page) const {
-  return archive_ != nullptr ? archive_->history(here_, key, page, until_)
-                             : archive::from_here(here_.history(key, page));
+Result<QueryResult<Page<ReleaseInfo>>> HistorySource::list_releases(const ConfigAddress& address, const PageRequest& page) const {
+  return archive_ != nullptr ? archive_->list_releases(local_queries_, address, page, deadline_)
+                             : archive::make_local_result(local_queries_.list_releases(address, page));
 }
 
-Result<Answer<ReleasePtr>> HistorySource::release(const ConfigKey& key, Version version) const {
-  TRY(auto found, archive_ != nullptr ? archive_->release(here_, key, version, until_)
-                                      : archive::from_here(here_.release(key, version)));
+Result<QueryResult<ReleasePtr>> HistorySource::load_release(const ConfigAddress& address, ReleaseNumber release_number) const {
+  TRY(auto found, archive_ != nullptr ? archive_->get_release(local_queries_, address, release_number, deadline_)
+                                      : archive::make_local_result(local_queries_.get_release(address, release_number)));
   if (is_imported_author(found.value->author) &&
-      !caller_.may_throughout(Permission::read, {.environment = key.environment, .application = key.application}))
-    return fail(errors::ImportedReleaseNeedsRole{.key = key.to_string()});
-  TRY(found.value, decrypted(std::move(found.value)));
+      !caller_.has_permission_in_entire_scope(Permission::read, {.environment = address.environment, .application = address.application}))
+    return fail(errors::ImportedReleaseNeedsRole{.key = address.to_string()});
+  TRY(found.value, decrypt(std::move(found.value)));
   return found;
 }
 
-Result<ReleasePtr> HistorySource::gray_content(const ConfigKey& key, Revision revision) const {
+Result<ReleasePtr> HistorySource::load_gray_content(const ConfigAddress& address, Revision revision) const {
   TRY(ReleasePtr found,
-      archive_ != nullptr ? archive_->gray_content(here_, key, revision, until_) : here_.gray_content(key, revision));
-  if (!found) return fail(errors::GrayContentNotFound{.key = key.to_string(), .revision = revision});
-  return decrypted(std::move(found));
+      archive_ != nullptr ? archive_->get_gray_content(local_queries_, address, revision, deadline_) : local_queries_.get_gray_content(address, revision));
+  if (!found) return fail(errors::GrayContentNotFound{.key = address.to_string(), .revision = revision});
+  return decrypt(std::move(found));
 }
 
-Result<std::vector<GrayContentInfo>> HistorySource::gray_contents(const ConfigKey& key, Version first,
-                                                                  Version last) const {
-  return archive_ != nullptr ? archive_->gray_contents(here_, key, first, last, until_) : here_.gray_contents(key);
+Result<std::vector<GrayContentInfo>> HistorySource::list_gray_contents(const ConfigAddress& address, ReleaseNumber first,
+                                                                  ReleaseNumber last) const {
+  return archive_ != nullptr ? archive_->list_gray_contents(local_queries_, address, first, last, deadline_) : local_queries_.list_gray_contents(address);
 }
 
-Result<ReleasePtr> HistorySource::decrypted(ReleasePtr stored) const {
-  TRY(ReleasePtr release, sealing::open_release(keyring_, std::move(stored)));
+Result<ReleasePtr> HistorySource::decrypt(ReleasePtr stored) const {
+  TRY(ReleasePtr release, sealing::decrypt_release(keyring_, std::move(stored)));
   if (!release || release->secret) return release;
-  const auto newest = here_.history(release->key, {.limit = 1, .cursor = {}});
-  if (!newest && newest.error().code != Code::not_found) return fail(newest.error());
-  if (!newest || newest->items.empty() || !newest->items.front().secret) return release;
+  const auto latest = local_queries_.list_releases(release->address, {.limit = 1, .cursor = {}});
+  if (!latest && latest.error().code != Code::not_found) return fail(latest.error());
+  if (!latest || latest->items.empty() || !latest->items.front().secret) return release;
   auto secret = std::make_shared<Release>(*release);
   secret->secret = true;
   return secret;
 }
 
-Result<Draft> HistorySource::draft(const Call& call, const ConfigKey& key, bool is_config_secret) const {
-  TRY(Draft draft, here_.draft(key));
-  return open_draft(keyring_, call, std::move(draft), is_config_secret);
+Result<Draft> HistorySource::load_draft(const RequestContext& ctx, const ConfigAddress& address, bool is_config_secret) const {
+  TRY(Draft draft, local_queries_.get_draft(address));
+  return reveal_draft(keyring_, ctx, std::move(draft), is_config_secret);
 }
 
-Result<Answer<Page<AuditRecord>>> HistorySource::audit(const AuditFilter& filter, const PageRequest& page) const {
-  return archive_ != nullptr ? archive_->audit(here_, filter, page, until_)
-                             : archive::from_here(here_.audit(filter, page));
+Result<QueryResult<Page<AuditRecord>>> HistorySource::list_audit_records(const AuditFilter& filter, const PageRequest& page) const {
+  return archive_ != nullptr ? archive_->list_audit_records(local_queries_, filter, page, deadline_)
+                             : archive::make_local_result(local_queries_.list_audit_records(filter, page));
 }
 
 }  // namespace cc::service

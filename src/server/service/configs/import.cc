@@ -37,14 +37,14 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t kMaxListedFaults = 100;
-constexpr std::size_t kQuotedOfComment = 80;  // bytes
-// For one I/O thread. Each import may hold Limits::transfer in memory until it is committed.
-constexpr unsigned kImportsAtOnce = 2;
+constexpr std::size_t kMaxListedErrors = 100;
+constexpr std::size_t kMaxQuotedCommentBytes = 80;  // bytes
+// For one I/O thread. Each import may hold Limits::max_transfer_bytes in memory until it is committed.
+constexpr unsigned kMaxConcurrentImports = 2;
 
 // One file of an import.
-struct File {
-  ConfigKey key;
+struct ImportFile {
+  ConfigAddress address;
   std::string name;  // in the zip
   std::string content{};
   Format format = Format::text;
@@ -52,72 +52,72 @@ struct File {
   ReleasePtr published{};  // the published release or tombstone; null: the config has never existed
   // 0: it did not exist at the time of the export; absent: unknown, or exported from another place. In a migration:
   // the revision that was compared.
-  std::optional<Revision> exported_at{};
+  std::optional<Revision> exported_revision{};
   ContentPolicy policy{};
-  CheckedContent sums{};
+  ContentCheckResult check_result{};
   bool removed = false;                               // not in the zip: the config will be deleted
   std::string declared_type{}, encrypted_data_key{};  // of the listing
-  log::PublishConfigs::One history{};                 // only `origin` and `earlier`
+  log::PublishConfigs::Item history{};                 // only `origin` and `earlier`
 
   bool exists() const { return published && !published->deleted; }
   bool is_secret() const { return secret || (published && published->secret); }
   Revision revision() const { return exists() ? published->revision : 0; }
   std::span<const ReleasePtr> gray_contents() const {
-    if (!published || !published->gray) return {};
-    return published->gray->contents();
+    if (!published || !published->gray_releases) return {};
+    return published->gray_releases->contents();
   }
   // requires: exists()
-  bool declares_the_same() const {
+  bool has_same_declarations() const {
     const std::string_view type = published->declared_type;
     return (declared_type.empty() || declared_type == (type.empty() ? to_string(format) : type)) &&
            (encrypted_data_key.empty() || encrypted_data_key == published->encrypted_data_key);
   }
-  bool unchanged() const {
+  bool is_unchanged() const {
     if (removed) return !exists();
-    return exists() && published->format == format && published->sha256 == sums.sha256 &&
-           (published->secret || !secret) && declares_the_same();
+    return exists() && published->format == format && published->sha256 == check_result.sha256 &&
+           (published->secret || !secret) && has_same_declarations();
   }
 };
 
 // Collects the errors of an import, file by file. File names are untrusted.
-class Faults {
+class ImportErrors {
  public:
   void add(std::string_view file, const Error& error) {
-    if (++count_ > kMaxListedFaults) return;
-    json::object fault{{"name", printable(file)}};
-    for (const auto& member : problem_json(error))
-      fault[member.key()] = member.value();
-    if (faults_.empty()) first_ = Error(error).with_context(printable(file));
-    faults_.push_back(std::move(fault));
+    if (++count_ > kMaxListedErrors) return;
+    json::object entry{{"name", escape_unprintable(file)}};
+    for (const auto& member : error_to_problem_json(error))
+      entry[member.key()] = member.value();
+    if (errors_.empty()) first_ = Error(error).with_context(escape_unprintable(file));
+    errors_.push_back(std::move(entry));
   }
 
   // Fails with this reason when there are errors.
   template <class Reason>
-  Result<> verdict(std::size_t files) const {
-    if (faults_.empty()) return {};
+  Result<> to_result(std::size_t files) const {
+    if (errors_.empty()) return {};
     return fail(Reason{.count = count_, .total = files, .first = first_},
-                json::serialize(json::object{{"count", count_}, {"errors", faults_}}));
+                json::serialize(json::object{{"count", count_}, {"errors", errors_}}));
   }
 
  private:
   std::size_t count_ = 0;
-  json::array faults_;  // the first errors
+  json::array errors_;  // the first errors
   Error first_;
 };
 
 // Converts file names to config keys. Invalid names are errors.
-std::vector<File> files_of(std::vector<ZipEntry> entries, const std::string& prefix, Faults& faults) {
-  std::vector<File> files;
-  std::set<ConfigKey> seen;
+std::vector<ImportFile> to_import_files(std::vector<ZipEntry> entries, const std::string& prefix, ImportErrors& file_errors) {
+  std::vector<ImportFile> files;
+  std::set<ConfigAddress> seen;
   for (ZipEntry& entry : entries) {
     if (entry.name.ends_with('/')) continue;  // a folder
-    auto key = ConfigKey::parse(prefix + entry.name);
-    if (!key) {
-      faults.add(entry.name, key.error());
-    } else if (!seen.insert(*key).second) {
-      faults.add(entry.name, errors::ImportFileTwice{});
+    auto address = ConfigAddress::parse(prefix + entry.name);
+    if (!address) {
+      file_errors.add(entry.name, address.error());
+    } else if (!seen.insert(*address).second) {
+      file_errors.add(entry.name, errors::ImportFileTwice{});
     }
-    files.push_back({.key = key ? *std::move(key) : ConfigKey{},
+    files.push_back({.address = address ? *std::move(address) : ConfigAddress{},
                      .name = std::move(entry.name),
                      .content = std::move(entry.content)});
   }
@@ -126,23 +126,23 @@ std::vector<File> files_of(std::vector<ZipEntry> entries, const std::string& pre
 
 // Adds the configs that the listing marks as removed. Those that are deleted already stay so: they are only added
 // because a repeated request must be equal to the first one.
-void add_removed(const Context& context, const std::string& prefix, const ExportManifest& listing,
-                 std::vector<File>& files) {
-  for (const auto& [name, config] : listing.configs) {
-    if (!config.removed || std::ranges::find(files, name, &File::name) != files.end()) continue;
-    const ReleasePtr published = context.view.find(prefix + name);
+void add_removed(const ServiceContext& services, const std::string& prefix, const ExportManifest& manifest,
+                 std::vector<ImportFile>& files) {
+  for (const auto& [name, config] : manifest.configs) {
+    if (!config.removed || std::ranges::find(files, name, &ImportFile::name) != files.end()) continue;
+    const ReleasePtr published = services.view.find(prefix + name);
     if (!published) continue;
-    files.push_back({.key = published->key, .name = name, .format = published->format, .removed = true});
+    files.push_back({.address = published->address, .name = name, .format = published->format, .removed = true});
   }
 }
 
 // Removes masked files from the import: their secret configs stay unchanged.
-std::vector<Published> take_masked(std::vector<File>& files) {
-  std::vector<Published> kept;
-  std::erase_if(files, [&](const File& file) {
+std::vector<PublishedConfig> take_masked(std::vector<ImportFile>& files) {
+  std::vector<PublishedConfig> masked;
+  std::erase_if(files, [&](const ImportFile& file) {
     if (file.removed || !file.exists() || !file.published->secret || trim(file.content) != kMask) return false;
-    kept.push_back({.key = file.key.to_string(),
-                    .version = file.published->version,
+    masked.push_back({.address = file.address.to_string(),
+                    .release_number = file.published->number,
                     .revision = file.published->revision,
                     .md5 = {},
                     .sha256 = {},
@@ -150,140 +150,140 @@ std::vector<Published> take_masked(std::vector<File>& files) {
                     .format = std::string(to_string(file.published->format))});
     return true;
   });
-  return kept;
+  return masked;
 }
 
-Revision newest_in(const ExportManifest& listing) {
-  Revision newest = 0;
-  for (const auto& [name, config] : listing.configs)
-    newest = std::max(newest, config.revision);
-  return newest;
+Revision max_manifest_revision(const ExportManifest& manifest) {
+  Revision latest = 0;
+  for (const auto& [name, config] : manifest.configs)
+    latest = std::max(latest, config.revision);
+  return latest;
 }
 
 // Describes the newest change of a config since the export: "alice published version 3 at 2026-12-21T08:00:00.000Z
 // (hotfix)".
-Error newer_change(const File& file) {
+Error newer_change_error(const ImportFile& file) {
   if (!file.published) return errors::ImportConfigGone{};
-  const Release& newest = *file.published;
-  const std::string time = format_time(newest.time);
-  Error error = errors::ImportConfigPublished{.author = newest.author, .version = newest.version, .time = time};
-  if (newest.deleted) error = errors::ImportConfigDeleted{.author = newest.author, .time = time};
-  if (!newest.comment.empty())
+  const Release& latest = *file.published;
+  const std::string time = format_time(latest.time);
+  Error error = errors::ImportConfigPublished{.author = latest.author, .version = latest.number, .time = time};
+  if (latest.deleted) error = errors::ImportConfigDeleted{.author = latest.author, .time = time};
+  if (!latest.comment.empty())
     error = std::move(error).with_advice(
-        errors::ImportReleaseComment{.comment = printable(newest.comment, kQuotedOfComment)});
-  error.details = json::serialize(json::object{{"key", newest.key_text},
-                                               {"revision", newest.revision},
-                                               {"version", newest.version},
-                                               {"deleted", newest.deleted},
-                                               {"author", newest.author},
-                                               {"comment", newest.comment},
+        errors::ImportReleaseComment{.comment = escape_unprintable(latest.comment, kMaxQuotedCommentBytes)});
+  error.details = json::serialize(json::object{{"key", latest.address_text},
+                                               {"revision", latest.revision},
+                                               {"version", latest.number},
+                                               {"deleted", latest.deleted},
+                                               {"author", latest.author},
+                                               {"comment", latest.comment},
                                                {"time", time}});
   return error;
 }
 
-bool is_hidden_from(const identity::Caller& caller, const File& file) {
-  return file.is_secret() && !may_reveal(caller, file.key);
+bool is_hidden_from(const identity::Caller& caller, const ImportFile& file) {
+  return file.is_secret() && !can_reveal(caller, file.address);
 }
 
 // Whether the config already is as in the import. Always false for hidden content, because the caller could verify a
 // guess of the secret.
-bool leaves_unchanged(const identity::Caller& caller, const File& file) {
-  return file.unchanged() && (file.removed || !is_hidden_from(caller, file));
+bool leaves_unchanged(const identity::Caller& caller, const ImportFile& file) {
+  return file.is_unchanged() && (file.removed || !is_hidden_from(caller, file));
 }
 
 // --- migrations ---
 
-enum class ChangedSide { source_or_none, here, both, unknown };
+enum class ChangedSide { source_or_none, local, both, unknown };
 
 bool was_imported(const sealing::Keyring* keyring, const state::ImportedRelease& last, const std::string& content) {
   return sha256_hex(content) == last.sha256 ||
-         (keyring != nullptr && sha256_hex(keyring->seal(last.key, content)) == last.sha256);
+         (keyring != nullptr && sha256_hex(keyring->encrypt(last.address, content)) == last.sha256);
 }
 
 // `last`: null if the config was never migrated. A caller who may not see the content learns nothing about it.
-ChangedSide changed_side(const sealing::Keyring* keyring, const Call& call, const File& file,
+ChangedSide changed_side(const sealing::Keyring* keyring, const RequestContext& ctx, const ImportFile& file,
                          const state::ImportedRelease* last) {
   if (!file.published || (last == nullptr && !file.exists())) return ChangedSide::source_or_none;
-  const bool is_hidden = is_hidden_from(*call.caller, file);
+  const bool is_hidden = is_hidden_from(*ctx.caller, file);
   const bool has_same_content = !is_hidden && file.exists() && file.published->sha256 == sha256_hex(file.content);
   // Publishing the same content again would end the rollout of another one.
-  const auto is_rollout = [](const ReleasePtr& gray) { return start_of_rollout(gray->gray_name).has_value(); };
-  if (has_same_content && std::ranges::any_of(file.gray_contents(), is_rollout)) return ChangedSide::here;
+  const auto is_rollout = [](const ReleasePtr& gray) { return parse_rollout_revision(gray->gray_name).has_value(); };
+  if (has_same_content && std::ranges::any_of(file.gray_contents(), is_rollout)) return ChangedSide::local;
   if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
   if (is_hidden) return ChangedSide::unknown;
-  const bool has_same_form = file.exists() && file.published->format == file.format && file.declares_the_same();
-  if (has_same_content) return last == nullptr || has_same_form ? ChangedSide::source_or_none : ChangedSide::here;
+  const bool has_same_form = file.exists() && file.published->format == file.format && file.has_same_declarations();
+  if (has_same_content) return last == nullptr || has_same_form ? ChangedSide::source_or_none : ChangedSide::local;
   if (last == nullptr) return ChangedSide::unknown;
-  if (has_same_form && was_imported(keyring, *last, open_content(call, *file.published)))
+  if (has_same_form && was_imported(keyring, *last, reveal_content(ctx, *file.published)))
     return ChangedSide::source_or_none;
-  return was_imported(keyring, *last, file.content) ? ChangedSide::here : ChangedSide::both;
+  return was_imported(keyring, *last, file.content) ? ChangedSide::local : ChangedSide::both;
 }
 
 // For a config that the source no longer has.
-bool may_be_removed(const File& file, std::string_view source, const state::ImportedRelease* last) {
+bool can_be_removed(const ImportFile& file, std::string_view source, const state::ImportedRelease* last) {
   return last != nullptr && is_same_source(last->source, source) && last->revision == file.revision() &&
          file.gray_contents().empty();
 }
 
-// Removes the files whose configs have changed only here, and names them in `imported`. Returns conflict if another
+// Removes the files whose configs have changed only here, and names them in `result`. Returns conflict if another
 // file would overwrite a change, unless such files are skipped too.
-Result<> keep_changes_made_here(const sealing::Keyring* keyring, const Call& call, const Import& import,
-                                const std::vector<state::ImportedRelease>& earlier, std::vector<File>& files,
-                                Imported& imported) {
+Result<> skip_locally_changed(const sealing::Keyring* keyring, const RequestContext& ctx, const ImportParams& import,
+                                const std::vector<state::ImportedRelease>& earlier, std::vector<ImportFile>& files,
+                                ImportResult& result) {
   const std::size_t count = files.size();
-  Faults changed, foreign;
-  std::erase_if(files, [&](const File& file) {
-    const std::string key = file.key.to_string();
+  ImportErrors changed, foreign;
+  std::erase_if(files, [&](const ImportFile& file) {
+    const std::string address = file.address.to_string();
     const auto keep = [&] {
-      std::erase(imported.deleted, key);
-      if (!file.removed || file.exists()) imported.kept.push_back(key);
+      std::erase(result.deleted, address);
+      if (!file.removed || file.exists()) result.skipped.push_back(address);
       return true;
     };
-    const auto conflict = [&](Faults& kind, const Error& why) {
+    const auto conflict = [&](ImportErrors& kind, const Error& error) {
       if (import.skip_conflicts) {
-        imported.conflicts.push_back({.key = key, .why = why});
+        result.conflicts.push_back({.address = address, .error = error});
       } else {
-        kind.add(key, why);
+        kind.add(address, error);
       }
       return import.skip_conflicts;
     };
-    const auto at = std::ranges::lower_bound(earlier, key, {}, &state::ImportedRelease::key);
-    const state::ImportedRelease* const last = at != earlier.end() && at->key == key ? &*at : nullptr;
-    if (file.removed) return !may_be_removed(file, import.source, last) && keep();
+    const auto it = std::ranges::lower_bound(earlier, address, {}, &state::ImportedRelease::address);
+    const state::ImportedRelease* const last = it != earlier.end() && it->address == address ? &*it : nullptr;
+    if (file.removed) return !can_be_removed(file, import.source, last) && keep();
     if (last != nullptr && !is_same_source(last->source, import.source))
       return file.exists() &&
              conflict(foreign, errors::ImportFromOtherSource{.earlier = last->source, .source = import.source});
-    const ChangedSide side = changed_side(keyring, call, file, last);
+    const ChangedSide side = changed_side(keyring, ctx, file, last);
     if (side == ChangedSide::source_or_none) return false;
-    return side == ChangedSide::here ? keep() : conflict(changed, newer_change(file));
+    return side == ChangedSide::local ? keep() : conflict(changed, newer_change_error(file));
   });
-  TRYV(foreign.verdict<errors::ImportMixesSources>(count));
-  return changed.verdict<errors::ImportOverwritesLocalChanges>(count);
+  TRYV(foreign.to_result<errors::ImportMixesSources>(count));
+  return changed.to_result<errors::ImportOverwritesLocalChanges>(count);
 }
 
-std::set<std::string> other_parts_of_product(const identity::Caller& caller, std::string_view source,
+std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::string_view source,
                                              const std::vector<state::ImportedRelease>& earlier) {
   std::set<std::string> others;
-  for (const state::ImportedRelease& each : earlier) {
-    if (!is_same_source(each.source, source) && product_of_source(each.source) == product_of_source(source) &&
-        caller.may(Permission::read_draft, ConfigKey::of(parts_of(each.key))))
-      others.insert(each.source);
+  for (const state::ImportedRelease& entry : earlier) {
+    if (!is_same_source(entry.source, source) && source_product(entry.source) == source_product(source) &&
+        caller.has_permission(Permission::read_draft, ConfigAddress::from_parts(split_address(entry.address))))
+      others.insert(entry.source);
   }
   return others;
 }
 
-// Counts the earlier releases as a dry run reports them. requires: check_all()
-Result<> add_histories(const Limits& limits, const sealing::Keyring* keyring, const Call& call, const Import& import,
-                       const ExportManifest& listing, std::vector<File>& files, Imported& imported,
-                       const Deadline& until) {
-  for (File& file : files) {
-    const ManifestEntry* const listed = listing.find(file.name);
-    if (listed == nullptr || file.removed || leaves_unchanged(*call.caller, file)) continue;
-    const HistoryToImport history{import.source, file.key, *listed, file.published.get(), file.is_secret()};
-    TRY(const std::uint64_t missing, put_imported_history(limits, keyring, *call.caller, history, until, file.history));
-    const auto taken = static_cast<std::uint64_t>(file.history.earlier_size());
-    imported.earlier_releases += taken;
-    imported.history_left_out += missing - taken;
+// Counts the earlier releases as a dry run reports them. requires: validate_import_files()
+Result<> add_histories(const Limits& limits, const sealing::Keyring* keyring, const RequestContext& ctx, const ImportParams& import,
+                       const ExportManifest& manifest, std::vector<ImportFile>& files, ImportResult& result,
+                       const Deadline& deadline) {
+  for (ImportFile& file : files) {
+    const ManifestEntry* const listed = manifest.find(file.name);
+    if (listed == nullptr || file.removed || leaves_unchanged(*ctx.caller, file)) continue;
+    const HistoryImport history{import.source, file.address, *listed, file.published.get(), file.is_secret()};
+    TRY(const std::uint64_t missing, add_imported_history(limits, keyring, *ctx.caller, history, deadline, file.history));
+    const auto taken = static_cast<std::uint64_t>(file.history.history_size());
+    result.imported_history_count += taken;
+    result.omitted_history_count += missing - taken;
   }
   return {};
 }
@@ -292,42 +292,42 @@ Result<> add_histories(const Limits& limits, const sealing::Keyring* keyring, co
 
 // Refuses an import that would overwrite changes made since the export, or replace content with a blank file. In a
 // migration, a blank content is what the other product serves.
-Result<> check_losses(const identity::Caller& caller, bool is_migration, const std::vector<File>& files) {
-  Faults newer, blank;
-  for (const File& file : files) {
+Result<> check_data_loss(const identity::Caller& caller, bool is_migration, const std::vector<ImportFile>& files) {
+  ImportErrors newer, blank;
+  for (const ImportFile& file : files) {
     if (leaves_unchanged(caller, file)) continue;
-    if (file.exported_at && *file.exported_at != file.revision()) newer.add(file.name, newer_change(file));
+    if (file.exported_revision && *file.exported_revision != file.revision()) newer.add(file.name, newer_change_error(file));
     if (!is_migration && !file.removed && file.exists() && is_blank_text(file.content) &&
         !has_blank_content(*file.published)) {
-      const Version version = file.published->version;
+      const ReleaseNumber release_number = file.published->number;
       if (is_hidden_from(caller, file)) {
-        blank.add(file.name, errors::ImportBlankReplacesHidden{.version = version});
+        blank.add(file.name, errors::ImportBlankReplacesHidden{.version = release_number});
       } else {
-        blank.add(file.name, errors::ImportBlankReplacesSize{.version = version,
+        blank.add(file.name, errors::ImportBlankReplacesSize{.version = release_number,
                                                              .size = format_size(file.published->content.size())});
       }
     }
   }
-  TRYV(newer.verdict<errors::ImportChangedSinceExport>(files.size()));
-  return blank.verdict<errors::ImportFilesBlank>(files.size());
+  TRYV(newer.to_result<errors::ImportChangedSinceExport>(files.size()));
+  return blank.to_result<errors::ImportFilesBlank>(files.size());
 }
 
 // .NET and TypeScript use JSON with comments, which is not valid JSON. New configs of this type become text; existing
 // JSON configs do not change their format.
-void take_comments_as_text(std::vector<File>& files, const ExportManifest& listing, std::vector<std::string>& keys) {
-  for (File& file : files) {
-    if (file.removed || file.format != Format::json || file.exists() || listing.find(file.name) != nullptr ||
+void treat_jsonc_as_text(std::vector<ImportFile>& files, const ExportManifest& manifest, std::vector<std::string>& keys) {
+  for (ImportFile& file : files) {
+    if (file.removed || file.format != Format::json || file.exists() || manifest.find(file.name) != nullptr ||
         !is_json_with_comments(file.content)) {
       continue;
     }
     file.format = Format::text;
-    keys.push_back(file.key.to_string());
+    keys.push_back(file.address.to_string());
   }
 }
 
 // Content that is already published is not checked against schemas that were saved later, so that they do not prevent
 // the import of a whole folder. If the config changes before the commit, the log refuses the unchecked content.
-ContentPolicy policy_of(const File& file, const identity::Caller& caller) {
+ContentPolicy import_file_policy(const ImportFile& file, const identity::Caller& caller) {
   ContentPolicy policy = file.policy;
   if (!policy.schemas.empty() && !is_hidden_from(caller, file) && file.exists() &&
       file.published->format == file.format && file.published->sha256 == sha256_hex(file.content)) {
@@ -337,296 +337,296 @@ ContentPolicy policy_of(const File& file, const identity::Caller& caller) {
   return policy;
 }
 
-Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const Call& call, bool force,
-                   std::vector<File>& files, Faults& faults, const Deadline& until) {
-  for (File& file : files) {
-    if (until.passed()) {
+Result<> validate_import_files(const Limits& limits, const sealing::Keyring* keyring, const RequestContext& ctx, bool force,
+                   std::vector<ImportFile>& files, ImportErrors& file_errors, const Deadline& deadline) {
+  for (ImportFile& file : files) {
+    if (deadline.is_expired()) {
       return fail(errors::ImportCheckTimeout{});
     }
-    if (file.removed || file.key.name.empty()) continue;  // already reported as an error
-    if (auto fits = check_size(limits, file.content, file.key.name); !fits) {
-      faults.add(file.name, fits.error());
-    } else if (auto whole = check_not_masked(file.content, file.key.name); file.is_secret() && !whole) {
-      faults.add(file.name, whole.error());
-    } else if (auto sums =
-                   check_content(policy_of(file, *call.caller), file.format, file.content, file.key.name, until);
-               !sums) {
-      TRYV(check_in_time(until));
-      faults.add(file.name, sums.error());
-    } else if (auto sealed = keep_values_sealed(keyring, call, file.published, file.key, file.format, file.content,
-                                                in_clear(force), until);
-               !sealed) {
-      TRYV(check_in_time(until));
-      faults.add(file.name, sealed.error());
+    if (file.removed || file.address.name.empty()) continue;  // already reported as an error
+    if (auto fits = validate_content_size(limits, file.content, file.address.name); !fits) {
+      file_errors.add(file.name, fits.error());
+    } else if (auto not_masked = check_not_masked(file.content, file.address.name); file.is_secret() && !not_masked) {
+      file_errors.add(file.name, not_masked.error());
+    } else if (auto check_result =
+                   check_content(import_file_policy(file, *ctx.caller), file.format, file.content, file.address.name, deadline);
+               !check_result) {
+      TRYV(check_deadline(deadline));
+      file_errors.add(file.name, check_result.error());
+    } else if (auto encrypted = preserve_encrypted_values(keyring, ctx, file.published, file.address, file.format, file.content,
+                                                to_plaintext_policy(force), deadline);
+               !encrypted) {
+      TRYV(check_deadline(deadline));
+      file_errors.add(file.name, encrypted.error());
     } else {
-      file.sums = {.md5 = md5_hex(*sealed),
-                   .sha256 = sha256_hex(*sealed),
-                   .warnings = std::move(sums->warnings),
-                   .schemas = sums->schemas};
-      if (keyring != nullptr) file.sums.compared_with = file.revision();
-      file.content = *std::move(sealed);
+      file.check_result = {.md5 = md5_hex(*encrypted),
+                   .sha256 = sha256_hex(*encrypted),
+                   .warnings = std::move(check_result->warnings),
+                   .schema_revision = check_result->schema_revision};
+      if (keyring != nullptr) file.check_result.base_revision = file.revision();
+      file.content = *std::move(encrypted);
     }
   }
   return {};
 }
 
-// In the first megabytes only, so that a hint does not make a large import fail at its deadline. requires: check_all()
-void find_plain_secrets(const std::vector<File>& files, Imported& imported) {
-  std::size_t room = 4u << 20;
-  for (const File& file : files) {
+// In the first megabytes only, so that a hint does not make a large import fail at its deadline. requires: validate_import_files()
+void find_plain_secrets(const std::vector<ImportFile>& files, ImportResult& result) {
+  std::size_t remaining_bytes = 4u << 20;
+  for (const ImportFile& file : files) {
     if (file.removed || file.is_secret()) continue;
-    const std::uint64_t cost = parsing_cost(file.format, file.content, room);
-    if (cost > room) continue;
-    room -= cost;
-    if (const auto found = plain_secrets_in(file.format, file.content); !found.empty())
-      imported.plain_secrets.emplace(file.key.to_string(), contract::plain_secrets_of(found));
+    const std::uint64_t cost = estimate_parse_cost(file.format, file.content, remaining_bytes);
+    if (cost > remaining_bytes) continue;
+    remaining_bytes -= cost;
+    if (const auto found = find_plaintext_secrets(file.format, file.content); !found.empty())
+      result.plain_secrets.emplace(file.address.to_string(), contract::to_plaintext_secrets(found));
   }
 }
 
 Result<std::vector<ZipEntry>> unpack(const Limits& limits, std::string_view zip) {
-  auto entries = read_zip(zip, limits.transfer);
+  auto entries = read_zip(zip, limits.max_transfer_bytes);
   if (entries) return entries;
   Error error = std::move(entries).error();
   // The message may contain a file name. If that cannot be printed, the values are dropped with it.
-  if (std::string shown = printable(error.message); shown != error.message)
-    error = {error.code, std::move(shown), std::move(error.details)};
+  if (std::string sanitized = escape_unprintable(error.message); sanitized != error.message)
+    error = {error.code, std::move(sanitized), std::move(error.details)};
   if (error.code == Code::exhausted) {
     error = std::move(error).with_advice(errors::ImportLimitAdvice{});
-    error.details = boost::json::serialize(boost::json::object{{"limit_bytes", limits.transfer}});
+    error.details = boost::json::serialize(boost::json::object{{"limit_bytes", limits.max_transfer_bytes}});
   }
   return fail(std::move(error));
 }
 
 // A dry run only needs the permission to edit drafts, because its result can become a change request.
-Permission needed_for(const Call& call, Permission change) {
-  return call.dry_run ? Permission::edit_draft : change;
+Permission import_permission(const RequestContext& ctx, Permission change) {
+  return ctx.dry_run ? Permission::edit_draft : change;
 }
 
-Result<> authorize_import(Context& context, const Call& call, const Import& import, const std::vector<File>& files) {
+Result<> authorize_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& import, const std::vector<ImportFile>& files) {
   std::set<std::string> applications;
-  for (const File& file : files) {
+  for (const ImportFile& file : files) {
     // A team that owns a shared config needs no permission for the application.
-    const Permission needed = needed_for(call, Permission::publish);
+    const Permission needed = import_permission(ctx, Permission::publish);
     const bool is_owned =
-        call.caller->may(needed, file.key) && !call.caller->may(needed, import.environment, file.key.application);
-    if (!file.key.application.empty() && !is_owned) applications.insert(file.key.application);
+        ctx.caller->has_permission(needed, file.address) && !ctx.caller->has_permission(needed, import.environment, file.address.application);
+    if (!file.address.application.empty() && !is_owned) applications.insert(file.address.application);
     if (file.removed)
-      TRYV(authorize(context, call, needed_for(call, Permission::remove), AuditAction::config_import, file.key));
+      TRYV(authorize(services, ctx, import_permission(ctx, Permission::remove), AuditAction::config_import, file.address));
   }
   for (const std::string& application : applications) {
-    TRYV(authorize(context, call, needed_for(call, Permission::publish), AuditAction::config_import,
-                   prefix_of(import.environment, application), import.environment, application));
+    TRYV(authorize(services, ctx, import_permission(ctx, Permission::publish), AuditAction::config_import,
+                   transfer_prefix(import.environment, application), import.environment, application));
   }
   return {};
 }
 
-Change forecast(const Context& context, const identity::Caller& caller, const std::vector<File>& files) {
-  Change change{.published = {}, .revision = context.view.revision()};
-  for (const File& file : files) {
+PublishResult preview_import(const ServiceContext& services, const identity::Caller& caller, const std::vector<ImportFile>& files) {
+  PublishResult change{.published = {}, .revision = services.view.revision()};
+  for (const ImportFile& file : files) {
     if (file.removed) continue;
     const bool unchanged = leaves_unchanged(caller, file);
-    const Version version = file.published ? file.published->version : 0;
+    const ReleaseNumber release_number = file.published ? file.published->number : 0;
     change.created = change.created || !file.published;
-    change.published.push_back({.key = file.key.to_string(),
-                                .version = unchanged ? version : version + 1,
+    change.published.push_back({.address = file.address.to_string(),
+                                .release_number = unchanged ? release_number : release_number + 1,
                                 .revision = unchanged ? file.published->revision : 0,
-                                .md5 = file.sums.md5,
-                                .sha256 = file.sums.sha256,
+                                .md5 = file.check_result.md5,
+                                .sha256 = file.check_result.sha256,
                                 .unchanged = unchanged,
                                 .format = std::string(to_string(file.format)),
-                                .warnings = file.sums.warnings});
-    change.published.back().gray_releases = gray_release_names(context, change.published.back().key);
+                                .warnings = file.check_result.warnings});
+    change.published.back().gray_releases = gray_release_names(services, change.published.back().address);
   }
   return change;
 }
 
 // Makes the commit fail with conflict if the config has changed since this check, or since the export.
-void guard(const identity::Caller& caller, const File& file, log::PublishConfigs::One& one) {
-  if (!file.exported_at) return;
-  put(Expected(leaves_unchanged(caller, file) ? file.revision() : *file.exported_at), *one.mutable_expected());
+void set_import_precondition(const identity::Caller& caller, const ImportFile& file, log::PublishConfigs::Item& item) {
+  if (!file.exported_revision) return;
+  to_proto(ExpectedRevision(leaves_unchanged(caller, file) ? file.revision() : *file.exported_revision), *item.mutable_expected());
 }
 
-log::Command command_of(const Context& context, const Call& call, Import& import, std::vector<File>& files) {
+log::Command make_import_command(const ServiceContext& services, const RequestContext& ctx, ImportParams& import, std::vector<ImportFile>& files) {
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(std::move(import.comment));
   publishing.set_action(std::string(to_string(AuditAction::config_import)));
   publishing.set_migration(import.source);
-  for (File& file : files) {
-    auto& one = *publishing.add_configs();
-    one = std::move(file.history);
-    put(file.key, *one.mutable_key());
-    if (!import.force) guard(*call.caller, file, one);
+  for (ImportFile& file : files) {
+    auto& item = *publishing.add_configs();
+    item = std::move(file.history);
+    to_proto(file.address, *item.mutable_address());
+    if (!import.force) set_import_precondition(*ctx.caller, file, item);
     if (file.removed) {
-      one.set_remove(true);
+      item.set_remove(true);
       continue;
     }
-    one.set_format(std::string(to_string(file.format)));
-    one.set_declared_type(file.declared_type);
-    one.set_encrypted_data_key(file.encrypted_data_key);
-    mark_same_as_published(file.published, file.sums, one);
-    put_warnings(file.is_secret(), file.sums.warnings, one);
-    put_content(context.keyring.get(), file.key, file.is_secret(), std::move(file.content), std::move(file.sums), one);
-    if (file.secret) one.set_secret(true);
+    item.set_format(std::string(to_string(file.format)));
+    item.set_declared_type(file.declared_type);
+    item.set_encrypted_data_key(file.encrypted_data_key);
+    mark_same_as_published(file.published, file.check_result, item);
+    set_command_warnings(file.is_secret(), file.check_result.warnings, item);
+    set_command_content(services.keyring.get(), file.address, file.is_secret(), std::move(file.content), std::move(file.check_result), item);
+    if (file.secret) item.set_secret(true);
   }
-  skip_unchanged(context, call, publishing);
+  enable_skip_unchanged(services, ctx, publishing);
   return command;
 }
 
 // Whether this import, which would overwrite changes, is a repeated request that has made them itself: then the log has
 // its result. The log refuses any other request, because its expected revisions are outdated.
-Task<bool> is_repeated(Context& context, const Call& call, const log::Command& command) {
-  if (call.idempotency_key.empty()) co_return false;
-  Call dry = call;
+Task<bool> is_replayed_import(ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
+  if (ctx.idempotency_key.empty()) co_return false;
+  RequestContext dry = ctx;
   dry.dry_run = true;
-  co_return (co_await propose(context, dry, command)).has_value();
+  co_return (co_await propose(services, dry, command)).has_value();
 }
 
 // Adds the refusal or the rollout to the forecast. requires: call.dry_run
-Task<> forecast_rules(Context& context, const Call& call, Import& import, std::vector<File>& files,
-                      Imported& imported) {
-  for (const File& file : files) {
+Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx, ImportParams& import, std::vector<ImportFile>& files,
+                      ImportResult& result) {
+  for (const ImportFile& file : files) {
     const Permission needed = file.removed ? Permission::remove : Permission::publish;
-    if (call.caller->may(needed, file.key)) continue;
-    const auto allowed = call.caller->require(needed, file.key.environment, file.key.application);
-    imported.refusal = allowed.error();
+    if (ctx.caller->has_permission(needed, file.address)) continue;
+    const auto allowed = ctx.caller->require_permission(needed, file.address.environment, file.address.application);
+    result.rejection = allowed.error();
     co_return;
   }
-  const auto outcome = co_await propose(context, call, command_of(context, call, import, files));
+  const auto outcome = co_await propose(services, ctx, make_import_command(services, ctx, import, files));
   if (!outcome) {
-    imported.refusal = outcome.error();
+    result.rejection = outcome.error();
     co_return;
   }
-  imported.rollout = rollout_in(*outcome);
-  const std::set<std::string> rolling(outcome->rollout().keys().begin(), outcome->rollout().keys().end());
-  for (Published& one : imported.published) {
-    if (rolling.contains(one.key)) one.version = 0;
+  result.rollout = to_rollout_status(*outcome);
+  const std::set<std::string> rolling(outcome->rollout().addresses().begin(), outcome->rollout().addresses().end());
+  for (PublishedConfig& item : result.published) {
+    if (rolling.contains(item.address)) item.release_number = 0;
   }
 }
 
 }  // namespace
 
-Task<Result<Imported>> import_configs(Context& context, const Call& request, Import import) {
-  Call call = request;
-  if (!call.pipeline && call.caller->kind == identity::Caller::Kind::access_key) call.pipeline.emplace();
-  if (call.pipeline && import.force) call.pipeline->force = true;
-  if (import.migration) call.pipeline.reset();  // it has its own comparison
-  const std::string prefix = prefix_of(import.environment, import.application);
-  CO_TRYV(check_name(import.environment, "environment"));
-  if (!import.application.empty()) CO_TRYV(check_name(import.application, "application"));
+Task<Result<ImportResult>> import_configs(ServiceContext& services, const RequestContext& original_ctx, ImportParams import) {
+  RequestContext ctx = original_ctx;
+  if (!ctx.pipeline && ctx.caller->kind == identity::Caller::Kind::access_key) ctx.pipeline.emplace();
+  if (ctx.pipeline && import.force) ctx.pipeline->force = true;
+  if (import.migration) ctx.pipeline.reset();  // it has its own comparison
+  const std::string prefix = transfer_prefix(import.environment, import.application);
+  CO_TRYV(validate_name(import.environment, "environment"));
+  if (!import.application.empty()) CO_TRYV(validate_name(import.application, "application"));
   // Checked before unpacking: without the permission, nothing in the zip is read.
-  const Permission needed = needed_for(call, Permission::publish);
-  if (!call.caller->may_somewhere(needed, import.environment, import.application))
+  const Permission needed = import_permission(ctx, Permission::publish);
+  if (!ctx.caller->has_permission_anywhere(needed, import.environment, import.application))
     CO_TRYV(
-        authorize(context, call, needed, AuditAction::config_import, prefix, import.environment, import.application));
-  CO_TRYV(check_text(context.limits, import.comment, "comment"));
+        authorize(services, ctx, needed, AuditAction::config_import, prefix, import.environment, import.application));
+  CO_TRYV(validate_text(services.limits, import.comment, "comment"));
 
-  CO_TRY(const WorkerSlot place, WorkerSlot::take(context.imports, kImportsAtOnce, call.owner()));
+  CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.import_queue, kMaxConcurrentImports, ctx.owner()));
   const ImportTarget target{.environment = import.environment,
                             .application = import.application,
                             .cluster = {},
-                            .shared_application = context.directory->policy().shared_application,
-                            .mappings = [mappings = context.mappings] { return *mappings; }};
-  Faults faults;
-  ExportManifest listing;
-  Imported imported;
-  CO_TRY(std::vector<File> files,
-         co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<std::vector<File>> {
-           TRY(auto entries, unpack(context.limits, import.zip));
+                            .shared_application = services.user_directory->policy().shared_application,
+                            .load_mappings = [mappings = services.mappings] { return *mappings; }};
+  ImportErrors file_errors;
+  ExportManifest manifest;
+  ImportResult result;
+  CO_TRY(std::vector<ImportFile> files,
+         co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline&) -> Result<std::vector<ImportFile>> {
+           TRY(auto entries, unpack(services.limits, import.zip));
            // A retry may pack the same files again, with other times and in another order.
-           for (const ZipEntry& each : entries) {
-             call.fingerprint += keyed_hash64(context.jwt_secret + each.name, each.content);
-             if (!context.previous_jwt_secret.empty())
-               call.previous_fingerprint += keyed_hash64(context.previous_jwt_secret + each.name, each.content);
+           for (const ZipEntry& entry : entries) {
+             ctx.fingerprint += keyed_hash64(services.jwt_secret + entry.name, entry.content);
+             if (!services.previous_jwt_secret.empty())
+               ctx.previous_fingerprint += keyed_hash64(services.previous_jwt_secret + entry.name, entry.content);
            }
-           TRY(listing, extract_manifest(entries));
-           imported.left_out = remove_system_files(entries, listing);
-           TRYV(convert_third_party_export(entries, listing, target));
-           return files_of(std::move(entries), prefix, faults);
+           TRY(manifest, extract_manifest(entries));
+           result.ignored_files = remove_system_files(entries, manifest);
+           TRYV(convert_third_party_export(entries, manifest, target));
+           return to_import_files(std::move(entries), prefix, file_errors);
          }));
   import.zip = {};
-  CO_TRYV(check_migration(import, listing));
+  CO_TRYV(validate_migration(import, manifest));
   if (import.migration && import.source.empty()) import.source = kUnknownSource;
-  add_removed(context, prefix, listing, files);
+  add_removed(services, prefix, manifest, files);
   if (files.empty()) co_return fail(errors::ImportWithoutFiles{});
-  CO_TRYV(authorize_import(context, call, import, files));
-  const Origin here{.cluster_id = context.cluster_id, .place = prefix.substr(0, prefix.size() - 1)};
-  imported.compared = !here.cluster_id.empty() && listing.origin == here;
-  if (imported.compared && newest_in(listing) > context.view.revision()) {  // the export came from another node
-    CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.min_revision = newest_in(listing)}));
+  CO_TRYV(authorize_import(services, ctx, import, files));
+  const ExportOrigin local_origin{.cluster_id = services.cluster_id, .scope = prefix.substr(0, prefix.size() - 1)};
+  result.revisions_compared = !local_origin.cluster_id.empty() && manifest.origin == local_origin;
+  if (result.revisions_compared && max_manifest_revision(manifest) > services.view.revision()) {  // the export came from another node
+    CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.min_revision = max_manifest_revision(manifest)}));
   }
-  for (File& file : files) {
-    file.published = context.view.find(file.key.to_string());
-    const ManifestEntry* const listed = listing.find(file.name);
+  for (ImportFile& file : files) {
+    file.published = services.view.find(file.address.to_string());
+    const ManifestEntry* const listed = manifest.find(file.name);
     file.secret = listed != nullptr && listed->secret;
     file.format = listed != nullptr ? listed->format
                   : file.exists()   ? file.published->format
-                                    : format_of_new_config(file.key.name, file.content);
-    file.policy = content_policy(context, file.key, file.is_secret());
-    if (product_of_source(import.source) == "spring") file.policy.seen = {*lint::parse_reader("spring-boot")};
+                                    : detect_format(file.address.name, file.content);
+    file.policy = make_content_policy(services, file.address, file.is_secret());
+    if (source_product(import.source) == "spring") file.policy.detected_parsers = {*lint::resolve_parser("spring-boot")};
     if (listed != nullptr) {
       file.declared_type = listed->declared_type;
       file.encrypted_data_key = listed->encrypted_data_key;
-      if (listed->declared_type == kApolloNamespace) file.policy.is_from_apollo = true;
+      if (listed->declared_type == kApolloDeclaredType) file.policy.is_from_apollo = true;
     }
-    if (file.removed) imported.deleted.push_back(file.key.to_string());
-    if (import.migration) file.exported_at = file.revision();
-    if (imported.compared) file.exported_at = listed != nullptr ? listed->revision : 0;
+    if (file.removed) result.deleted.push_back(file.address.to_string());
+    if (import.migration) file.exported_revision = file.revision();
+    if (result.revisions_compared) file.exported_revision = listed != nullptr ? listed->revision : 0;
   }
-  const std::vector<Published> masked = take_masked(files);
+  const std::vector<PublishedConfig> masked = take_masked(files);
   // The answer tells a caller who may see a secret whether the file has the same checksum.
-  for (const File& file : files) {
+  for (const ImportFile& file : files) {
     if (!file.removed && file.exists() && file.published->secret)
-      try_open(call, file.published->key_text, file.published->version);
+      try_reveal(ctx, file.published->address_text, file.published->number);
   }
-  const auto add_masked = [&] { imported.published.insert(imported.published.end(), masked.begin(), masked.end()); };
+  const auto add_masked = [&] { result.published.insert(result.published.end(), masked.begin(), masked.end()); };
   std::vector<state::ImportedRelease> earlier;
   if (import.migration && !import.force) {
-    CO_TRY(earlier, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-             return queries.imported_releases(prefix);
+    CO_TRY(earlier, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+             return queries.list_imported_releases(prefix);
            }));
   }
   Result<> losses, overwrites;
   CO_TRYV(
-      co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
+      co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
         if (import.migration && !import.force)
-          overwrites = keep_changes_made_here(keyring.get(), call, import, earlier, files, imported);
-        imported.other_sources = other_parts_of_product(*call.caller, import.source, earlier);
-        if (!overwrites && !call.dry_run) return overwrites;
-        take_comments_as_text(files, listing, imported.as_text);
-        TRYV(check_all(context.limits, keyring.get(), call, import.force, files, faults, until));
-        TRYV(faults.verdict<errors::ImportFilesInvalid>(files.size()));
-        if (!import.force) losses = check_losses(*call.caller, import.migration, files);
-        find_plain_secrets(files, imported);
-        return add_histories(context.limits, keyring.get(), call, import, listing, files, imported, until);
+          overwrites = skip_locally_changed(keyring.get(), ctx, import, earlier, files, result);
+        result.other_sources = find_sibling_sources(*ctx.caller, import.source, earlier);
+        if (!overwrites && !ctx.dry_run) return overwrites;
+        treat_jsonc_as_text(files, manifest, result.imported_as_text);
+        TRYV(validate_import_files(services.limits, keyring.get(), ctx, import.force, files, file_errors, deadline));
+        TRYV(file_errors.to_result<errors::ImportFilesInvalid>(files.size()));
+        if (!import.force) losses = check_data_loss(*ctx.caller, import.migration, files);
+        find_plain_secrets(files, result);
+        return add_histories(services.limits, keyring.get(), ctx, import, manifest, files, result, deadline);
       }));
-  if (!losses && (call.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());
-  if (call.dry_run) {
-    CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-      return must_exist(queries, import.environment, "");
+  if (!losses && (ctx.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());
+  if (ctx.dry_run) {
+    CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+      return check_transfer_scope_exists(queries, import.environment, "");
     }));
-    static_cast<Change&>(imported) = forecast(context, *call.caller, files);
+    static_cast<PublishResult&>(result) = preview_import(services, *ctx.caller, files);
     add_masked();
-    co_await forecast_rules(context, call, import, files, imported);
-    if (!overwrites) imported.refusal = std::move(overwrites).error();
-    co_return imported;
+    co_await preview_import_rules(services, ctx, import, files, result);
+    if (!overwrites) result.rejection = std::move(overwrites).error();
+    co_return result;
   }
-  Warnings warnings;
-  for (const File& file : files) {
-    if (!file.sums.warnings.empty()) warnings.emplace(file.key.to_string(), file.sums.warnings);
+  WarningsByAddress warnings;
+  for (const ImportFile& file : files) {
+    if (!file.check_result.warnings.empty()) warnings.emplace(file.address.to_string(), file.check_result.warnings);
   }
-  log::Command command = command_of(context, call, import, files);
-  if (!losses && !co_await is_repeated(context, call, command)) co_return fail(std::move(losses).error());
-  CO_TRY(log::Outcome outcome, co_await propose(context, call, std::move(command)));
-  imported.history_left_out +=
-      imported.earlier_releases - std::min(imported.earlier_releases, outcome.earlier_releases());
-  imported.earlier_releases = outcome.earlier_releases();
-  static_cast<Change&>(imported) = change_of(context, call, std::move(outcome), std::move(warnings));
-  std::erase_if(imported.published, [&](const Published& one) {
-    return std::ranges::find(imported.deleted, one.key) != imported.deleted.end();
+  log::Command command = make_import_command(services, ctx, import, files);
+  if (!losses && !co_await is_replayed_import(services, ctx, command)) co_return fail(std::move(losses).error());
+  CO_TRY(log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
+  result.omitted_history_count +=
+      result.imported_history_count - std::min(result.imported_history_count, outcome.imported_releases());
+  result.imported_history_count = outcome.imported_releases();
+  static_cast<PublishResult&>(result) = to_publish_result(services, ctx, std::move(outcome), std::move(warnings));
+  std::erase_if(result.published, [&](const PublishedConfig& item) {
+    return std::ranges::find(result.deleted, item.address) != result.deleted.end();
   });
   add_masked();
-  co_return imported;
+  co_return result;
 }
 
 }  // namespace cc::service

@@ -34,7 +34,7 @@ std::string zipped(const Files& files) {
 }
 
 // A zip that our own code never creates: the bytes of the name are stored unchanged.
-std::string zip_of_one(const std::string& name, const std::string& content, bool said_to_be_utf8) {
+std::string make_single_file_zip(const std::string& name, const std::string& content, bool has_utf8_flag) {
   const auto number = [](std::uint64_t value, int bytes) {
     std::string out;
     for (int i = 0; i < bytes; ++i, value >>= 8)
@@ -42,7 +42,7 @@ std::string zip_of_one(const std::string& name, const std::string& content, bool
     return out;
   };
   // From "version needed" to the lengths of name and extra field, which both headers contain.
-  const std::string about = number(20, 2) + number(said_to_be_utf8 ? 0x800 : 0, 8) + number(crc32(content), 4) +
+  const std::string about = number(20, 2) + number(has_utf8_flag ? 0x800 : 0, 8) + number(crc32(content), 4) +
                             number(content.size(), 4) + number(content.size(), 4) + number(name.size(), 2) +
                             number(0, 2);
   const std::string file = "PK\3\4" + about + name + content;
@@ -75,45 +75,45 @@ std::string edited(const std::string& zip, const Files& files) {
 }
 
 // Reads the whole export in the smallest possible pieces.
-Result<std::string> whole(const Result<ExportPtr>& exporting) {
-  TRY(const ExportPtr pieces, exporting);
+Result<std::string> whole(const Result<ExportStreamPtr>& exporting) {
+  TRY(const ExportStreamPtr chunks, exporting);
   std::string zip;
-  while (!pieces->finished()) {
-    TRY(const std::string piece, pieces->next(1));
-    zip += piece;
+  while (!chunks->is_finished()) {
+    TRY(const std::string chunk, chunks->next_chunk(1));
+    zip += chunk;
   }
   return zip;
 }
 
 class Transfer : public testing::Test {
  protected:
-  Result<Imported> import_as(Call call, const Files& files, bool dry_run = false, std::string application = "shop",
+  Result<ImportResult> import_as(RequestContext ctx, const Files& files, bool dry_run = false, std::string application = "shop",
                              std::string environment = "dev") {
-    call.dry_run = dry_run;
-    return node.run(import_configs(node.context(), call,
+    ctx.dry_run = dry_run;
+    return node.run(import_configs(node.context(), ctx,
                                    {.environment = std::move(environment),
                                     .application = std::move(application),
                                     .zip = zipped(files),
                                     .comment = "moved"}));
   }
-  Result<Imported> import(const Files& files, bool dry_run = false) { return import_as(node.admin(), files, dry_run); }
+  Result<ImportResult> import(const Files& files, bool dry_run = false) { return import_as(node.admin_context(), files, dry_run); }
 
   std::string exported(const std::string& application = "shop") {
-    return whole(node.run(export_configs(node.context(), node.admin(), "dev", application))).value();
+    return whole(node.run(export_configs(node.context(), node.admin_context(), "dev", application))).value();
   }
-  Result<Imported> import_zip(std::string zip, bool force = false, std::string environment = "dev") {
+  Result<ImportResult> import_zip(std::string zip, bool force = false, std::string environment = "dev") {
     return node.run(import_configs(
-        node.context(), node.admin(),
+        node.context(), node.admin_context(),
         {.environment = std::move(environment), .application = "shop", .zip = std::move(zip), .force = force}));
   }
   void publish_as(const std::string& user, const std::string& name, const std::string& content,
                   const std::string& comment = "") {
-    ASSERT_TRUE(node.run(publish(node.context(), node.as(node.token(user)),
-                                 {.key = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
+    ASSERT_TRUE(node.run(publish(node.context(), node.make_context(node.make_bearer_token(user)),
+                                 {.address = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
   }
-  std::string content_of(const std::string& key) {
+  std::string published_content(const std::string& key) {
     const ReleasePtr release = node.view().find(key);
-    return release ? release->content.unguarded() : "nothing";
+    return release ? release->content.unchecked_bytes() : "nothing";
   }
 
   TestNode node;
@@ -123,12 +123,12 @@ TEST_F(Transfer, ImportsAnApplicationInOneCommitAndExportsTheSame) {
   const auto change = import(kFiles);
   ASSERT_TRUE(change) << change.error().message;
   EXPECT_EQ(change->published.size(), kFiles.size());
-  for (const auto& one : change->published)
-    EXPECT_EQ(one.revision, change->revision);
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin(), "dev", "shop")));
+  for (const auto& item : change->published)
+    EXPECT_EQ(item.revision, change->revision);
+  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), kFiles);
-  EXPECT_EQ(node.audited({.action = "config.import"}).size(), kFiles.size());
+  EXPECT_EQ(node.audit_records({.action = "config.import"}).size(), kFiles.size());
 }
 
 TEST_F(Transfer, CopiesAnEnvironmentToAnother) {
@@ -137,8 +137,8 @@ TEST_F(Transfer, CopiesAnEnvironmentToAnother) {
     files.emplace("shop/" + name, content);
     files.emplace("store/" + name, content);
   }
-  ASSERT_TRUE(import_as(node.admin(), files, false, "", "dev"));
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin(), "dev", "")));
+  ASSERT_TRUE(import_as(node.admin_context(), files, false, "", "dev"));
+  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), files);
 }
@@ -150,14 +150,14 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
                                                  {"default/plain.txt", Format::text}};
   for (const auto& [name, format] : formats) {
     ASSERT_TRUE(node.run(publish(
-        node.context(), node.admin(),
-        {.key = {"dev", "shop", "default", name.substr(name.find('/') + 1)}, .content = "{}", .format = format})));
+        node.context(), node.admin_context(),
+        {.address = {"dev", "shop", "default", name.substr(name.find('/') + 1)}, .content = "{}", .format = format})));
   }
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip).count("default/plain.txt"), 1u);
   const auto change = node.run(
-      import_configs(node.context(), node.admin(), {.environment = "prod", .application = "shop", .zip = *zip}));
+      import_configs(node.context(), node.admin_context(), {.environment = "prod", .application = "shop", .zip = *zip}));
   ASSERT_TRUE(change) << change.error().message;
   EXPECT_EQ(change->published.size(), formats.size());
   for (const auto& [name, format] : formats)
@@ -165,18 +165,18 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
 }
 
 TEST_F(Transfer, KeepsConfigsSecret) {
-  const ConfigKey secret{"dev", "shop", "default", "passwords.json"}, open{"dev", "shop", "default", "open.json"};
-  ASSERT_TRUE(node.run(publish(node.context(), node.admin(), {.key = secret, .content = "{}", .secret = true})));
-  ASSERT_TRUE(node.run(publish(node.context(), node.admin(), {.key = open, .content = "{}"})));
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin(), "dev", "shop")));
+  const ConfigAddress secret{"dev", "shop", "default", "passwords.json"}, open{"dev", "shop", "default", "open.json"};
+  ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
+  ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = open, .content = "{}"})));
+  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
-  const Import into{.environment = "prod", .application = "shop", .zip = *zip};
-  ASSERT_TRUE(node.run(import_configs(node.context(), node.admin(), into)));
+  const ImportParams out{.environment = "prod", .application = "shop", .zip = *zip};
+  ASSERT_TRUE(node.run(import_configs(node.context(), node.admin_context(), out)));
   EXPECT_TRUE(node.view().find("prod/shop/default/passwords.json")->secret);
   EXPECT_FALSE(node.view().find("prod/shop/default/open.json")->secret);
 
   // A tree of files without a manifest.
-  ASSERT_TRUE(import_as(node.admin(), {{"default/passwords.json", "[]"}}, false, "shop", "prod"));
+  ASSERT_TRUE(import_as(node.admin_context(), {{"default/passwords.json", "[]"}}, false, "shop", "prod"));
   EXPECT_TRUE(node.view().find("prod/shop/default/passwords.json")->secret);
 }
 
@@ -185,12 +185,12 @@ TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
       import({{"default/a.txt", "a1"}, {"default/b.txt", "b1"}, {"default/c.txt", "c1"}, {"default/d.txt", "d1"}}));
   const std::string zip =
       edited(exported(), {{"default/a.txt", "mine"}, {"default/new.txt", "mine"}, {"default/d.txt", "mine"}});
-  node.user("anna", {{.role = Role::admin}});
+  node.create_user("anna", {{.role = Role::admin}});
   publish_as("anna", "a.txt", "hers", "hotfix");
   publish_as("anna", "b.txt", "hers");
   publish_as("anna", "new.txt", "hers");
   ASSERT_TRUE(node.run(
-      delete_config(node.context(), node.as(node.token("anna")), {"dev", "shop", "default", "c.txt"}, "", {})));
+      delete_config(node.context(), node.make_context(node.make_bearer_token("anna")), {"dev", "shop", "default", "c.txt"}, "", {})));
   const auto refused = import_zip(zip);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
@@ -202,13 +202,13 @@ TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
   EXPECT_THAT(refused.error().details,
               AllOf(HasSubstr("default/b.txt"), HasSubstr("default/c.txt"),
                     HasReason("import_config_deleted", {{"author", "anna"}}), HasSubstr("default/new.txt")));
-  EXPECT_EQ(content_of("dev/shop/default/d.txt"), "d1");
+  EXPECT_EQ(published_content("dev/shop/default/d.txt"), "d1");
 
   const auto elsewhere = import_zip(zip, false, "prod");
   ASSERT_TRUE(elsewhere) << "revisions of dev mean nothing there";
-  EXPECT_FALSE(elsewhere->compared);
+  EXPECT_FALSE(elsewhere->revisions_compared);
   ASSERT_TRUE(import_zip(zip, true)) << "somebody insists";
-  EXPECT_EQ(content_of("dev/shop/default/a.txt"), "mine");
+  EXPECT_EQ(published_content("dev/shop/default/a.txt"), "mine");
 }
 
 TEST_F(Transfer, ImportsAnEditedExportWithoutConflicts) {
@@ -216,7 +216,7 @@ TEST_F(Transfer, ImportsAnEditedExportWithoutConflicts) {
   const std::string zip = edited(exported(), {{"default/a.txt", "a2"}, {"default/new.txt", "n"}});
   const auto done = import_zip(zip);
   ASSERT_TRUE(done) << done.error().message;
-  EXPECT_TRUE(done->compared);
+  EXPECT_TRUE(done->revisions_compared);
   EXPECT_TRUE(import_zip(zip)) << "what is so already is no conflict";
 }
 
@@ -226,7 +226,7 @@ TEST_F(Transfer, DeletesConfigsThatTheListingMarksAsRemoved) {
   const auto with = [&](Revision revision) {
     return import({{"default/a.txt", "a2"},
                    {std::string(kManifestFile),
-                    write_manifest({.origin = {.cluster_id = "test", .place = "dev/shop"},
+                    serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
                                     .configs = {{"default/a.txt", {.revision = at}},
                                                 {"default/b.txt", {.revision = revision, .removed = true}}}})}});
   };
@@ -245,45 +245,45 @@ TEST_F(Transfer, DeletesConfigsThatTheListingMarksAsRemoved) {
 TEST_F(Transfer, RecognisesARepeatedImportThatHasDeletedConfigs) {
   ASSERT_TRUE(import({{"default/a.txt", "a1"}, {"default/b.txt", "b1"}}));
   const std::string listing =
-      write_manifest({.origin = {.cluster_id = "test", .place = "dev/shop"},
+      serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
                       .configs = {{"default/b.txt", {.revision = node.view().revision(), .removed = true}}}});
-  const Call call = node.admin();
+  const RequestContext ctx = node.admin_context();
   for (const bool repeated : {false, true}) {
-    const auto done = import_as(call, {{"default/a.txt", "a1"}, {std::string(kManifestFile), listing}});
+    const auto done = import_as(ctx, {{"default/a.txt", "a1"}, {std::string(kManifestFile), listing}});
     ASSERT_TRUE(done) << done.error().message;
-    EXPECT_EQ(done->repeated, repeated);
+    EXPECT_EQ(done->replayed, repeated);
     EXPECT_THAT(done->deleted, testing::ElementsAre("dev/shop/default/b.txt"));
   }
 }
 
 // The first request has changed the secret, and its user must not learn that it has this content now.
 TEST_F(Transfer, RecognisesARepeatedImportOfASecretByAUserWithoutAccess) {
-  const ConfigKey key{"dev", "shop", "default", "passwords.txt"};
-  ASSERT_TRUE(node.run(publish(node.context(), node.admin(), {.key = key, .content = "old", .secret = true})));
-  node.user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
-  const Revision exported_at = node.view().find(key.to_string())->revision;
-  const std::string listing = write_manifest({.origin = {.cluster_id = "test", .place = "dev/shop"},
+  const ConfigAddress address{"dev", "shop", "default", "passwords.txt"};
+  ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
+  node.create_user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
+  const Revision exported_at = node.view().find(address.to_string())->revision;
+  const std::string listing = serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
                                               .configs = {{"default/passwords.txt", {.revision = exported_at}}}});
   const Files files{{"default/passwords.txt", "new"}, {std::string(kManifestFile), listing}};
-  const Call call = node.as(node.token("paul"));
+  const RequestContext ctx = node.make_context(node.make_bearer_token("paul"));
   for (const bool repeated : {false, true}) {
-    const auto done = import_as(call, files);
+    const auto done = import_as(ctx, files);
     ASSERT_TRUE(done) << done.error().message;
-    EXPECT_EQ(done->repeated, repeated);
+    EXPECT_EQ(done->replayed, repeated);
   }
   for (const char* content : {"new", "a guess"}) {
-    const auto other = import_as(node.as(node.token("paul")),
+    const auto other = import_as(node.make_context(node.make_bearer_token("paul")),
                                  {{"default/passwords.txt", content}, {std::string(kManifestFile), listing}});
     ASSERT_FALSE(other) << content;
     EXPECT_EQ(other.error().code, Code::conflict);
   }
-  EXPECT_EQ(content_of(key.to_string()), "new");
+  EXPECT_EQ(published_content(address.to_string()), "new");
 }
 
 TEST_F(Transfer, DoesNotCompareRevisionsOfAnotherCluster) {
   ASSERT_TRUE(import({{"default/a.txt", "a1"}}));
-  const std::string listing = write_manifest(
-      {.origin = {.cluster_id = "another", .place = "dev/shop"}, .configs = {{"default/a.txt", {.revision = 12345}}}});
+  const std::string listing = serialize_manifest(
+      {.origin = {.cluster_id = "another", .scope = "dev/shop"}, .configs = {{"default/a.txt", {.revision = 12345}}}});
   EXPECT_TRUE(import({{"default/a.txt", "a2"}, {std::string(kManifestFile), listing}}));
 }
 
@@ -292,18 +292,18 @@ TEST_F(Transfer, ReportsAndSkipsFilesOfOperatingSystems) {
       {{"default/a.txt", "x"}, {"default/.DS_Store", "y"}, {"__MACOSX/default/._a.txt", "z"}, {"Thumbs.db", "t"}});
   ASSERT_TRUE(done) << done.error().message;
   EXPECT_EQ(done->published.size(), 1u);
-  EXPECT_THAT(done->left_out,
+  EXPECT_THAT(done->ignored_files,
               testing::UnorderedElementsAre("default/.DS_Store", "__MACOSX/default/._a.txt", "Thumbs.db"));
   publish_as("admin", "desktop.ini", "of an application");
   ASSERT_TRUE(import_zip(exported(), false, "prod"));
-  EXPECT_EQ(content_of("prod/shop/default/desktop.ini"), "of an application") << "an export lists it";
+  EXPECT_EQ(published_content("prod/shop/default/desktop.ini"), "of an application") << "an export lists it";
 }
 
 TEST_F(Transfer, ImportsJsonWithCommentsAsTextUnlessTheConfigIsJson) {
   const std::string with_comments = "{\n  // why\n  \"a\": 1\n}\n";
   const auto done = import({{"default/appsettings.json", with_comments}, {"default/a.yaml", "a: 1\n"}});
   ASSERT_TRUE(done) << done.error().message;
-  EXPECT_THAT(done->as_text, testing::ElementsAre("dev/shop/default/appsettings.json"));
+  EXPECT_THAT(done->imported_as_text, testing::ElementsAre("dev/shop/default/appsettings.json"));
   EXPECT_EQ(node.view().find("dev/shop/default/appsettings.json")->format, Format::text);
   publish_as("admin", "strict.json", "{}");
   EXPECT_FALSE(import({{"default/strict.json", with_comments}}));
@@ -315,7 +315,7 @@ TEST_F(Transfer, ReplacesContentWithABlankFileOnlyWithForce) {
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error(), HasReason("import_files_blank", {{"count", 1}, {"total", 2}}));
   EXPECT_TRUE(import_zip(zipped({{"default/a.yaml", "\n"}}), true));
-  EXPECT_EQ(content_of("dev/shop/default/a.yaml"), "\n");
+  EXPECT_EQ(published_content("dev/shop/default/a.yaml"), "\n");
 }
 
 TEST_F(Transfer, ReportsInADryRunThatAConfigBecomesSecret) {
@@ -332,7 +332,7 @@ TEST_F(Transfer, RejectsListingsOfOtherPrograms) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
   EXPECT_THAT(refused.error().message, HasSubstr(".config-center.json"));
-  EXPECT_EQ(node.view().configs(), 0u);
+  EXPECT_EQ(node.view().config_count(), 0u);
 }
 
 TEST_F(Transfer, SkipsUnchangedConfigs) {
@@ -341,10 +341,10 @@ TEST_F(Transfer, SkipsUnchangedConfigs) {
   changed["default/application.yaml"] = "a: 9\n";
   const auto second = import(changed);
   ASSERT_TRUE(second);
-  for (const auto& one : second->published) {
-    const bool is_changed = one.key == "dev/shop/default/application.yaml";
-    EXPECT_EQ(one.unchanged, !is_changed) << one.key;
-    EXPECT_EQ(one.revision, is_changed ? second->revision : first->revision);
+  for (const auto& item : second->published) {
+    const bool is_changed = item.address == "dev/shop/default/application.yaml";
+    EXPECT_EQ(item.unchanged, !is_changed) << item.address;
+    EXPECT_EQ(item.revision, is_changed ? second->revision : first->revision);
   }
 }
 
@@ -361,13 +361,13 @@ TEST_F(Transfer, PredictsTheResultInADryRun) {
   const auto outcome = import(changed);
   ASSERT_TRUE(outcome);
   ASSERT_EQ(forecast->published.size(), outcome->published.size());
-  std::map<std::string, Published> foretold;
-  for (const auto& one : forecast->published)
-    foretold[one.key] = one;
-  for (const auto& one : outcome->published) {
-    EXPECT_EQ(foretold[one.key].version, one.version) << one.key;
-    EXPECT_EQ(foretold[one.key].unchanged, one.unchanged) << one.key;
-    EXPECT_EQ(foretold[one.key].sha256, one.sha256) << one.key;
+  std::map<std::string, PublishedConfig> foretold;
+  for (const auto& item : forecast->published)
+    foretold[item.address] = item;
+  for (const auto& item : outcome->published) {
+    EXPECT_EQ(foretold[item.address].release_number, item.release_number) << item.address;
+    EXPECT_EQ(foretold[item.address].unchanged, item.unchanged) << item.address;
+    EXPECT_EQ(foretold[item.address].sha256, item.sha256) << item.address;
   }
 }
 
@@ -382,7 +382,7 @@ TEST_F(Transfer, ImportsNothingIfAFileIsInvalidAndNamesAllInvalidOnes) {
   EXPECT_THAT(refused.error(), HasReason("import_files_invalid", {{"count", 3}, {"total", 7}}));
   EXPECT_THAT(refused.error().details, AllOf(HasSubstr("default/bad.json"), HasSubstr("default/worse.yaml"),
                                              HasSubstr("top-level.txt"), HasSubstr("\"line\":2")));
-  EXPECT_EQ(node.view().configs(), 0u);
+  EXPECT_EQ(node.view().config_count(), 0u);
 }
 
 TEST_F(Transfer, NamesTheFirstOfManyInvalidFilesAndCountsAll) {
@@ -398,10 +398,10 @@ TEST_F(Transfer, NamesTheFirstOfManyInvalidFilesAndCountsAll) {
 }
 
 TEST_F(Transfer, MakesInvalidNamesPrintable) {
-  const auto refusal = [&](const std::string& name, bool said_to_be_utf8 = false) {
+  const auto rejection = [&](const std::string& name, bool has_utf8_flag = false) {
     const auto refused = node.run(
-        import_configs(node.context(), node.admin(),
-                       {.environment = "dev", .application = "shop", .zip = zip_of_one(name, "{", said_to_be_utf8)}));
+        import_configs(node.context(), node.admin_context(),
+                       {.environment = "dev", .application = "shop", .zip = make_single_file_zip(name, "{", has_utf8_flag)}));
     EXPECT_FALSE(refused) << name;
     const Error error = refused ? Error{} : refused.error();
     EXPECT_EQ(error.code, Code::invalid_argument);
@@ -409,11 +409,11 @@ TEST_F(Transfer, MakesInvalidNamesPrintable) {
     EXPECT_EQ((error.message + error.details).find('\x1b'), std::string::npos) << error.message << error.details;
     return error;
   };
-  const auto details = boost::json::parse(refusal("default/\x1b[31m.json").details).as_object();
+  const auto details = boost::json::parse(rejection("default/\x1b[31m.json").details).as_object();
   EXPECT_EQ(details.at("errors").at(0).at("name"), "default/\\x1B[31m.json");
   for (const char* name : {"default/\xb9\xfa.json", "\xb9\xfa\x1b", "../\xb9\xfa", "../\x1b[31m"}) {
-    refusal(name);
-    refusal(name, true);
+    rejection(name);
+    rejection(name, true);
   }
 }
 
@@ -421,44 +421,44 @@ TEST_F(Transfer, RoundTripsABackslashInAName) {
   const Files files{{"default/logs\\old.txt", "x"}};
   ASSERT_TRUE(import(files));
   ASSERT_TRUE(node.view().find("dev/shop/default/logs\\old.txt"));
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), files);
   EXPECT_TRUE(node.run(
-      import_configs(node.context(), node.admin(), {.environment = "prod", .application = "shop", .zip = *zip})));
+      import_configs(node.context(), node.admin_context(), {.environment = "prod", .application = "shop", .zip = *zip})));
   EXPECT_TRUE(node.view().find("prod/shop/default/logs\\old.txt"));
 }
 
 TEST_F(Transfer, ChecksPermissionBeforeReadingTheZip) {
-  const auto code = [&](const Call& call, const std::string& environment) {
-    return node.run(import_configs(node.context(), call, {.environment = environment, .zip = "no zip at all"}))
+  const auto code = [&](const RequestContext& ctx, const std::string& environment) {
+    return node.run(import_configs(node.context(), ctx, {.environment = environment, .zip = "no zip at all"}))
         .error()
         .code;
   };
-  node.user("vera", {{.role = Role::viewer}});
-  node.user("otto", {{.role = Role::operator_}});
-  node.user("paul", {{.role = Role::publisher, .scope = {.environment = "prod", .application = "shop"}}});
-  EXPECT_EQ(code(node.as(node.token("vera")), "dev"), Code::permission_denied);
-  EXPECT_EQ(code(node.as(node.token("otto")), "dev"), Code::permission_denied);
-  EXPECT_EQ(code(node.as(node.token("paul")), "dev"), Code::permission_denied);
-  EXPECT_EQ(code(node.nobody(), "dev"), Code::unauthenticated);
+  node.create_user("vera", {{.role = Role::viewer}});
+  node.create_user("otto", {{.role = Role::operator_}});
+  node.create_user("paul", {{.role = Role::publisher, .scope = {.environment = "prod", .application = "shop"}}});
+  EXPECT_EQ(code(node.make_context(node.make_bearer_token("vera")), "dev"), Code::permission_denied);
+  EXPECT_EQ(code(node.make_context(node.make_bearer_token("otto")), "dev"), Code::permission_denied);
+  EXPECT_EQ(code(node.make_context(node.make_bearer_token("paul")), "dev"), Code::permission_denied);
+  EXPECT_EQ(code(node.anonymous_context(), "dev"), Code::unauthenticated);
   std::vector<std::string> refused;
-  for (const AuditRecord& record : node.audited({.action = "config.import"}))
+  for (const AuditRecord& record : node.audit_records({.action = "config.import"}))
     refused.push_back(record.actor + " " + record.target);
   EXPECT_THAT(refused, testing::UnorderedElementsAre("vera dev/", "otto dev/", "paul dev/", "anonymous dev/"));
-  EXPECT_EQ(code(node.as(node.token("paul")), "prod"), Code::invalid_argument) << "who may import something is told";
+  EXPECT_EQ(code(node.make_context(node.make_bearer_token("paul")), "prod"), Code::invalid_argument) << "who may import something is told";
 }
 
 TEST_F(Transfer, RejectsAnUnknownEnvironmentAlsoInADryRun) {
   for (const bool dry_run : {true, false}) {
-    const auto refused = import_as(node.admin(), kFiles, dry_run, "shop", "pord");
+    const auto refused = import_as(node.admin_context(), kFiles, dry_run, "shop", "pord");
     ASSERT_FALSE(refused) << dry_run;
     EXPECT_EQ(refused.error().code, Code::not_found);
   }
 }
 
 TEST_F(Transfer, RejectsInvalidAndEmptyZips) {
-  const auto refused = node.run(import_configs(node.context(), node.admin(),
+  const auto refused = node.run(import_configs(node.context(), node.admin_context(),
                                                {.environment = "dev", .application = "shop", .zip = "no zip at all"}));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
@@ -468,61 +468,61 @@ TEST_F(Transfer, RejectsInvalidAndEmptyZips) {
 }
 
 TEST_F(Transfer, LimitsConcurrentImports) {
-  node.machine().hold();
+  node.machine().pause();
   const std::string zip = zipped(kFiles);
-  const auto start = [&](const Call& call) {
-    return node.start(import_configs(node.context(), call, {.environment = "dev", .application = "shop", .zip = zip}));
+  const auto start = [&](const RequestContext& ctx) {
+    return node.start(import_configs(node.context(), ctx, {.environment = "dev", .application = "shop", .zip = zip}));
   };
-  const Call one = node.admin(), other = node.admin(), third = node.admin();
-  const auto first = start(one), second = start(other);
+  const RequestContext first_ctx = node.admin_context(), other = node.admin_context(), third = node.admin_context();
+  const auto first = start(first_ctx), second = start(other);
   const auto refused = start(third)->value();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::exhausted);
-  node.machine().release();
+  node.machine().resume();
   EXPECT_TRUE(first->value());
   EXPECT_TRUE(second->value());
   EXPECT_TRUE(import({{"default/other.txt", "x"}})) << "there is room again";
 }
 
 TEST_F(Transfer, RequiresPermissionForEveryApplicationInTheZip) {
-  node.user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
-  const Call paul = node.as(node.token("paul"));
+  node.create_user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
+  const RequestContext paul = node.make_context(node.make_bearer_token("paul"));
   EXPECT_TRUE(import_as(paul, {{"shop/default/a", "x"}}, false, ""));
   const auto refused =
-      import_as(node.as(node.token("paul")), {{"shop/default/b", "x"}, {"other/default/c", "x"}}, false, "");
+      import_as(node.make_context(node.make_bearer_token("paul")), {{"shop/default/b", "x"}, {"other/default/c", "x"}}, false, "");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
   EXPECT_EQ(node.view().find("dev/shop/default/b"), nullptr);
-  EXPECT_EQ(node.audited({.action = "config.import", .outcome = "permission_denied"}).size(), 1u);
+  EXPECT_EQ(node.audit_records({.action = "config.import", .outcome = "permission_denied"}).size(), 1u);
 }
 
 TEST_F(Transfer, ExportsOnlyReadableConfigs) {
-  ASSERT_TRUE(import_as(node.admin(), {{"shop/default/a", "x"}, {"other/default/b", "y"}}, false, ""));
-  node.user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
-  const auto zip = whole(node.run(export_configs(node.context(), node.as(node.token("vera")), "dev", "")));
+  ASSERT_TRUE(import_as(node.admin_context(), {{"shop/default/a", "x"}, {"other/default/b", "y"}}, false, ""));
+  node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
+  const auto zip = whole(node.run(export_configs(node.context(), node.make_context(node.make_bearer_token("vera")), "dev", "")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), (Files{{"shop/default/a", "x"}}));
-  EXPECT_FALSE(node.run(export_configs(node.context(), node.as(node.token("vera")), "dev", "other")));
+  EXPECT_FALSE(node.run(export_configs(node.context(), node.make_context(node.make_bearer_token("vera")), "dev", "other")));
 }
 
 TEST_F(Transfer, LimitsTheTotalSize) {
   ASSERT_TRUE(import({{"default/a", "12345"}, {"default/b", "67890"}}));
-  node.context().limits.transfer = 9;
-  for (const Error& refused : {node.run(export_configs(node.context(), node.admin(), "dev", "shop")).error(),
+  node.context().limits.max_transfer_bytes = 9;
+  for (const Error& refused : {node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")).error(),
                                import({{"default/a", "12345"}, {"default/b", "67890"}}).error()}) {
     EXPECT_EQ(refused.code, Code::exhausted);
     EXPECT_THAT(refused.message, HasSubstr("server.max_body"));
     EXPECT_THAT(refused.details, HasSubstr("\"limit_bytes\":9"));
   }
-  node.context().limits.transfer = 10;
-  EXPECT_TRUE(node.run(export_configs(node.context(), node.admin(), "dev", "shop")));
+  node.context().limits.max_transfer_bytes = 10;
+  EXPECT_TRUE(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
 }
 
 TEST_F(Transfer, Returns404ForUnknownPlacesAndAnEmptyExportForEmptyOnes) {
-  const auto missing = whole(node.run(export_configs(node.context(), node.admin(), "nowhere", "")));
+  const auto missing = whole(node.run(export_configs(node.context(), node.admin_context(), "nowhere", "")));
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, Code::not_found);
-  const auto empty = whole(node.run(export_configs(node.context(), node.admin(), "dev", "")));
+  const auto empty = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "")));
   ASSERT_TRUE(empty);
   EXPECT_EQ(unzipped(*empty), Files{});
 }

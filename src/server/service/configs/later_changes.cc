@@ -14,66 +14,66 @@ namespace cc::service {
 namespace {
 
 // A name that stays when list items move. Items without an identity share it.
-std::string lasting_name(const ChangedKey& row) {
-  return without_list_indexes(row.key) + '\n' + row.item_name;
+std::string stable_key_name(const ChangedKey& row) {
+  return strip_list_indexes(row.key) + '\n' + row.item_name;
 }
 
-// The last release that changed each key, by its lasting_name(). The first release of a config changes nothing.
-std::map<std::string, ReleaseInfo> last_changes_of_keys(const Call& call, const HistorySource& history,
-                                                        ReleasePtr newer, Revision after, std::uint64_t& budget) {
+// The last release that changed each key, by its stable_key_name(). The first release of a config changes nothing.
+std::map<std::string, ReleaseInfo> find_last_key_changes(const RequestContext& ctx, const HistorySource& history,
+                                                        ReleasePtr newer, Revision after, std::uint64_t& budget_bytes) {
   constexpr int kMaxReleases = 20;
   std::map<std::string, ReleaseInfo> changes;
-  for (int i = 0; i < kMaxReleases && newer->version > 1 && newer->revision > after; ++i) {
-    if (budget < newer->content.size() || history.until().passed()) break;
-    budget -= newer->content.size();
-    const auto older = history.release(newer->key, newer->version - 1);
-    if (!older || hides(call, *older->value)) break;
-    const auto keys = changed_keys(older->value->format, open_content(call, *older->value), newer->format,
-                                   open_content(call, *newer), history.until());
-    for (const ChangedKey& each : keys.value_or(std::vector<ChangedKey>()))
-      changes.try_emplace(lasting_name(each), static_cast<const ReleaseInfo&>(*newer));
+  for (int i = 0; i < kMaxReleases && newer->number > 1 && newer->revision > after; ++i) {
+    if (budget_bytes < newer->content.size() || history.deadline().is_expired()) break;
+    budget_bytes -= newer->content.size();
+    const auto older = history.load_release(newer->address, newer->number - 1);
+    if (!older || is_hidden_from_caller(ctx, *older->value)) break;
+    const auto keys = diff_keys(older->value->format, reveal_content(ctx, *older->value), newer->format,
+                                   reveal_content(ctx, *newer), history.deadline());
+    for (const ChangedKey& entry : keys.value_or(std::vector<ChangedKey>()))
+      changes.try_emplace(stable_key_name(entry), static_cast<const ReleaseInfo&>(*newer));
     newer = older->value;
   }
   return changes;
 }
 
-contract::ChangeInTarget change_in_target(const ReleaseInfo& release) {
-  return {.version = release.version,
+contract::TargetChange to_target_change(const ReleaseInfo& release) {
+  return {.release_number = release.number,
           .author = release.author,
           .time = release.time,
-          .emergency = !release.emergency.empty()};
+          .emergency = !release.emergency_reason.empty()};
 }
 
 }  // namespace
 
-void mark_later_changes(const Call& call, const HistorySource& history, const PromotionJob& job, PromotedConfig& config,
-                        std::uint64_t& budget) {
-  if (!config.changes() || !job.source || !job.target) return;
+void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& history, const PromotionJob& job, PromotedConfig& config,
+                        std::uint64_t& budget_bytes) {
+  if (!config.has_changes() || !job.source || !job.target) return;
   const ReleasePtr source = job.source->unpack(), target = job.target->unpack();
-  if (!has_flat_keys(target->format)) {
-    if (target->version > 1 && target->revision > source->revision)
-      config.changed_in_target = change_in_target(*target);
+  if (!can_flatten(target->format)) {
+    if (target->number > 1 && target->revision > source->revision)
+      config.changed_in_target = to_target_change(*target);
     return;
   }
   if (config.keys.empty()) return;
-  const auto there = last_changes_of_keys(call, history, target, 0, budget);
+  const auto target_changes = find_last_key_changes(ctx, history, target, 0, budget_bytes);
   Revision oldest = source->revision;
-  for (const auto& [key, release] : there)
+  for (const auto& [key, release] : target_changes)
     oldest = std::min(oldest, release.revision);
-  const auto here = last_changes_of_keys(call, history, source, oldest, budget);
-  if (there.empty()) return;
+  const auto source_changes = find_last_key_changes(ctx, history, source, oldest, budget_bytes);
+  if (target_changes.empty()) return;
   std::map<std::string, const ReleaseInfo*> later;
-  for (const ChangedKey& row : changed_keys(target->format, open_content(call, *target), source->format,
-                                            open_content(call, *source), history.until())
+  for (const ChangedKey& row : diff_keys(target->format, reveal_content(ctx, *target), source->format,
+                                            reveal_content(ctx, *source), history.deadline())
                                    .value_or(std::vector<ChangedKey>())) {
-    const auto in_target = there.find(lasting_name(row)), in_source = here.find(lasting_name(row));
-    if (in_target != there.end() &&
-        (in_source == here.end() || in_source->second.revision < in_target->second.revision))
+    const auto in_target = target_changes.find(stable_key_name(row)), in_source = source_changes.find(stable_key_name(row));
+    if (in_target != target_changes.end() &&
+        (in_source == source_changes.end() || in_source->second.revision < in_target->second.revision))
       later.emplace(row.key, &in_target->second);
   }
-  for (contract::PromotedKey& each : config.keys)
-    if (const auto found = later.find(each.key); found != later.end())
-      each.changed_in_target = change_in_target(*found->second);
+  for (contract::PromotedKey& entry : config.keys)
+    if (const auto found = later.find(entry.key); found != later.end())
+      entry.changed_in_target = to_target_change(*found->second);
 }
 
 }  // namespace cc::service

@@ -24,26 +24,26 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_mapping(Context& context, const Call& call, AuditAction action, MappingKind kind,
+Result<> authorize_mapping(ServiceContext& services, const RequestContext& ctx, AuditAction action, MappingKind kind,
                            std::string_view name) {
-  return authorize(context, call, Permission::manage_environments, action, fmt::format("{}/{}", to_string(kind), name));
+  return authorize(services, ctx, Permission::manage_environments, action, fmt::format("{}/{}", to_string(kind), name));
 }
 
 // The names of clusters and configs among the targets that the caller knows from no config. They refer to `mappings`.
-std::set<std::pair<MappingKind, std::string_view>> foreign_targets(const Context& context,
+std::set<std::pair<MappingKind, std::string_view>> foreign_targets(const ServiceContext& services,
                                                                    const identity::Caller& caller,
                                                                    const std::vector<Mapping>& mappings) {
   std::set<std::pair<MappingKind, std::string_view>> foreign;
-  if (caller.may(Permission::read)) return foreign;
+  if (caller.has_permission(Permission::read)) return foreign;
   // An import must know where to put configs that do not exist yet.
-  const bool imports = caller.may_somewhere(Permission::edit_draft);
-  for (const Mapping& each : mappings) {
-    if (each.kind == MappingKind::spring_label || (each.kind == MappingKind::nacos_data_id && !imports))
-      foreign.emplace(each.kind, each.target);
+  const bool imports = caller.has_permission_anywhere(Permission::edit_draft);
+  for (const Mapping& mapping : mappings) {
+    if (mapping.kind == MappingKind::spring_label || (mapping.kind == MappingKind::nacos_data_id && !imports))
+      foreign.emplace(mapping.kind, mapping.target);
   }
   if (foreign.empty()) return foreign;
-  for (const view::PackedPtr& release : list_readable(context.view, caller, "")) {
-    const KeyParts parts = parts_of(release->key());
+  for (const view::PackedReleasePtr& release : list_readable_configs(services.view, caller, "")) {
+    const AddressParts parts = split_address(release->address());
     foreign.erase({MappingKind::spring_label, parts.cluster});
     foreign.erase({MappingKind::nacos_data_id, parts.name});
   }
@@ -51,134 +51,134 @@ std::set<std::pair<MappingKind, std::string_view>> foreign_targets(const Context
 }
 
 // Repeats the requests of instances with other mappings.
-class MappedReads {
+class MappingSimulator {
  public:
-  MappedReads(Context& context, const Call& call) : context_(context), call_(call) {}
+  MappingSimulator(ServiceContext& services, const RequestContext& ctx) : services_(services), ctx_(ctx) {}
 
   // The key of the config that the instance gets in the place of its own; "" if it gets none.
-  Task<std::string> read(const MergedInstance& instance, const NameMappings& mappings) {
-    const SentNames& sent = instance.names;
-    ConfigKey key = ConfigKey::of(parts_of(instance.key));
+  Task<std::string> resolve(const MergedInstance& instance, const NameMappings& mappings) {
+    const RequestedNames& sent = instance.requested_names;
+    ConfigAddress address = ConfigAddress::from_parts(split_address(instance.address));
     if (instance.protocol == "nacos") {
       const auto either = [](const std::string& name, const std::string& part) { return name.empty() ? part : name; };
-      key = mappings.key_of_nacos(either(sent.tenant, key.environment), either(sent.group, key.application),
-                                  either(sent.data_id, key.name));
+      address = mappings.resolve_nacos_address(either(sent.tenant, address.environment), either(sent.group, address.application),
+                                  either(sent.data_id, address.name));
     } else if (!sent.label.empty()) {
-      key.cluster = mappings.target_of(MappingKind::spring_label, sent.label);
-      auto [known, is_new] = clusters_.try_emplace({key.environment, sent.applications, key.cluster});
+      address.cluster = mappings.resolve(MappingKind::spring_label, sent.label);
+      auto [it, is_new] = clusters_.try_emplace({address.environment, sent.applications, address.cluster});
       if (is_new) {
-        const std::vector<std::string> applications = source_names_in(sent.applications);
-        known->second = co_await answers_for_cluster(context_, call_, key.environment, applications, key.cluster);
+        const std::vector<std::string> applications = parse_name_list(sent.applications);
+        it->second = co_await is_cluster_served(services_, ctx_, address.environment, applications, address.cluster);
       }
-      if (!known->second) co_return "";
-      if (!is_published(key)) key.cluster = kDefaultCluster;
+      if (!it->second) co_return "";
+      if (!is_published(address)) address.cluster = kDefaultCluster;
     } else if (!sent.datacenter.empty() && std::ranges::count(mappings.datacenters(), sent.datacenter) == 0) {
       co_return "";
     }
-    co_return is_published(key) && may_get(instance, key.to_string()) ? key.to_string() : "";
+    co_return is_published(address) && can_get(instance, address.to_string()) ? address.to_string() : "";
   }
 
  private:
-  bool is_published(const ConfigKey& key) const {
-    const view::PackedRelease* const release = context_.view.look_up(key.to_string());
+  bool is_published(const ConfigAddress& address) const {
+    const view::PackedRelease* const release = services_.view.find_packed(address.to_string());
     return release != nullptr && !release->deleted();
   }
 
-  bool may_get(const MergedInstance& instance, const std::string& key) {
-    const view::PackedRelease& release = *context_.view.look_up(key);
-    if (key == instance.key) return true;
+  bool can_get(const MergedInstance& instance, const std::string& address) {
+    const view::PackedRelease& release = *services_.view.find_packed(address);
+    if (address == instance.address) return true;
     if (instance.is_anonymous) return !release.secret();
-    auto [known, is_new] = callers_.try_emplace(instance.owner);
-    if (is_new) known->second = context_.directory->find_by_name(instance.owner, context_.clock.wall());
-    return known->second && gets_content(*known->second, release);
+    auto [it, is_new] = callers_.try_emplace(instance.owner);
+    if (is_new) it->second = services_.user_directory->find_caller_by_name(instance.owner, services_.clock.wall_time());
+    return it->second && can_read_content(*it->second, release);
   }
 
-  Context& context_;
-  const Call& call_;
-  std::map<std::tuple<std::string, std::string, std::string>, bool> clusters_;  // results of answers_for_cluster()
+  ServiceContext& services_;
+  const RequestContext& ctx_;
+  std::map<std::tuple<std::string, std::string, std::string>, bool> clusters_;  // results of is_cluster_served()
   std::map<std::string, identity::CallerPtr> callers_;
 };
 
 }  // namespace
 
-Result<std::vector<Mapping>> list_mappings(Context& context, const Call& call) {
-  TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::mapping_list));
-  const std::vector<Mapping> all = context.mappings->all();
-  const auto foreign = foreign_targets(context, *call.caller, all);
-  std::vector<Mapping> mappings = all;
-  std::erase_if(mappings, [&](const Mapping& each) {
-    if (foreign.contains({each.kind, each.target})) return true;
+Result<std::vector<Mapping>> list_mappings(ServiceContext& services, const RequestContext& ctx) {
+  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::mapping_list));
+  const std::vector<Mapping> all_mappings = services.mappings->list();
+  const auto foreign = foreign_targets(services, *ctx.caller, all_mappings);
+  std::vector<Mapping> mappings = all_mappings;
+  std::erase_if(mappings, [&](const Mapping& mapping) {
+    if (foreign.contains({mapping.kind, mapping.target})) return true;
     // It could be the name of a secret config.
-    if (each.kind == MappingKind::nacos_data_id && call.caller->kind == identity::Caller::Kind::anonymous) return true;
-    const auto target_if = [&](MappingKind kind) { return each.kind == kind ? std::string_view(each.target) : ""; };
-    return !call.caller->may_somewhere(Permission::read, target_if(MappingKind::nacos_namespace),
+    if (mapping.kind == MappingKind::nacos_data_id && ctx.caller->kind == identity::Caller::Kind::anonymous) return true;
+    const auto target_if = [&](MappingKind kind) { return mapping.kind == kind ? std::string_view(mapping.target) : ""; };
+    return !ctx.caller->has_permission_anywhere(Permission::read, target_if(MappingKind::nacos_namespace),
                                        target_if(MappingKind::nacos_group));
   });
   return mappings;
 }
 
-Task<Result<CommitResult>> put_mapping(Context& context, const Call& call, Mapping mapping) {
-  CO_TRYV(authorize_mapping(context, call, AuditAction::mapping_put, mapping.kind, mapping.name));
-  CO_TRYV(check(mapping));
-  CO_TRYV(check_nfc(mapping.target, "target"));
+Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping) {
+  CO_TRYV(authorize_mapping(services, ctx, AuditAction::mapping_put, mapping.kind, mapping.name));
+  CO_TRYV(validate(mapping));
+  CO_TRYV(validate_nfc(mapping.target, "target"));
   log::Command command;
-  log::PutMapping& what = *command.mutable_put_mapping();
-  what.set_kind(std::string(to_string(mapping.kind)));
-  what.set_name(std::move(mapping.name));
-  what.set_target(std::move(mapping.target));
-  co_return co_await propose_done(context, call, std::move(command));
+  log::PutMapping& payload = *command.mutable_put_mapping();
+  payload.set_kind(std::string(to_string(mapping.kind)));
+  payload.set_name(std::move(mapping.name));
+  payload.set_target(std::move(mapping.target));
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> delete_mapping(Context& context, const Call& call, MappingKind kind, std::string name) {
-  CO_TRYV(authorize_mapping(context, call, AuditAction::mapping_delete, kind, name));
-  CO_TRYV(check_name_of_mapping(kind, name));
+Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind, std::string name) {
+  CO_TRYV(authorize_mapping(services, ctx, AuditAction::mapping_delete, kind, name));
+  CO_TRYV(validate_mapping_name(kind, name));
   log::Command command;
-  log::DeleteMapping& what = *command.mutable_delete_mapping();
-  what.set_kind(std::string(to_string(kind)));
-  what.set_name(std::move(name));
-  co_return co_await propose_done(context, call, std::move(command));
+  log::DeleteMapping& payload = *command.mutable_delete_mapping();
+  payload.set_kind(std::string(to_string(kind)));
+  payload.set_name(std::move(name));
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<contract::MappingPreview>> preview_mapping(Context& context, const Call& call, Mapping after) {
-  constexpr std::size_t kPage = 1000, kMaxLosses = 1000, kNamedInstances = 5;
-  const auto now = context.mappings;
-  const NameMappings changed = now->with(after);
+Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping) {
+  constexpr std::size_t kPageSize = 1000, kMaxLosses = 1000, kMaxListedInstances = 5;
+  const auto current = services.mappings;
+  const NameMappings changed = current->with_mapping(mapping);
   contract::MappingPreview preview;
-  if (changed == *now) co_return preview;
-  MappedReads reads(context, call);
-  std::map<std::pair<std::string, std::string>, contract::MappingLoss> losses;
-  InstanceRange range{.key = "", .is_prefix = true};
+  if (changed == *current) co_return preview;
+  MappingSimulator simulator(services, ctx);
+  std::map<std::pair<std::string, std::string>, contract::MappingImpact> losses;
+  InstanceRange range{.address = "", .is_prefix = true};
   do {
-    CO_TRY(const InstanceListing page, co_await list_instances(context, call, range, kPage));
-    if (page.is_filling || !page.missing_nodes.empty()) preview.may_have_more_instances = true;
-    for (const MergedInstance& each : page.items) {
-      const std::string instead = co_await reads.read(each, changed);
-      if (instead == each.key) continue;
+    CO_TRY(const InstancePage page, co_await list_instances(services, ctx, range, kPageSize));
+    if (page.is_warming_up || !page.missing_nodes.empty()) preview.instances_incomplete = true;
+    for (const MergedInstance& instance : page.items) {
+      const std::string replacement = co_await simulator.resolve(instance, changed);
+      if (replacement == instance.address) continue;
       // It is still listed for a config that an earlier change has taken away.
-      if (const std::string before = co_await reads.read(each, *now); before != each.key) continue;
-      if (losses.size() == kMaxLosses && !losses.contains({each.key, instead})) {
-        preview.may_have_more_instances = true;
+      if (const std::string before = co_await simulator.resolve(instance, *current); before != instance.address) continue;
+      if (losses.size() == kMaxLosses && !losses.contains({instance.address, replacement})) {
+        preview.instances_incomplete = true;
         continue;
       }
-      contract::MappingLoss& loss = losses[{each.key, instead}];
-      if (loss.count++ == 0) std::tie(loss.key, loss.instead) = std::tie(each.key, instead);
-      if (loss.count <= kNamedInstances) loss.instances.push_back(printable(each.member_name(), context.limits.name));
+      contract::MappingImpact& loss = losses[{instance.address, replacement}];
+      if (loss.instance_count++ == 0) std::tie(loss.address, loss.replacement_address) = std::tie(instance.address, replacement);
+      if (loss.instance_count <= kMaxListedInstances) loss.instances.push_back(escape_unprintable(instance.member_name(), services.limits.max_name_bytes));
     }
-    range.after = page.next;
-  } while (!range.after.empty());
+    range.cursor = page.next_cursor;
+  } while (!range.cursor.empty());
   for (auto& [keys, loss] : losses)
-    preview.losses.push_back(std::move(loss));
+    preview.impacts.push_back(std::move(loss));
   co_return preview;
 }
 
-Task<bool> answers_for_cluster(Context& context, const Call& call, const std::string& environment,
+Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                const std::vector<std::string>& applications, const std::string& cluster) {
   if (cluster.empty() || cluster == kDefaultCluster || is_default_branch(cluster)) co_return true;
   for (const std::string& application : applications) {
-    if (!context.view.list(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty()) co_return true;
+    if (!services.view.list(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty()) co_return true;
   }
   for (const std::string& application : applications) {
-    const auto clusters = co_await list_clusters(context, call, environment, application, {});
+    const auto clusters = co_await list_clusters(services, ctx, environment, application, {});
     if (clusters && std::ranges::find(clusters->items, cluster, &Cluster::name) != clusters->items.end())
       co_return true;
   }

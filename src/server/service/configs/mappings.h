@@ -14,19 +14,19 @@
 namespace cc::service {
 
 // Omits the mappings to environments and applications in which the caller may read nothing.
-Result<std::vector<Mapping>> list_mappings(Context& context, const Call& call);
+Result<std::vector<Mapping>> list_mappings(ServiceContext& services, const RequestContext& ctx);
 
 // Both need an administrator of all environments. If clients would get other configs of an environment that needs
-// approvals or is frozen, they also need Call::emergency.
-Task<Result<CommitResult>> put_mapping(Context& context, const Call& call, Mapping mapping);
-Task<Result<CommitResult>> delete_mapping(Context& context, const Call& call, MappingKind kind, std::string name);
+// approvals or is frozen, they also need RequestContext::emergency.
+Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping);
+Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind, std::string name);
 
-// The instances that would no longer get a config with the mapping `after`; an empty target deletes it.
+// The instances that would no longer get a config with the mapping `mapping`; an empty target deletes it.
 // requires: the caller may make this change
-Task<Result<contract::MappingPreview>> preview_mapping(Context& context, const Call& call, Mapping after);
+Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping);
 
 // Whether a Spring client of these applications gets an answer if its label leads to this cluster.
-Task<bool> answers_for_cluster(Context& context, const Call& call, const std::string& environment,
+Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                const std::vector<std::string>& applications, const std::string& cluster);
 
 }  // namespace cc::service

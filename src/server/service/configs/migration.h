@@ -17,26 +17,26 @@
 namespace cc::service {
 
 // Checks the source, and the number of earlier releases.
-Result<> check_migration(const contract::Import& import, const ExportManifest& listing);
+Result<> validate_migration(const contract::ImportParams& import, const ExportManifest& manifest);
 
-struct HistoryToImport {
+struct HistoryImport {
   std::string_view source;
-  const ConfigKey& key;
-  const ManifestEntry& listed;
+  const ConfigAddress& address;
+  const ManifestEntry& manifest_entry;
   const Release* published;  // or the tombstone; null: none
   bool is_secret;
 };
 // Sets `origin` and `earlier`. Authors and times decide what a rollback to a time does, so callers who do not
 // administer the application set only the comment. Returns the number of earlier releases that are missing here,
 // including those that it leaves out. Blocks.
-Result<std::uint64_t> put_imported_history(const Limits& limits, const sealing::Keyring* keyring,
-                                           const identity::Caller& caller, const HistoryToImport& history,
-                                           const Deadline& until, log::PublishConfigs::One& into);
+Result<std::uint64_t> add_imported_history(const Limits& limits, const sealing::Keyring* keyring,
+                                           const identity::Caller& caller, const HistoryImport& history,
+                                           const Deadline& deadline, log::PublishConfigs::Item& out);
 
-Task<Result<Page<MigratedConfig>>> list_migrated_configs(Context& context, const Call& call,
-                                                         contract::MigratedConfigFilter filter);
+Task<Result<Page<MigratedConfig>>> list_migrated_configs(ServiceContext& services, const RequestContext& ctx,
+                                                         contract::ListMigratedConfigsRequest filter);
 // Marks name users and applications, so they are only for administrators of everything.
-Task<Result<Page<ImportMark>>> list_import_marks(Context& context, const Call& call, contract::ImportMarkFilter filter);
-Task<Result<CommitResult>> put_import_marks(Context& context, const Call& call, contract::ImportMarks wanted);
+Task<Result<Page<ImportMark>>> list_import_marks(ServiceContext& services, const RequestContext& ctx, contract::ListImportMarksRequest filter);
+Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx, contract::PutImportMarksRequest request);
 
 }  // namespace cc::service

@@ -10,14 +10,14 @@
 
 namespace cc::service {
 
-struct Call;
+struct RequestContext;
 
 // Warnings that name the keys, without values. requires: the caller may see both contents
-std::vector<Error> warnings_of_old_passwords(const Call& call, const Release& now, const Release& then);
+std::vector<Error> find_old_password_warnings(const RequestContext& ctx, const Release& latest, const Release& target);
 
-// `then` with the passwords of `now`. Those that `now` does not have stay. conflict if it is not known which is which,
+// `target` with the passwords of `latest`. Those that `latest` does not have stay. conflict if it is not known which is which,
 // or if they cannot be written there.
-Result<ReleasePtr> with_current_passwords(const Call& call, const ReleasePtr& now, const ReleasePtr& then,
-                                          const Deadline& until);
+Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest, const ReleasePtr& target,
+                                          const Deadline& deadline);
 
 }  // namespace cc::service

@@ -32,7 +32,7 @@ namespace {
 
 // Of each config. The pipeline's own last release is compared in addition.
 constexpr std::size_t kMaxReplacedContents = 20, kMaxReleasesSincePipeline = 200;
-constexpr std::size_t kMaxListedStops = 100, kQuotedOfReason = 80;
+constexpr std::size_t kMaxListedConflicts = 100, kMaxQuotedReasonBytes = 80;
 
 // What the command does to an existing or deleted config.
 struct PipelineFile {
@@ -47,67 +47,67 @@ struct PipelineFile {
 // A content that is no longer served, because people or the leader have intervened.
 struct ReplacedContent {
   ReleasePtr content;  // null: the config was deleted then
-  Error what;          // who did what
-  bool by_hand = false;
+  Error description;          // who did what
+  bool is_manual = false;
 };
 
-enum class EffectKind : unsigned char { comes, is_replaced, is_removed };
+enum class EffectKind : unsigned char { added, replaced, removed };
 
 // One effect of a change on a value. Its place has no numbers of items, documents and lines, which other changes move.
 struct ValueEffect {
   EffectKind kind;
-  std::string place, item;
+  std::string path, item;
   std::optional<std::string> value;  // nullopt stands for any value
   std::string key;                   // for messages
   bool operator<(const ValueEffect& other) const {
-    return std::tie(kind, place, item, value) < std::tie(other.kind, other.place, other.item, other.value);
+    return std::tie(kind, path, item, value) < std::tie(other.kind, other.path, other.item, other.value);
   }
 };
 using ValueEffects = std::set<ValueEffect>;
 
-std::string without_positions(std::string_view key) {
+std::string strip_positions(std::string_view key) {
   if (key.starts_with("line ")) return "";
-  std::string place;
+  std::string path;
   for (const char c : trim(key.substr(0, key.find("(document ")))) {
-    if (c < '0' || c > '9' || !place.ends_with('[')) place += c;
+    if (c < '0' || c > '9' || !path.ends_with('[')) path += c;
   }
-  return place;
+  return path;
 }
 
 // The words of one number, name or address, without quotes, case and notation. nullopt for a value that can hold
 // several settings, such as a command line or an embedded file.
-std::optional<std::vector<std::string>> words_of_simple_value(std::string_view value) {
-  constexpr std::size_t kLongest = 200;
+std::optional<std::vector<std::string>> tokenize_simple_value(std::string_view value) {
+  constexpr std::size_t kMax = 200;
   value = trim(value);
-  if (value.size() > kLongest || value.find_first_of(" \t\r\n,;&?|") != std::string_view::npos) return std::nullopt;
+  if (value.size() > kMax || value.find_first_of(" \t\r\n,;&?|") != std::string_view::npos) return std::nullopt;
   std::string spaced;
   for (const char c : value)
-    spaced += std::ispunct(static_cast<unsigned char>(c)) != 0 && !std::string_view(".-_").contains(c) ? ' ' : lower(c);
+    spaced += std::ispunct(static_cast<unsigned char>(c)) != 0 && !std::string_view(".-_").contains(c) ? ' ' : to_ascii_lower(c);
   std::vector<std::string> words;
   for (const std::string_view written : split(spaced, ' ')) {
-    if (std::string word = value_of_notation(written); !word.empty()) words.push_back(std::move(word));
+    if (std::string word = normalize_literal(written); !word.empty()) words.push_back(std::move(word));
   }
   return words;
 }
 
 // What another value must not have in common with this one, to be a correction of it. That is its words as a whole, and
 // each that `before` lacks. Of a value that is not simple, nobody knows the wrong part: it resembles any other.
-std::vector<std::optional<std::string>> likenesses_of(std::string_view value, std::optional<std::string_view> before) {
-  const auto words = words_of_simple_value(value);
+std::vector<std::optional<std::string>> value_fingerprints(std::string_view value, std::optional<std::string_view> before) {
+  const auto words = tokenize_simple_value(value);
   if (!words) return {std::nullopt};
-  const auto old = before ? words_of_simple_value(*before) : std::nullopt;
-  std::vector<std::optional<std::string>> all;
-  std::string whole;
+  const auto old = before ? tokenize_simple_value(*before) : std::nullopt;
+  std::vector<std::optional<std::string>> result;
+  std::string combined;
   for (const std::string& word : *words) {
-    whole.append(whole.empty() ? "" : " ").append(word);
-    if (old && std::ranges::count(*old, word) == 0) all.emplace_back(word);
+    combined.append(combined.empty() ? "" : " ").append(word);
+    if (old && std::ranges::count(*old, word) == 0) result.emplace_back(word);
   }
-  all.emplace_back(std::move(whole));
-  return all;
+  result.emplace_back(std::move(combined));
+  return result;
 }
 
 // Any two changes of the order resemble each other: which of two items has moved is a matter of view.
-void add_likenesses(const std::vector<ChangedKey>& rows, ValueEffects& effects) {
+void add_fingerprint_effects(const std::vector<ChangedKey>& rows, ValueEffects& effects) {
   std::set<std::string_view> removed;  // a line that has moved is a removed and a new one
   for (const ChangedKey& row : rows) {
     if (row.before && !row.after && row.line != 0 && !trim(*row.before).empty()) removed.insert(*row.before);
@@ -115,129 +115,129 @@ void add_likenesses(const std::vector<ChangedKey>& rows, ValueEffects& effects) 
   for (const ChangedKey& row : rows) {
     if (!row.after) continue;
     const auto add = [&](const std::string& key, std::string_view value) {
-      for (std::optional<std::string>& each : likenesses_of(value, row.before))
-        effects.insert({EffectKind::comes, without_positions(key), row.item_name, std::move(each), key});
+      for (std::optional<std::string>& fingerprint : value_fingerprints(value, row.before))
+        effects.insert({EffectKind::added, strip_positions(key), row.item_name, std::move(fingerprint), key});
     };
     if (row.kind == ChangedKey::Kind::value) add(row.key, *row.after);
-    for (const FlatKey& part : row.parts) {
+    for (const FlatKey& part : row.item_values) {
       if (!trim(part.value).empty()) add(part.key, part.value);
     }
     if (row.kind == ChangedKey::Kind::moved || (row.kind == ChangedKey::Kind::item && removed.contains(*row.after)))
-      effects.insert({EffectKind::comes, "(order)", "", std::nullopt, row.key});
+      effects.insert({EffectKind::added, "(order)", "", std::nullopt, row.key});
   }
 }
 
 // `content`: nullopt for a deletion. `is_exact`: values that only resemble each other have different effects.
-Result<ValueEffects> effects_on(const Call& call, const Release& current, Format format,
-                                std::optional<std::string_view> content, bool is_exact, const Deadline& until) {
+Result<ValueEffects> compute_effects(const RequestContext& ctx, const Release& current, Format format,
+                                std::optional<std::string_view> content, bool is_exact, const Deadline& deadline) {
   ValueEffects effects;
   if (current.deleted == content.has_value())
-    effects.insert({content ? EffectKind::comes : EffectKind::is_removed, "/", "", "", ""});
+    effects.insert({content ? EffectKind::added : EffectKind::removed, "/", "", "", ""});
   if (current.deleted) return effects;
-  const auto rows = changed_keys(current.format, open_for_check(call, current), content ? format : current.format,
-                                 content.value_or(""), until);
+  const auto rows = diff_keys(current.format, read_for_validation(ctx, current), content ? format : current.format,
+                                 content.value_or(""), deadline);
   if (!rows) return fail(errors::PipelineCheckTimeout{});
   const bool has_notations = format == Format::yaml || format == Format::json;
   for (const ChangedKey& row : *rows) {
     const auto add = [&](EffectKind kind, std::string_view key, std::string_view value) {
       if (key.starts_with("line ") && trim(value).empty()) return;
       // A formatter that writes true for yes has not corrected the value.
-      const std::string text = has_notations ? value_of_notation(trim(value)) : std::string(trim(value));
-      effects.insert({kind, without_positions(key), row.item_name, text, std::string(key)});
+      const std::string text = has_notations ? normalize_literal(trim(value)) : std::string(trim(value));
+      effects.insert({kind, strip_positions(key), row.item_name, text, std::string(key)});
     };
-    const EffectKind goes = row.after ? EffectKind::is_replaced : EffectKind::is_removed;
-    for (const FlatKey& part : row.parts)
-      add(row.after ? EffectKind::comes : goes, part.key, part.value);
-    if (row.before) add(goes, row.key, *row.before);
-    if (row.after) add(EffectKind::comes, row.key, *row.after);
+    const EffectKind old_value_effect = row.after ? EffectKind::replaced : EffectKind::removed;
+    for (const FlatKey& part : row.item_values)
+      add(row.after ? EffectKind::added : old_value_effect, part.key, part.value);
+    if (row.before) add(old_value_effect, row.key, *row.before);
+    if (row.after) add(EffectKind::added, row.key, *row.after);
   }
-  if (!is_exact) add_likenesses(*rows, effects);
+  if (!is_exact) add_fingerprint_effects(*rows, effects);
   return effects;
 }
 
-bool has_effect(const ValueEffects& effects, const ValueEffect& one) {
-  const auto first = effects.lower_bound({one.kind, one.place, one.item, std::nullopt, ""});
-  if (first == effects.end() || first->kind != one.kind || first->place != one.place || first->item != one.item)
+bool has_effect(const ValueEffects& effects, const ValueEffect& effect) {
+  const auto first = effects.lower_bound({effect.kind, effect.path, effect.item, std::nullopt, ""});
+  if (first == effects.end() || first->kind != effect.kind || first->path != effect.path || first->item != effect.item)
     return false;
-  return !one.value || !first->value || effects.contains(one);
+  return !effect.value || !first->value || effects.contains(effect);
 }
 
 bool is_access_key(std::string_view author) {
   return author.starts_with("key:");
 }
 
-// `back`: the effects of going back to a replaced content. `keeps_newer`: a value that has replaced it must stay, too.
-std::optional<std::string> undone_key(const ValueEffects& wanted, const ValueEffects& back, bool keeps_newer) {
-  for (ValueEffect effect : wanted) {
-    if ((keeps_newer || effect.kind != EffectKind::is_replaced) && has_effect(back, effect)) return effect.key;
-    if (!keeps_newer || effect.kind == EffectKind::comes) continue;
-    effect.kind = effect.kind == EffectKind::is_removed ? EffectKind::is_replaced : EffectKind::is_removed;
-    if (back.contains(effect)) return effect.key;
+// `reverting`: the effects of going back to a replaced content. `keeps_newer`: a value that has replaced it must stay, too.
+std::optional<std::string> find_undone_key(const ValueEffects& proposed, const ValueEffects& reverting, bool keeps_newer) {
+  for (ValueEffect effect : proposed) {
+    if ((keeps_newer || effect.kind != EffectKind::replaced) && has_effect(reverting, effect)) return effect.key;
+    if (!keeps_newer || effect.kind == EffectKind::added) continue;
+    effect.kind = effect.kind == EffectKind::removed ? EffectKind::replaced : EffectKind::removed;
+    if (reverting.contains(effect)) return effect.key;
   }
   return std::nullopt;
 }
 
-Error intervention_of(const ReleaseInfo& release) {
+Error intervention_error(const ReleaseInfo& release) {
   const std::string time = format_time(release.time);
-  Error what = errors::PipelineChangedByHand{.author = release.author, .time = time, .version = release.version};
-  if (release.deleted) what = errors::ImportConfigDeleted{.author = release.author, .time = time};
-  if (release.rolled_back_from) what = errors::PipelineRolledBack{.author = release.author, .time = time};
-  const std::string& why = release.emergency.empty() ? release.comment : release.emergency;
-  if (why.empty()) return what;
-  return std::move(what).with_advice(errors::ImportReleaseComment{.comment = printable(why, kQuotedOfReason)});
+  Error description = errors::PipelineChangedByHand{.author = release.author, .time = time, .version = release.number};
+  if (release.deleted) description = errors::ImportConfigDeleted{.author = release.author, .time = time};
+  if (release.rolled_back_from) description = errors::PipelineRolledBack{.author = release.author, .time = time};
+  const std::string& reason = release.emergency_reason.empty() ? release.comment : release.emergency_reason;
+  if (reason.empty()) return description;
+  return std::move(description).with_advice(errors::ImportReleaseComment{.comment = escape_unprintable(reason, kMaxQuotedReasonBytes)});
 }
 
 class PipelineCheck {
  public:
   // `is_reviewed`: people will see the differences before they are published.
-  PipelineCheck(const Call& call, const HistorySource& history, const state::Queries& here,
+  PipelineCheck(const RequestContext& ctx, const HistorySource& history, const state::Queries& queries,
                 const sealing::Keyring* keyring, bool is_reviewed)
-      : call_(call),
-        caller_(*call.caller),
+      : ctx_(ctx),
+        caller_(*ctx.caller),
         history_(history),
-        here_(here),
+        queries_(queries),
         keyring_(keyring),
-        is_pipeline_(call.pipeline && !source_of(call).empty()),
+        is_pipeline_(ctx.pipeline && !get_release_source(ctx).empty()),
         is_reviewed_(is_reviewed) {}
 
   // What the file would undo; nullopt: nothing.
-  Result<std::optional<Error>> undone_by(const PipelineFile& file) const {
+  Result<std::optional<Error>> find_conflict(const PipelineFile& file) const {
     const Release& current = *file.current;
     std::optional<std::string> content;
     if (!file.remove) {
-      TRY(content, content_of(file));
+      TRY(content, load_content(file));
       if (!content) return std::nullopt;
     }
-    const bool is_equal = current.deleted ? !content : content == open_for_check(call_, current);
+    const bool is_equal = current.deleted ? !content : content == read_for_validation(ctx_, current);
     if (is_equal && !is_hidden(current)) return std::nullopt;
-    TRY(const Interventions since, interventions(current));
+    TRY(const Interventions since, find_interventions(current));
     if (since.replaced.empty()) return std::nullopt;
     // A comparison with a hidden content of others confirms a guess, if the caller can have the guess replaced by it.
     ReleasePtr known = file.current;
     if (is_hidden(current) && !current.deleted) {
-      TRY(known, own_content_of(current.key, since.latest));
+      TRY(known, find_own_content(current.address, since.latest));
     }
-    const Release& now = known ? *known : current;
+    const Release& baseline = known ? *known : current;
     // Without `known`, all contents but the hidden one would resemble the old one, which would confirm a guess, too.
     const bool is_exact = !known;
-    TRY(const ValueEffects wanted, effects_on(call_, now, file.format, content, is_exact, history_.until()));
+    TRY(const ValueEffects proposed, compute_effects(ctx_, baseline, file.format, content, is_exact, history_.deadline()));
     bool keeps_newer = since.has_base && !is_reviewed_;
-    for (const auto& [old, what, by_hand] : since.replaced) {
+    for (const auto& [old, description, is_manual] : since.replaced) {
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
       const bool is_unknown = hidden && old && !is_own(*old);
       if (is_unknown && (old->source.empty() || old->rolled_back_from)) continue;
-      if (is_unknown || (old && !known && (!by_hand || since.latest.rolled_back_from)))
-        return std::optional<Error>(Error(what).with_advice(errors::PipelineCannotCompare{}));
-      keeps_newer = keeps_newer && by_hand && !hidden;
-      TRY(const ValueEffects back,
-          effects_on(call_, now, old ? old->format : now.format,
-                     old ? std::optional<std::string_view>(open_for_check(call_, *old)) : std::nullopt, is_exact,
-                     history_.until()));
-      const auto key = undone_key(wanted, back, keeps_newer);
+      if (is_unknown || (old && !known && (!is_manual || since.latest.rolled_back_from)))
+        return std::optional<Error>(Error(description).with_advice(errors::PipelineCannotCompare{}));
+      keeps_newer = keeps_newer && is_manual && !hidden;
+      TRY(const ValueEffects reverting,
+          compute_effects(ctx_, baseline, old ? old->format : baseline.format,
+                     old ? std::optional<std::string_view>(read_for_validation(ctx_, *old)) : std::nullopt, is_exact,
+                     history_.deadline()));
+      const auto key = find_undone_key(proposed, reverting, keeps_newer);
       if (!key) continue;
-      if (hidden || key->empty()) return std::optional<Error>(what);
-      Error undone = Error(what).with_advice(errors::PipelineUndoesKey{.key = *key});
-      if (by_hand || std::ranges::includes(wanted, back, std::less<>())) return std::optional<Error>(undone);
+      if (hidden || key->empty()) return std::optional<Error>(description);
+      Error undone = Error(description).with_advice(errors::PipelineUndoesKey{.key = *key});
+      if (is_manual || std::ranges::includes(proposed, reverting, std::less<>())) return std::optional<Error>(undone);
       return std::optional<Error>(std::move(undone).with_advice(errors::PipelineHasPartOfChange{}));
     }
     return std::nullopt;
@@ -250,22 +250,22 @@ class PipelineCheck {
     ReleaseInfo latest{};                   // the newest release that is not the copy of a restore
   };
 
-  bool is_hidden(const Release& release) const { return hides(call_, release); }
+  bool is_hidden(const Release& release) const { return is_hidden_from_caller(ctx_, release); }
 
   // nullopt for a draft that is not to be checked: that of a person, a hidden one, or one that the state will refuse.
-  Result<std::optional<std::string>> content_of(const PipelineFile& file) const {
+  Result<std::optional<std::string>> load_content(const PipelineFile& file) const {
     const Release& current = *file.current;
     const auto open = [&](std::string_view stored) {
       return std::optional(
-          open_text(keyring_, call_, {.config = current.key_text, .content = stored, .is_secret = false}).value_or(""));
+          reveal_text(keyring_, ctx_, {.address = current.address_text, .content = stored, .is_secret = false}).value_or(""));
     };
     if (!file.from_draft) return open(file.stored);
-    const auto draft = here_.draft(current.key);
+    const auto draft = queries_.get_draft(current.address);
     if (!draft && draft.error().code == Code::not_found) return std::nullopt;
     if (!draft) return fail(draft.error());
-    if (!caller_.is(draft->author)) {
+    if (!caller_.matches_actor(draft->author)) {
       if (!is_access_key(draft->author)) return std::nullopt;
-      if ((draft->secret || current.secret) && !try_open(call_, current.key_text, 0)) return std::nullopt;
+      if ((draft->secret || current.secret) && !try_reveal(ctx_, current.address_text, 0)) return std::nullopt;
     }
     if (file.draft_md5.empty()) return open(file.stored);
     return draft->md5 == file.draft_md5 ? open(draft->content) : std::nullopt;
@@ -274,29 +274,29 @@ class PipelineCheck {
   // The caller knows only the secret contents that it wrote itself. The author of a rollback has written nothing.
   bool is_own(const ReleaseInfo& release) const {
     return !release.rolled_back_from &&
-           caller_.is(release.draft_author.empty() ? release.author : release.draft_author);
+           caller_.matches_actor(release.draft_author.empty() ? release.author : release.draft_author);
   }
 
   // The release itself, or the one that it has rolled back to; null unless the caller wrote that.
-  Result<ReleasePtr> own_content_of(const ConfigKey& key, const ReleaseInfo& release) const {
-    Version version = release.version;
+  Result<ReleasePtr> find_own_content(const ConfigAddress& address, const ReleaseInfo& release) const {
+    ReleaseNumber release_number = release.number;
     for (std::size_t i = 0; i < kMaxReplacedContents; ++i) {
-      const auto found = history_.release(key, version);
+      const auto found = history_.load_release(address, release_number);
       if (!found && found.error().code == Code::not_found) break;
       if (!found) return fail(found.error());
       if (!found->value->rolled_back_from) return is_own(*found->value) ? found->value : ReleasePtr();
-      version = *found->value->rolled_back_from;
+      release_number = *found->value->rolled_back_from;
     }
     return ReleasePtr();
   }
 
-  Result<Interventions> interventions(const Release& current) const {
-    TRY(const Revision mark, here_.pipeline_mark(current.key_text));
+  Result<Interventions> find_interventions(const Release& current) const {
+    TRY(const Revision mark, queries_.get_pipeline_mark(current.address_text));
     // A user who applies files without Git cannot tell own changes from those of others. Only rollbacks count then.
     const auto is_base = [&](const ReleaseInfo& release) {
-      const bool is_draft_of_person = is_access_key(release.author) && release.change_request == 0 &&
+      const bool is_user_draft = is_access_key(release.author) && release.change_request == 0 &&
                                       !release.draft_author.empty() && !is_access_key(release.draft_author);
-      const bool is_from_files = !release.source.empty() && !is_draft_of_person;
+      const bool is_from_files = !release.source.empty() && !is_user_draft;
       return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || is_from_files));
     };
     // A restore publishes each config again, which is neither a run of the pipeline nor a change by hand.
@@ -306,10 +306,10 @@ class PipelineCheck {
     std::vector<ReleaseInfo> releases;
     if (!is_copy(current)) releases.push_back(current);
     if (releases.empty() || !is_base(current)) {
-      TRY(const auto page, history_.history(current.key, {.limit = kMaxReleasesSincePipeline, .cursor = {}}));
-      for (const ReleaseInfo& each : page.value.items) {
-        if (each.revision < current.revision && !is_copy(each) && (releases.empty() || !is_base(releases.back())))
-          releases.push_back(each);
+      TRY(const auto page, history_.list_releases(current.address, {.limit = kMaxReleasesSincePipeline, .cursor = {}}));
+      for (const ReleaseInfo& info : page.value.items) {
+        if (info.revision < current.revision && !is_copy(info) && (releases.empty() || !is_base(releases.back())))
+          releases.push_back(info);
       }
     }
     if (releases.empty()) releases.push_back(current);
@@ -318,10 +318,10 @@ class PipelineCheck {
       if (i > kMaxReplacedContents && !(found.has_base && i + 1 == releases.size())) continue;
       ReleasePtr old;
       if (!releases[i].deleted) {
-        TRY(const auto release, history_.release(current.key, releases[i].version));
+        TRY(const auto release, history_.load_release(current.address, releases[i].number));
         old = release.value;
       }
-      found.replaced.push_back({old, intervention_of(releases[i - 1]), !releases[i - 1].rolled_back_from});
+      found.replaced.push_back({old, intervention_error(releases[i - 1]), !releases[i - 1].rolled_back_from});
     }
     TRYV(add_stopped(current, std::max(mark, found.has_base ? releases.back().revision : 0), found.replaced));
     return found;
@@ -330,101 +330,101 @@ class PipelineCheck {
   // The contents of gray releases that were abandoned after a revision: of rollouts, of those that the leader stopped,
   // and of a pipeline's that another user stopped.
   Result<> add_stopped(const Release& current, Revision after, std::vector<ReplacedContent>& replaced) const {
-    TRY(const auto periods, here_.gray_periods(current.key_text));
+    TRY(const auto periods, queries_.list_gray_periods(current.address_text));
     std::size_t count = 0;
-    for (auto each = periods.rbegin(); each != periods.rend() && count < kMaxReplacedContents; ++each) {
-      if (each->ended <= after || each->ended_how != AuditAction::gray_abandon) continue;
-      const bool is_by_hand = !start_of_rollout(each->name) && each->ended_by != "system";
-      if (is_by_hand && caller_.is(each->ended_by)) continue;
+    for (auto period = periods.rbegin(); period != periods.rend() && count < kMaxReplacedContents; ++period) {
+      if (period->end_revision <= after || period->end_action != AuditAction::gray_abandon) continue;
+      const bool is_manual = !parse_rollout_revision(period->name) && period->ended_by != "system";
+      if (is_manual && caller_.matches_actor(period->ended_by)) continue;
       ++count;
-      TRY(ReleasePtr content, history_.gray_content(current.key, each->content));
-      if (is_by_hand && content->source.empty()) continue;
-      if (content->change_request != 0 && caller_.is(each->ended_by)) continue;  // it has updated its own request
+      TRY(ReleasePtr content, history_.load_gray_content(current.address, period->content_revision));
+      if (is_manual && content->source.empty()) continue;
+      if (content->change_request != 0 && caller_.matches_actor(period->ended_by)) continue;  // it has updated its own request
       replaced.push_back({std::move(content),
                           errors::PipelineRolloutStopped{
-                              .name = each->name, .author = each->ended_by, .time = format_time(each->ended_time)}});
+                              .name = period->name, .author = period->ended_by, .time = format_time(period->ended_at)}});
     }
     return {};
   }
 
-  const Call& call_;
+  const RequestContext& ctx_;
   const identity::Caller& caller_;
   const HistorySource& history_;
-  const state::Queries& here_;
+  const state::Queries& queries_;
   const sealing::Keyring* keyring_;
   const bool is_pipeline_, is_reviewed_;
 };
 
-std::string address_of(const log::Key& key) {
-  return ConfigKey{key.environment(), key.application(), key.cluster(), key.name()}.to_string();
+std::string format_log_address(const log::ConfigAddress& key) {
+  return ConfigAddress{key.environment(), key.application(), key.cluster(), key.name()}.to_string();
 }
 
-std::vector<PipelineFile> pipeline_files(const Context& context, const log::Command& command) {
+std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const log::Command& command) {
   std::vector<PipelineFile> files;
-  const auto add = [&](const log::Key& key, const auto& one, bool from_draft, std::string_view draft_md5) {
-    ReleasePtr current = context.view.find(address_of(key));
-    if (!current || one.rolled_back_from() != 0) return;
-    files.push_back({std::move(current), one.remove(), parse_format(one.format()).value_or(Format::text), one.content(),
+  const auto add = [&](const log::ConfigAddress& key, const auto& item, bool from_draft, std::string_view draft_md5) {
+    ReleasePtr current = services.view.find(format_log_address(key));
+    if (!current || item.rolled_back_from() != 0) return;
+    files.push_back({std::move(current), item.remove(), parse_format(item.format()).value_or(Format::text), item.content(),
                      from_draft, draft_md5});
   };
-  for (const log::PublishConfigs::One& one : command.publish_configs().configs())
-    add(one.key(), one, one.from_draft(), one.from_draft() ? std::string_view(one.md5()) : "");
+  for (const log::PublishConfigs::Item& item : command.publish_configs().configs())
+    add(item.address(), item, item.from_draft(), item.from_draft() ? std::string_view(item.md5()) : "");
   for (const log::ChangeItem& item : command.put_change_request().items()) {
-    if (!item.keep()) add(item.key(), item, item.draft() != 0, "");
+    if (!item.keep()) add(item.address(), item, item.draft_revision() != 0, "");
   }
   if (const log::PutGrayRelease& gray = command.put_gray_release(); gray.has_content())
-    add(gray.key(), gray.content(), false, "");
+    add(gray.address(), gray.content(), false, "");
   return files;
 }
 
 }  // namespace
 
-std::string source_of(const Call& call) {
-  if (!call.caller->source.empty() || !call.pipeline) return call.caller->source;
-  const ReleaseSource& stated = call.pipeline->source;
-  const bool is_by_hand = stated.commit.empty() && call.caller->kind != identity::Caller::Kind::access_key;
-  return is_by_hand ? "" : source_as_text(stated);
+std::string get_release_source(const RequestContext& ctx) {
+  if (!ctx.caller->workload_source.empty() || !ctx.pipeline) return ctx.caller->workload_source;
+  const ReleaseSource& stated = ctx.pipeline->source;
+  const bool is_manual = stated.commit.empty() && ctx.caller->kind != identity::Caller::Kind::access_key;
+  return is_manual ? "" : serialize_release_source(stated);
 }
 
-bool needs_pipeline_check(const Context& context, const Call& call, const log::Command& command) {
-  if (call.pipeline) {
-    return !call.pipeline->force && (command.has_publish_configs() || command.has_put_change_request() ||
+bool needs_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
+  if (ctx.pipeline) {
+    return !ctx.pipeline->force && (command.has_publish_configs() || command.has_put_change_request() ||
                                      command.put_gray_release().has_content());
   }
   // force=true does not skip unchanged contents. Rollbacks and imports have an action.
   const log::PublishConfigs& publishing = command.publish_configs();
-  if (call.caller->kind != identity::Caller::Kind::access_key || !publishing.skip_unchanged() ||
-      publishing.by_other_protocol() || !publishing.action().empty())
+  if (ctx.caller->kind != identity::Caller::Kind::access_key || !publishing.skip_unchanged() ||
+      publishing.from_compat_protocol() || !publishing.action().empty())
     return false;
   // Most publishes need no look at the history.
-  return std::ranges::any_of(publishing.configs(), [&](const log::PublishConfigs::One& one) {
-    if (context.directory->needs_steps(one.key().environment(), one.key().application(), one.key().name())) return true;
-    const ReleasePtr current = context.view.find(address_of(one.key()));
+  return std::ranges::any_of(publishing.configs(), [&](const log::PublishConfigs::Item& item) {
+    if (services.user_directory->requires_rollout(item.address().environment(), item.address().application(), item.address().name())) return true;
+    const ReleasePtr current = services.view.find(format_log_address(item.address()));
     return current && current->rolled_back_from;
   });
 }
 
-Task<Result<>> check_pipeline(Context& context, const Call& call, log::Command& command) {
+Task<Result<>> check_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
   // Publishes without a source look like changes by hand, so the state would refuse concurrent ones.
-  if (call.pipeline) command.set_pipeline_checked(context.view.revision());
-  const std::vector<PipelineFile> files = pipeline_files(context, command);
+  if (ctx.pipeline) command.set_pipeline_checked_revision(services.view.revision());
+  const std::vector<PipelineFile> files = pipeline_files(services, command);
   if (files.empty()) co_return Result<>{};
   co_return co_await query_history(
-      context, call, Work::parse, [&, keyring = context.keyring](const HistorySource& history) -> Result<> {
-        const state::Queries here = context.queries.until(history.until());
-        const PipelineCheck check(call, history, here, keyring.get(), command.has_put_change_request());
+      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const HistorySource& history) -> Result<> {
+        const state::Queries queries = services.queries.with_deadline(history.deadline());
+        const PipelineCheck check(ctx, history, queries, keyring.get(), command.has_put_change_request());
         std::size_t count = 0;
         Error first;
         boost::json::array listed;
         for (const PipelineFile& file : files) {
-          TRY(const std::optional<Error> undone, check.undone_by(file));
-          if (!undone || ++count > kMaxListedStops) continue;
-          if (count == 1) first = Error(*undone).with_context(file.current->key_text);
-          boost::json::object stop = problem_json(*undone);
-          stop["name"] = file.current->key_text;
-          listed.push_back(std::move(stop));
+          TRY(const std::optional<Error> undone, check.find_conflict(file));
+          if (!undone || ++count > kMaxListedConflicts) continue;
+          if (count == 1) first = Error(*undone).with_context(file.current->address_text);
+          boost::json::object conflict = error_to_problem_json(*undone);
+          conflict["name"] = file.current->address_text;
+          listed.push_back(std::move(conflict));
         }
-        end_check(call);  // undone_by() names no key of a hidden content
+        end_secret_validation(ctx);  // find_conflict() names no key of a hidden content
         if (count == 0) return {};
         return fail(errors::PipelineUndoesChanges{.count = count, .first = first},
                     boost::json::serialize(boost::json::object{{"count", count}, {"errors", listed}}));

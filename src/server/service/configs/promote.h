@@ -18,34 +18,34 @@
 
 namespace cc::service {
 
-using contract::Promoted;
+using contract::PromotionOutcome;
 using contract::PromotedConfig;
 using contract::PromotionRequest;
 
 // The new content of a config in the target, for a draft or another command that publishes it later.
 struct PlannedContent {
-  ConfigKey key, from;
-  Version from_version = 0;
+  ConfigAddress target, source;
+  ReleaseNumber source_release = 0;
   Format format = Format::text;
   std::string content;
-  Version base = 0;  // the version in the target on which the content is based; 0: none
+  ReleaseNumber base_release = 0;  // the version in the target on which the content is based; 0: none
   bool secret = false;
-  Revision draft = 0;  // revision of the existing draft; 0: none
+  Revision draft_revision = 0;  // revision of the existing draft; 0: none
 };
 
-struct Promotion : contract::Promotion {
+struct PromotionResult : contract::PromotionResponse {
   std::vector<PlannedContent> contents{};  // contents that change, and have all values
-  bool repeated = false;
+  bool replayed = false;
 };
 
 // Calculates the result of a promotion. not_found if an environment, an application, a config or a key does not exist.
-Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const PromotionRequest& request);
+Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request);
 // The same, and saves drafts of all changes in one commit, or none. invalid_argument, with the keys in details
-// {"missing":[{"config","key"}]}, if the target lacks values; conflict if another user has a draft. With Call::dry_run
+// {"missing":[{"config","key"}]}, if the target lacks values; conflict if another user has a draft. With RequestContext::dry_run
 // it saves nothing, and returns the promotion with these two errors as `refusal`.
 //
 // With PromotionRequest::change_request, no drafts are saved if the change request would be refused. Without any config
 // in it, no change request is opened.
-Task<Result<Promotion>> promote(Context& context, const Call& call, PromotionRequest request);
+Task<Result<PromotionResult>> promote(ServiceContext& services, const RequestContext& ctx, PromotionRequest request);
 
 }  // namespace cc::service

@@ -24,136 +24,136 @@ namespace cc::service {
 namespace {
 
 // Whether the key, or a list that contains it, is one of `keys`.
-bool is_among(const std::set<std::string>& keys, const std::string& key) {
+bool contains_key_or_parent(const std::set<std::string>& keys, const std::string& key) {
   const std::string document = key.substr(std::min(key.rfind(" (document "), key.size()));
-  return keys.contains(key) || std::ranges::any_of(list_indexes(key), [&](std::size_t at) {
-           return keys.contains(key.substr(0, at) + document);
+  return keys.contains(key) || std::ranges::any_of(find_list_indexes(key), [&](std::size_t offset) {
+           return keys.contains(key.substr(0, offset) + document);
          });
 }
 
-std::string without_document(const std::string& key) {
+std::string strip_document_suffix(const std::string& key) {
   return key.substr(0, key.rfind(" (document "));
 }
 
 // "host" for "[[shop/]default/]redis.yaml:host", if this is that config. Other texts are returned as they
 // are.
-std::string key_within(const ConfigKey& config, const std::string& text) {
+std::string strip_config_prefix(const ConfigAddress& config, const std::string& text) {
   for (const std::string& prefix : {config.name + ":", config.cluster + "/" + config.name + ":",
                                     config.application + "/" + config.cluster + "/" + config.name + ":"})
     if (text.starts_with(prefix)) return text.substr(prefix.size());
   return text;
 }
 
-PropertyPatterns patterns_within(const ConfigKey& config, std::vector<std::string> patterns) {
-  for (std::string& each : patterns)
-    each = key_within(config, each);
-  return PropertyPatterns(patterns);
+KeyPatterns config_patterns(const ConfigAddress& config, std::vector<std::string> patterns) {
+  for (std::string& text : patterns)
+    text = strip_config_prefix(config, text);
+  return KeyPatterns(patterns);
 }
 
 // The patterns for each document that one of them names, as "db.url (document 2)" does.
-std::map<std::string, PropertyPatterns> patterns_by_document(const ConfigKey& config,
+std::map<std::string, KeyPatterns> patterns_by_document(const ConfigAddress& config,
                                                              const std::vector<std::string>& patterns) {
-  std::map<std::string, PropertyPatterns> by_document;
-  for (const std::string& one : patterns) {
-    const std::string suffix = one.substr(without_document(one).size());
+  std::map<std::string, KeyPatterns> by_document;
+  for (const std::string& entry : patterns) {
+    const std::string suffix = entry.substr(strip_document_suffix(entry).size());
     if (suffix.empty() || by_document.contains(suffix)) continue;
-    std::vector<std::string> own = patterns;
-    for (std::string& each : own)
-      if (each.ends_with(suffix)) each = without_document(each);
-    by_document.emplace(suffix, patterns_within(config, std::move(own)));
+    std::vector<std::string> document_patterns = patterns;
+    for (std::string& text : document_patterns)
+      if (text.ends_with(suffix)) text = strip_document_suffix(text);
+    by_document.emplace(suffix, config_patterns(config, std::move(document_patterns)));
   }
   return by_document;
 }
 
 bool is_secret_value(std::string_view key, std::string_view value) {
-  return sealing::has_sealed_values(value) || kind_of_value(key, value) == ValueKind::secret;
+  return sealing::has_encrypted_values(value) || classify_value(key, value) == ValueKind::secret;
 }
 
-// The rows of changed_keys(), without secrets. A secret text and a key file are one value, as is any text with
+// The rows of diff_keys(), without secrets. A secret text and a key file are one value, as is any text with
 // `is_one_value`.
 Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& config, Format old_format,
                                                          std::string_view before, Format new_format,
                                                          std::string_view after, bool is_one_value,
-                                                         const PropertyPatterns& specific, const Deadline& until) {
+                                                         const KeyPatterns& specific, const Deadline& deadline) {
   std::vector<contract::PromotedKey> rows;
   if (before == after && old_format == new_format) return rows;
-  const std::string& name = config.key.name;
-  if (!(has_flat_keys(old_format) && has_flat_keys(new_format)) &&
+  const std::string& name = config.address.name;
+  if (!(can_flatten(old_format) && can_flatten(new_format)) &&
       (is_one_value || config.secret || is_credential_file(name, before) || is_credential_file(name, after))) {
     rows.push_back({name, std::string(kMask), std::string(kMask)});
     return rows;
   }
-  const PromotionRules rules{.specific = specific, .from = config.from.environment, .to = config.key.environment};
-  auto changed = changed_keys(old_format, before, new_format, after, until, kMask, rules.naming());
+  const PromotionRules rules{.environment_specific_keys = specific, .source_environment = config.source_address.environment, .target_environment = config.address.environment};
+  auto changed = diff_keys(old_format, before, new_format, after, deadline, kMask, rules.name_normalizer());
   if (!changed) return fail(errors::PromotionTimeout{});
   for (ChangedKey& row : *changed) {
     const bool moved = row.kind == ChangedKey::Kind::moved;
     for (std::optional<std::string>* value : {&row.before, &row.after})
       if (*value && config.secret && !moved) *value = std::string(kMask);
     if (config.secret) row.item_name.clear();
-    rows.push_back({.key = row.key, .before = row.before, .after = row.after, .item = row.item_name, .moved = moved});
+    rows.push_back({.key = row.key, .before = row.before, .after = row.after, .item_name = row.item_name, .moved = moved});
   }
   return rows;
 }
 
 }  // namespace
 
-Result<> read_own_draft(const Call& call, const state::Queries& queries, const sealing::Keyring* keyring,
+Result<> read_own_draft(const RequestContext& ctx, const state::Queries& queries, const sealing::Keyring* keyring,
                         PromotionJob& job) {
-  auto own = queries.draft(job.key);
-  if (!own && own.error().code == Code::not_found) {  // the draft was discarded in the meantime
+  auto draft = queries.get_draft(job.target_address);
+  if (!draft && draft.error().code == Code::not_found) {  // the draft was discarded in the meantime
     job.draft.reset();
     job.is_own_draft = false;
     return {};
   }
-  TRYV(own);
-  TRY(job.draft, open_draft(keyring, call, *std::move(own), job.policy.secret));
+  TRYV(draft);
+  TRY(job.draft, reveal_draft(keyring, ctx, *std::move(draft), job.policy.secret));
   return {};
 }
 
-Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
-  if (until_.passed()) {
+Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& promotion) {
+  if (deadline_.is_expired()) {
     return fail(errors::PromotionTimeout{});
   }
-  PromotedConfig config{.from = job.from, .key = job.key, .secret = job.is_secret_in_target()};
-  if (job.draft) config.draft = contract::DraftInTarget{job.draft->author, job.draft->revision, job.draft->time};
+  PromotedConfig config{.source_address = job.source_address, .address = job.target_address, .secret = job.is_secret_in_target()};
+  if (job.draft) config.draft = contract::TargetDraft{job.draft->author, job.draft->revision, job.draft->time};
   const ReleasePtr target = job.target ? job.target->unpack() : nullptr;
-  if (target) config.version = target->version;
+  if (target) config.target_release = target->number;
   if (!job.source) {
-    config.result = Promoted::target_only;
+    config.result = PromotionOutcome::target_only;
     promotion.configs.push_back(std::move(config));
     return {};
   }
   const ReleasePtr source = job.source->unpack();
-  config.from_version = source->version;
+  config.source_release = source->number;
   config.secret = config.secret || source->secret;
-  if (!chosen_.empty() && !has_flat_keys(source->format)) return {};
-  const bool is_hidden = hides(call_, *source) || (job.is_secret_in_target() && !job.reveals_target);
+  if (!selected_keys_.empty() && !can_flatten(source->format)) return {};
+  const bool is_hidden = is_hidden_from_caller(ctx_, *source) || (job.is_secret_in_target() && !job.can_reveal_target);
   // With access to the values of the source only, the caller could compare guesses with the values of the target.
-  const bool hides_values = !is_hidden && keyring_ != nullptr && !(job.reveals_source && job.reveals_target) &&
-                            sealing::has_sealed_values(open_content(call_, *source));
-  if (is_hidden || (hides_values && !has_flat_keys(source->format))) {
-    config.result = Promoted::hidden;
+  const bool hides_values = !is_hidden && keyring_ != nullptr && !(job.can_reveal_source && job.can_reveal_target) &&
+                            sealing::has_encrypted_values(reveal_content(ctx_, *source));
+  if (is_hidden || (hides_values && !can_flatten(source->format))) {
+    config.result = PromotionOutcome::hidden;
     promotion.configs.push_back(std::move(config));
     has_hidden_ = true;
     return {};
   }
   // Only now: whether a hidden config has a selected key must not change the response.
-  if (!chosen_.empty() && !has_chosen(*source, target)) return {};
+  if (!selected_keys_.empty() && !has_selected_key(*source, target)) return {};
   auto planned = plan_text(job, *source, target, hides_values, config, promotion);
-  if (!planned) return fail(std::move(planned).error().with_context(job.key.to_string()));
+  if (!planned) return fail(std::move(planned).error().with_context(job.target_address.to_string()));
   if (*planned) TRYV(compare_with_target(target, **planned, config));
-  if (config.result != Promoted::unchanged && !source->encrypted_data_key.empty())
-    return fail(errors::DataKeyWouldBeLost{.key = source->key_text});
-  if (config.result != Promoted::unchanged && config.missing.empty())
+  if (config.result != PromotionOutcome::unchanged && !source->encrypted_data_key.empty())
+    return fail(errors::DataKeyWouldBeLost{.key = source->address_text});
+  if (config.result != PromotionOutcome::unchanged && config.missing.empty())
     promotion.contents.push_back(**std::move(planned));
   promotion.configs.push_back(std::move(config));
   return {};
 }
 
-Result<> PromotionPlanner::check_all_found() const {
+Result<> PromotionPlanner::check_all_keys_matched() const {
   for (std::size_t i = 0; i < request_.keys.size(); ++i) {
-    if (found_.contains(i) || request_.keys[i].starts_with('!')) continue;
+    if (matched_keys_.contains(i) || request_.keys[i].starts_with('!')) continue;
     const std::string& key = request_.keys[i];
     if (has_hidden_) {
       return fail(errors::PromotionKeyNotVisible{.key = key});
@@ -161,199 +161,199 @@ Result<> PromotionPlanner::check_all_found() const {
     if (key.contains('*')) return fail(errors::PromotionKeyNotFound{.key = key});
     return fail(errors::PromotionKeyIsPrefix{.key = key, .pattern = key + ".*"});
   }
-  for (const std::string& key : request_.keep) {
-    if (kept_.contains(key) || key.starts_with('!')) continue;
+  for (const std::string& key : request_.keep_keys) {
+    if (matched_keep_patterns_.contains(key) || key.starts_with('!')) continue;
     if (!key.ends_with(']')) return fail(errors::PromotionKeyNotFound{.key = key});
     return fail(errors::PromotionCannotKeepItem{.key = key, .list = key.substr(0, key.rfind('['))});
   }
   for (const auto& [key, unused] : request_.values) {
-    if (!given_.contains(key)) return fail(errors::PromotionValueUnused{.key = key});
+    if (!used_values_.contains(key)) return fail(errors::PromotionValueUnused{.key = key});
   }
   return {};
 }
 
-bool PromotionPlanner::has_chosen(const Release& source, const ReleasePtr& target) {
+bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr& target) {
   bool any = false;
   for (const Release* release : {&source, target.get()}) {
-    if (release == nullptr || !has_flat_keys(release->format)) continue;
-    const auto documents = flatten(release->format, open_content(call_, *release));
+    if (release == nullptr || !can_flatten(release->format)) continue;
+    const auto documents = flatten(release->format, reveal_content(ctx_, *release));
     if (!documents) continue;
     for (const FlatDocument& document : *documents) {
-      for (const FlatKey& one : document.keys) {
-        if (!chosen_.select(one.key)) continue;
+      for (const FlatKey& entry : document.keys) {
+        if (!selected_keys_.matches_key_or_list(entry.key)) continue;
         any = true;
         for (std::size_t i = 0; i < request_.keys.size(); ++i)
-          if (!found_.contains(i) && PropertyPatterns(std::span(&request_.keys[i], 1)).select(one.key))
-            found_.insert(i);
+          if (!matched_keys_.contains(i) && KeyPatterns(std::span(&request_.keys[i], 1)).matches_key_or_list(entry.key))
+            matched_keys_.insert(i);
       }
     }
   }
   return any;
 }
 
-Result<PromotionPlanner::TargetText> PromotionPlanner::text_of_target(const PromotionJob& job,
+Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const PromotionJob& job,
                                                                       const ReleasePtr& target) const {
   TargetText text;
-  if (target) text = {.content = open_content(call_, *target), .format = target->format, .base = target->version};
+  if (target) text = {.content = reveal_content(ctx_, *target), .format = target->format, .base = target->number};
   if (!job.draft || !job.is_own_draft) return text;
   if (auto valid = check_format(job.draft->format, job.draft->content); !valid) {
     if (request_.force) return text;
-    return fail(errors::PromotionOwnDraftInvalid{.key = job.key.to_string()});
+    return fail(errors::PromotionOwnDraftInvalid{.key = job.target_address.to_string()});
   }
   // Selected keys are added to those that the draft already contains. A whole config replaces the draft, so values that
   // belong to the environment come from the published release. Only a new config has none but those of the draft.
-  if (chosen_.empty() && target) return text;
+  if (selected_keys_.empty() && target) return text;
   // If the draft is older than the published release, it lacks a change of another user. With selected keys, the user
   // compares the two before publishing.
-  const bool is_outdated = job.draft->base_version != text.base;
-  if (is_outdated && (chosen_.empty() || request_.force)) return text;
-  return TargetText{.content = job.draft->content, .format = job.draft->format, .base = job.draft->base_version};
+  const bool is_outdated = job.draft->base_release != text.base;
+  if (is_outdated && (selected_keys_.empty() || request_.force)) return text;
+  return TargetText{.content = job.draft->content, .format = job.draft->format, .base = job.draft->base_release};
 }
 
-PromotionRules PromotionPlanner::rules_for(const PromotionJob& job, bool is_secret, bool hides_values) const {
-  PromotionRules rules{.specific = stays_,
+PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_secret, bool hides_values) const {
+  PromotionRules rules{.environment_specific_keys = environment_keys_,
                        .is_secret = is_secret,
-                       .keep = patterns_within(job.key, request_.keep),
-                       .take = patterns_within(job.key, request_.take),
-                       .chosen = chosen_,
-                       .values = request_.values,
-                       .from = job.from.environment,
-                       .to = job.key.environment,
-                       .keep_in = patterns_by_document(job.key, request_.keep),
-                       .take_in = patterns_by_document(job.key, request_.take)};
-  if (hides_values) rules.is_locked = sealing::has_sealed_values;
+                       .keep_keys = config_patterns(job.target_address, request_.keep_keys),
+                       .take_keys = config_patterns(job.target_address, request_.overwrite_keys),
+                       .selected_keys = selected_keys_,
+                       .overrides = request_.values,
+                       .source_environment = job.source_address.environment,
+                       .target_environment = job.target_address.environment,
+                       .keep_keys_by_document = patterns_by_document(job.target_address, request_.keep_keys),
+                       .take_keys_by_document = patterns_by_document(job.target_address, request_.overwrite_keys)};
+  if (hides_values) rules.is_locked = sealing::has_encrypted_values;
   for (const auto& [name, value] : request_.values)
-    if (std::string key = key_within(job.key, name); key != name) rules.values.insert_or_assign(std::move(key), value);
-  rules.write_value = [this, &job](std::string_view old, std::string value) {
-    return keyring_ != nullptr && sealing::has_sealed_values(old) ? sealing::seal_value(*keyring_, job.key, value)
+    if (std::string key = strip_config_prefix(job.target_address, name); key != name) rules.overrides.insert_or_assign(std::move(key), value);
+  rules.encode_override = [this, &job](std::string_view old, std::string value) {
+    return keyring_ != nullptr && sealing::has_encrypted_values(old) ? sealing::encrypt_value(*keyring_, job.target_address, value)
                                                                   : value;
   };
   return rules;
 }
 
-void PromotionPlanner::note_used(const ConfigKey& key, const PromotedText& promoted) {
+void PromotionPlanner::mark_used(const ConfigAddress& address, const TextPromotionResult& promoted) {
   for (const auto& [name, unused] : request_.values)
-    if (promoted.given.contains(key_within(key, name))) given_.insert(name);
-  for (const std::string& each : request_.keep) {
-    if (kept_.contains(each)) continue;
-    const PropertyPatterns pattern = patterns_within(key, {without_document(each)});
-    if (std::ranges::any_of(promoted.named, [&](const std::string& named) { return pattern.select(named); }))
-      kept_.insert(each);
+    if (promoted.overridden_keys.contains(strip_config_prefix(address, name))) used_values_.insert(name);
+  for (const std::string& text : request_.keep_keys) {
+    if (matched_keep_patterns_.contains(text)) continue;
+    const KeyPatterns pattern = config_patterns(address, {strip_document_suffix(text)});
+    if (std::ranges::any_of(promoted.matched_keep_keys, [&](const std::string& named) { return pattern.matches_key_or_list(named); }))
+      matched_keep_patterns_.insert(text);
   }
 }
 
 Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
                                                                   const ReleasePtr& target, bool hides_values,
-                                                                  PromotedConfig& config, Promotion& promotion) {
-  TRY(TargetText there, text_of_target(job, target));
-  std::string content = open_content(call_, source);
-  if (keyring_ != nullptr && !hides_values && sealing::has_sealed_values(content) &&
-      try_open(call_, source.key_text, source.version)) {
+                                                                  PromotedConfig& config, PromotionResult& promotion) {
+  TRY(TargetText target_text, load_target_text(job, target));
+  std::string content = reveal_content(ctx_, source);
+  if (keyring_ != nullptr && !hides_values && sealing::has_encrypted_values(content) &&
+      try_reveal(ctx_, source.address_text, source.number)) {
     // The answer tells whether the values of the target are equal.
-    if (target && target->with_values) try_open(call_, target->key_text, target->version);
-    content = sealing::move_values(*keyring_, job.from, content, job.key, there.content.value_or(""));
+    if (target && target->revealed_copy) try_reveal(ctx_, target->address_text, target->number);
+    content = sealing::rescope_values(*keyring_, job.source_address, content, job.target_address, target_text.content.value_or(""));
   }
-  const PromotionRules rules = rules_for(job, config.secret, hides_values);
-  if (there.content && there.format != source.format) TRYV(check_other_format(source, there, rules));
-  const bool same_format = there.content && there.format == source.format;
-  TRY(PromotedText promoted,
-      promote_text(source.format, job.key.name, content,
-                   same_format ? std::optional<std::string_view>(*there.content) : std::nullopt, rules, until_));
-  note_used(job.key, promoted);
-  if (promoted.is_left_out) return std::nullopt;
-  for (std::size_t i = 0; i < promoted.missing.size(); ++i) {
-    const std::string& key = promoted.missing[i];
+  const PromotionRules rules = make_rules(job, config.secret, hides_values);
+  if (target_text.content && target_text.format != source.format) TRYV(check_format_change(source, target_text, rules));
+  const bool same_format = target_text.content && target_text.format == source.format;
+  TRY(TextPromotionResult promoted,
+      promote_text(source.format, job.target_address.name, content,
+                   same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules, deadline_));
+  mark_used(job.target_address, promoted);
+  if (promoted.is_omitted) return std::nullopt;
+  for (std::size_t i = 0; i < promoted.missing_keys.size(); ++i) {
+    const std::string& key = promoted.missing_keys[i];
     const std::string& value = promoted.missing_values[i];
-    const bool is_secret = config.secret || value == kWholeText || is_secret_value(key, value);
-    promotion.missing.push_back({job.key.to_string(), key, is_secret ? std::string(kMask) : value});
+    const bool is_secret = config.secret || value == kElidedValue || is_secret_value(key, value);
+    promotion.missing.push_back({job.target_address.to_string(), key, is_secret ? std::string(kMask) : value});
   }
-  if (there.content) {
-    const bool is_one_value = promoted.kept == std::vector{job.key.name} || promoted.given.contains(job.key.name);
-    TRY(config.kept_values,
-        promoted_rows(config, source.format, promoted.content, source.format, content, is_one_value, stays_, until_));
-    std::erase_if(config.kept_values, [&](const contract::PromotedKey& row) {
-      return is_among(promoted.given, row.key) || (!chosen_.empty() && !chosen_.select(without_document(row.key)));
+  if (target_text.content) {
+    const bool is_one_value = promoted.kept_keys == std::vector{job.target_address.name} || promoted.overridden_keys.contains(job.target_address.name);
+    TRY(config.retained_values,
+        promoted_rows(config, source.format, promoted.content, source.format, content, is_one_value, environment_keys_, deadline_));
+    std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
+      return contains_key_or_parent(promoted.overridden_keys, row.key) || (!selected_keys_.empty() && !selected_keys_.matches_key_or_list(strip_document_suffix(row.key)));
     });
   }
-  config.kept = std::move(promoted.kept);
-  config.missing = std::move(promoted.missing);
-  TRYV(check_size(limits_, promoted.content, job.key.name));
+  config.retained_keys = std::move(promoted.kept_keys);
+  config.missing = std::move(promoted.missing_keys);
+  TRYV(validate_content_size(limits_, promoted.content, job.target_address.name));
   if (config.missing.empty()) {
-    if (!has_flat_keys(source.format)) TRYV(check_format(source.format, promoted.content));
-    if (keyring_ != nullptr && sealing::has_sealed_values(promoted.content))
-      TRYV(sealing::check_values(*keyring_, job.key, source.format, promoted.content));
+    if (!can_flatten(source.format)) TRYV(check_format(source.format, promoted.content));
+    if (keyring_ != nullptr && sealing::has_encrypted_values(promoted.content))
+      TRYV(sealing::validate_encrypted_values(*keyring_, job.target_address, source.format, promoted.content));
     ContentPolicy policy = job.policy;
     policy.secret = config.secret;
-    auto warnings = warnings_in(policy, source.format, promoted.content, until_);
+    auto warnings = enforce_content_policy(policy, source.format, promoted.content, deadline_);
     if (warnings) {
-      config.warnings = contract::warnings_of(*warnings);
+      config.warnings = contract::to_warnings(*warnings);
     } else {
-      TRYV(check_in_time(until_));
-      config.problem = contract::Invalid{std::move(warnings).error()};
+      TRYV(check_deadline(deadline_));
+      config.problem = contract::ValidationFailure{std::move(warnings).error()};
     }
   }
-  return PlannedContent{.key = job.key,
-                        .from = job.from,
-                        .from_version = source.version,
+  return PlannedContent{.target = job.target_address,
+                        .source = job.source_address,
+                        .source_release = source.number,
                         .format = source.format,
                         .content = std::move(promoted.content),
-                        .base = there.base,
+                        .base_release = target_text.base,
                         .secret = config.secret,
-                        .draft = job.draft ? job.draft->revision : 0};
+                        .draft_revision = job.draft ? job.draft->revision : 0};
 }
 
-Result<> PromotionPlanner::check_other_format(const Release& source, const TargetText& there,
+Result<> PromotionPlanner::check_format_change(const Release& source, const TargetText& target_text,
                                               const PromotionRules& rules) const {
-  std::string stays;
-  const std::pair<Format, std::string_view> texts[] = {{source.format, open_content(call_, source)},
-                                                       {there.format, *there.content}};
+  std::string retained_key;
+  const std::pair<Format, std::string_view> texts[] = {{source.format, reveal_content(ctx_, source)},
+                                                       {target_text.format, *target_text.content}};
   for (const auto& [format, content] : texts) {
-    const auto documents = has_flat_keys(format) ? flatten(format, content) : Result<FlatDocuments>();
+    const auto documents = can_flatten(format) ? flatten(format, content) : Result<FlatDocuments>();
     if (!documents) continue;
-    if (!has_flat_keys(format) && stays.empty()) {
-      TRY(const PromotedText alone, promote_text(format, source.key.name, content, std::nullopt, rules, until_));
-      if (!alone.missing.empty()) stays = alone.missing.front();
+    if (!can_flatten(format) && retained_key.empty()) {
+      TRY(const TextPromotionResult alone, promote_text(format, source.address.name, content, std::nullopt, rules, deadline_));
+      if (!alone.missing_keys.empty()) retained_key = alone.missing_keys.front();
     }
     for (const FlatDocument& document : *documents) {
       for (const auto& [key, value, type] : document.keys)
-        if (stays.empty() && rules.stays(key, value) && !rules.takes(key, value)) stays = key;
+        if (retained_key.empty() && rules.is_environment_specific(key, value) && !rules.is_force_promoted(key, value)) retained_key = key;
     }
   }
-  if (stays.empty() && chosen_.empty()) return {};
-  if (stays.empty())
-    return fail(errors::PromotionFormatsDiffer{.target = to_string(there.format), .source = to_string(source.format)});
+  if (retained_key.empty() && selected_keys_.empty()) return {};
+  if (retained_key.empty())
+    return fail(errors::PromotionFormatsDiffer{.target = to_string(target_text.format), .source = to_string(source.format)});
   return fail(errors::PromotionFormatsDifferForKey{
-      .target = to_string(there.format), .source = to_string(source.format), .key = stays});
+      .target = to_string(target_text.format), .source = to_string(source.format), .key = retained_key});
 }
 
 Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
                                                PromotedConfig& config) const {
-  const std::string_view before = target ? std::string_view(open_content(call_, *target)) : "";
+  const std::string_view before = target ? std::string_view(reveal_content(ctx_, *target)) : "";
   if (!target) {
-    config.result = Promoted::created;
+    config.result = PromotionOutcome::created;
   } else if (before == planned.content && target->format == planned.format && target->secret == planned.secret) {
-    config.result = Promoted::unchanged;
+    config.result = PromotionOutcome::unchanged;
     return {};
   } else {
     TRY(config.keys,
-        promoted_rows(config, target->format, before, planned.format, planned.content, false, stays_, until_));
-    config.result = config.keys.empty() ? Promoted::text : Promoted::keys;
+        promoted_rows(config, target->format, before, planned.format, planned.content, false, environment_keys_, deadline_));
+    config.result = config.keys.empty() ? PromotionOutcome::text_changed : PromotionOutcome::keys_changed;
     // In the place of a missing value, the content has that of the source.
     const std::set<std::string> missing(config.missing.begin(), config.missing.end());
-    std::erase_if(config.keys, [&](const contract::PromotedKey& row) { return is_among(missing, row.key); });
+    std::erase_if(config.keys, [&](const contract::PromotedKey& row) { return contains_key_or_parent(missing, row.key); });
     // A value that is promoted with the names of the target differs from the source, but is not kept.
     std::set<std::pair<std::string_view, std::string_view>> promoted;
     for (const contract::PromotedKey& row : config.keys)
       if (row.after && *row.after != kMask) promoted.emplace(row.key, *row.after);
-    std::erase_if(config.kept_values, [&](const contract::PromotedKey& row) {
+    std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
       return row.before && promoted.contains({row.key, *row.before});
     });
   }
   if (!request_.with_diff || planned.secret || !config.missing.empty()) return {};
   config.diff = unified_diff(
       before, planned.content,
-      target ? fmt::format("{} (release {})", target->key_text, target->version) : std::string("(nothing published)"),
-      planned.key.to_string());
+      target ? fmt::format("{} (release {})", target->address_text, target->number) : std::string("(nothing published)"),
+      planned.target.to_string());
   return {};
 }
 

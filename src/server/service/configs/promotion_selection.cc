@@ -14,119 +14,119 @@ namespace cc::service {
 namespace {
 
 // "a or b or c". Split in halves, so that many names do not nest deeply.
-ErrorValue either_of(std::span<const std::string> names) {
+ErrorValue format_alternatives(std::span<const std::string> names) {
   if (names.size() == 1) return names.front();
   const std::size_t half = names.size() / 2;
-  return errors::EitherConfigName{.first = either_of(names.first(half)), .second = either_of(names.subspan(half))};
+  return errors::EitherConfigName{.first = format_alternatives(names.first(half)), .second = format_alternatives(names.subspan(half))};
 }
 
-constexpr std::size_t kPageOfPromotion = 1000;
+constexpr std::size_t kPromotionPageSize = 1000;
 
-std::vector<view::PackedPtr> selected_below(const Context& context, const PlaceToPromote& place,
+std::vector<view::PackedReleasePtr> list_selected(const ServiceContext& services, const PromotionScope& scope,
                                             const std::string& prefix, const std::vector<std::string>& names) {
-  std::vector<view::PackedPtr> found = published_below(context, prefix);
-  std::erase_if(found, [&](const view::PackedPtr& each) {
-    return (!place.parts.name.empty() && each->key() != prefix) ||
-           (!names.empty() && std::ranges::find(names, parts_of(each->key()).name) == names.end());
+  std::vector<view::PackedReleasePtr> found = list_published(services, prefix);
+  std::erase_if(found, [&](const view::PackedReleasePtr& release) {
+    return (!scope.parts.name.empty() && release->address() != prefix) ||
+           (!names.empty() && std::ranges::find(names, split_address(release->address()).name) == names.end());
   });
   return found;
 }
 
 }  // namespace
 
-std::vector<view::PackedPtr> published_below(const Context& context, const std::string& prefix) {
-  std::vector<view::PackedPtr> found;
+std::vector<view::PackedReleasePtr> list_published(const ServiceContext& services, const std::string& prefix) {
+  std::vector<view::PackedReleasePtr> found;
   for (;;) {
-    const auto page = context.view.list(prefix, found.empty() ? "" : found.back()->key(), kPageOfPromotion);
+    const auto page = services.view.list(prefix, found.empty() ? "" : found.back()->address(), kPromotionPageSize);
     if (page.empty()) return found;
     found.insert(found.end(), page.begin(), page.end());
   }
 }
 
-Result<PlaceToPromote> parse_promoted(const std::string& place, const Limits& limits) {
-  PlaceToPromote parsed;
-  const std::vector<std::string_view> parts = split(place, '/');
+Result<PromotionScope> parse_promotion_scope(const std::string& scope, const Limits& limits) {
+  PromotionScope parsed;
+  const std::vector<std::string_view> parts = split(scope, '/');
   if (parts.size() >= 4) {
-    TRY(parsed.parts, ConfigKey::parse(place));
-    parsed.prefix = place;
+    TRY(parsed.parts, ConfigAddress::parse(scope));
+    parsed.prefix = scope;
     return parsed;
   }
-  parsed.parts.environment = place.substr(0, place.find('/'));
-  TRYV(check_name(parsed.parts.environment, "environment", limits.name));
+  parsed.parts.environment = scope.substr(0, scope.find('/'));
+  TRYV(validate_name(parsed.parts.environment, "environment", limits.max_name_bytes));
   if (parts.size() >= 2) {
     parsed.parts.application = parts[1];
-    TRYV(check_name(parts[1], "application", limits.name));
+    TRYV(validate_name(parts[1], "application", limits.max_name_bytes));
   }
   if (parts.size() == 3) {
     parsed.parts.cluster = parts[2];
-    TRYV(check_name(parts[2], "cluster", limits.name));
+    TRYV(validate_name(parts[2], "cluster", limits.max_name_bytes));
   }
-  parsed.prefix = place + "/";
+  parsed.prefix = scope + "/";
   return parsed;
 }
 
-std::string key_in_environment(const std::string& environment, std::string_view key) {
-  return environment + std::string(key.substr(key.find('/')));
+std::string replace_environment(const std::string& environment, std::string_view address) {
+  return environment + std::string(address.substr(address.find('/')));
 }
 
-Result<KnownOfTarget> look_up_target(const state::Queries& queries, const PlaceToPromote& from, const std::string& to) {
-  TRY(const auto environments, queries.environments());
-  for (const std::string& name : {from.parts.environment, to}) {
+Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& from, const std::string& target_environment) {
+  TRY(const auto environments, queries.list_environments());
+  for (const std::string& name : {from.parts.environment, target_environment}) {
     if (std::ranges::find(environments, name, &Environment::name) == environments.end())
       return fail(errors::UnknownEnvironment{.name = name});
   }
-  if (!from.parts.application.empty()) TRYV(queries.application(from.parts.application));
-  KnownOfTarget known;
-  TRY(known.keys, queries.environment_keys());
-  const state::ConfigFilter filter{.environment = to,
+  if (!from.parts.application.empty()) TRYV(queries.get_application(from.parts.application));
+  PromotionTargetState result;
+  TRY(result.environment_keys, queries.list_environment_keys());
+  const state::ConfigFilter filter{.environment = target_environment,
                                    .application = from.parts.application,
                                    .cluster = from.parts.cluster,
                                    .prefix = {},
                                    .text = {}};
-  PageRequest page{.limit = kPageOfPromotion, .cursor = {}};
+  PageRequest page{.limit = kPromotionPageSize, .cursor = {}};
   do {
-    TRY(auto found, queries.drafts(filter, page, {}));
+    TRY(auto found, queries.list_drafts(filter, page, {}));
     for (Draft& draft : found.items)
-      known.drafts.emplace(draft.key, std::move(draft));
+      result.drafts.emplace(draft.address, std::move(draft));
     page.cursor = std::move(found.next);
   } while (!page.cursor.empty());
-  return known;
+  return result;
 }
 
-Result<std::map<std::string, PromotionJob>> jobs_for(const Context& context, const Call& call,
-                                                     const PlaceToPromote& from, const PromotionRequest& request) {
+Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services, const RequestContext& ctx,
+                                                     const PromotionScope& from, const PromotionRequest& request) {
   std::map<std::string, PromotionJob> jobs;
   std::uint64_t size = 0;
-  const auto job_of = [&](const view::PackedPtr& release) -> PromotionJob& {
+  const auto find_or_add_job = [&](const view::PackedReleasePtr& release) -> PromotionJob& {
     size += release->content_size();
-    const std::string key = key_in_environment(request.to, release->key());
-    PromotionJob& job = jobs[key];
-    job.key = ConfigKey::of(parts_of(key));
-    job.from = job.key;
-    job.from.environment = from.parts.environment;
+    const std::string address = replace_environment(request.to, release->address());
+    PromotionJob& job = jobs[address];
+    job.target_address = ConfigAddress::from_parts(split_address(address));
+    job.source_address = job.target_address;
+    job.source_address.environment = from.parts.environment;
     return job;
   };
-  for (const view::PackedPtr& each : selected_below(context, from, from.prefix, request.configs))
-    job_of(each).source = each;
+  for (const view::PackedReleasePtr& release : list_selected(services, from, from.prefix, request.configs))
+    find_or_add_job(release).source = release;
   const bool has_sources = !jobs.empty();
-  for (const view::PackedPtr& each :
-       selected_below(context, from, key_in_environment(request.to, from.prefix), request.configs)) {
-    PromotionJob& job = job_of(each);
-    job.target = each;
+  for (const view::PackedReleasePtr& release :
+       list_selected(services, from, replace_environment(request.to, from.prefix), request.configs)) {
+    PromotionJob& job = find_or_add_job(release);
+    job.target = release;
   }
   if (!has_sources) {
     if (request.configs.empty()) return fail(errors::PromotionSourceEmpty{.place = from.prefix});
-    return fail(errors::PromotionConfigsNotFound{.place = from.prefix, .names = either_of(request.configs)});
+    return fail(errors::PromotionConfigsNotFound{.place = from.prefix, .names = format_alternatives(request.configs)});
   }
-  if (size > context.limits.transfer) {
+  if (size > services.limits.max_transfer_bytes) {
     return fail(
-        errors::PromotionTooLarge{.size = format_size(size), .limit = format_size(context.limits.transfer)},
-        boost::json::serialize(boost::json::object{{"size_bytes", size}, {"limit_bytes", context.limits.transfer}}));
+        errors::PromotionTooLarge{.size = format_size(size), .limit = format_size(services.limits.max_transfer_bytes)},
+        boost::json::serialize(boost::json::object{{"size_bytes", size}, {"limit_bytes", services.limits.max_transfer_bytes}}));
   }
-  for (auto& [key, job] : jobs) {
-    job.reveals_source = may_reveal(*call.caller, job.from);
-    job.reveals_target = may_reveal(*call.caller, job.key);
-    job.policy = content_policy(context, job.key, is_secret(context, job.key));
+  for (auto& [address, job] : jobs) {
+    job.can_reveal_source = can_reveal(*ctx.caller, job.source_address);
+    job.can_reveal_target = can_reveal(*ctx.caller, job.target_address);
+    job.policy = make_content_policy(services, job.target_address, is_secret(services, job.target_address));
   }
   return jobs;
 }

@@ -18,9 +18,9 @@ namespace cc::service {
 
 // One config, before its content is read.
 struct PromotionJob {
-  ConfigKey from, key;
-  view::PackedPtr source, target;  // published release; null: none
-  bool reveals_source = false, reveals_target = false;
+  ConfigAddress source_address, target_address;
+  view::PackedReleasePtr source, target;  // published release; null: none
+  bool can_reveal_source = false, can_reveal_target = false;
   ContentPolicy policy{};
   std::optional<Draft> draft{};  // the draft in the target; if it belongs to the caller, with decrypted content
   bool is_own_draft = false;
@@ -29,28 +29,28 @@ struct PromotionJob {
 };
 
 // "staging", "staging/shop", "staging/shop/default" or a config key.
-struct PlaceToPromote {
-  ConfigKey parts;     // empty application, cluster or name: all
+struct PromotionScope {
+  ConfigAddress parts;     // empty application, cluster or name: all
   std::string prefix;  // prefix of the keys
 };
-Result<PlaceToPromote> parse_promoted(const std::string& place, const Limits& limits);
+Result<PromotionScope> parse_promotion_scope(const std::string& scope, const Limits& limits);
 // The key in the other environment.
-std::string key_in_environment(const std::string& environment, std::string_view key);
+std::string replace_environment(const std::string& environment, std::string_view address);
 
 // The published configs whose keys begin with `prefix`, by key.
-std::vector<view::PackedPtr> published_below(const Context& context, const std::string& prefix);
+std::vector<view::PackedReleasePtr> list_published(const ServiceContext& services, const std::string& prefix);
 
 // Data of both environments from the state.
-struct KnownOfTarget {
-  std::vector<EnvironmentKeys> keys;
+struct PromotionTargetState {
+  std::vector<EnvironmentKeys> environment_keys;
   std::map<std::string, Draft> drafts;  // by key; without content
 };
 // not_found if an environment or application does not exist.
-Result<KnownOfTarget> look_up_target(const state::Queries& queries, const PlaceToPromote& from, const std::string& to);
+Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& from, const std::string& target_environment);
 
 // By key in the target. not_found if the source has no matching config; exhausted if they are too large for one
 // request.
-Result<std::map<std::string, PromotionJob>> jobs_for(const Context& context, const Call& call,
-                                                     const PlaceToPromote& from, const PromotionRequest& request);
+Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services, const RequestContext& ctx,
+                                                     const PromotionScope& from, const PromotionRequest& request);
 
 }  // namespace cc::service

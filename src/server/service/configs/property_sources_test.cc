@@ -16,11 +16,11 @@ class PropertySourcesTest : public testing::Test {
  protected:
   void publish_config(std::string_view key, std::string content) {
     ASSERT_TRUE(node.run(
-        publish(node.context(), node.admin(), {.key = ConfigKey::parse(key).value(), .content = std::move(content)})));
+        publish(node.context(), node.admin_context(), {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
   }
   PropertySources sources(const SourcesRequest& request) {
-    EXPECT_TRUE(authorize_sources(node.context(), node.admin(), request));
-    return node.run(find_sources(node.context(), node.admin(), request)).value()->sources;
+    EXPECT_TRUE(authorize_sources(node.context(), node.admin_context(), request));
+    return node.run(resolve_sources(node.context(), node.admin_context(), request)).value()->sources;
   }
   static std::vector<std::string> names(const PropertySources& sources) {
     std::vector<std::string> names;
@@ -58,13 +58,13 @@ TEST_F(PropertySourcesTest, ListConfigsThatHaveNoSource) {
   publish_config("dev/shop/default/application.yml", "a: 1");
   publish_config("dev/shop/north/application.yml", "spring.config.activate.on-profile: eu\na: 2");
   publish_config("dev/shop/default/application-eu.yml", "a: 3");
-  const ConfigKey deleted = ConfigKey::parse("dev/shop/default/application-dev.yml").value();
-  ASSERT_TRUE(node.run(delete_config(node.context(), node.admin(), deleted, "", {})));
+  const ConfigAddress deleted = ConfigAddress::parse("dev/shop/default/application-dev.yml").value();
+  ASSERT_TRUE(node.run(delete_config(node.context(), node.admin_context(), deleted, "", {})));
   EXPECT_THAT(names(sources(request)), IsEmpty());
-  const auto found = *node.run(find_sources(node.context(), node.admin(), request)).value();
+  const auto found = *node.run(resolve_sources(node.context(), node.admin_context(), request)).value();
   std::vector<std::string> configs;
-  for (const ConfigPlace& config : found.configs)
-    configs.push_back(config.key);
+  for (const ConfigRank& config : found.configs)
+    configs.push_back(config.address);
   EXPECT_THAT(configs, ElementsAre("dev/shop/default/application-dev.yml", "dev/shop/north/application.yml",
                                    "dev/shop/default/application.yml"));
 }
@@ -73,27 +73,27 @@ TEST_F(PropertySourcesTest, MergeListsAsAWhole) {
   publish_config("dev/shop/default/application.yml", "hosts: [a, b, c]\nempty: [1]\nport: 1\nname: x\n");
   publish_config("dev/shop/default/application-dev.yml", "hosts: [z]\nempty: []\nport: 2\n");
   const auto found = sources({.environment = "dev", .applications = {"shop"}, .profiles = {"dev"}});
-  EXPECT_THAT(merged_keys(found),
+  EXPECT_THAT(merge_sources(found),
               ElementsAre(FlatKey{"name", "x"}, FlatKey{"hosts[0]", "z"}, FlatKey{"empty", ""}, FlatKey{"port", "2"}));
-  EXPECT_EQ(revision_of(found), node.view().find("dev/shop/default/application-dev.yml")->revision);
+  EXPECT_EQ(max_source_revision(found), node.view().find("dev/shop/default/application-dev.yml")->revision);
 }
 
 TEST_F(PropertySourcesTest, ValidateNames) {
   const auto code = [&](const SourcesRequest& request) {
-    return authorize_sources(node.context(), node.admin(), request).error().code;
+    return authorize_sources(node.context(), node.admin_context(), request).error().code;
   };
   EXPECT_EQ(code({.environment = "dev", .applications = {}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev/shop", .applications = {"a"}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev", .applications = {"a/b"}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev", .applications = std::vector<std::string>(100, "a")}), Code::invalid_argument);
   const std::vector<std::string> many(16, "a");
-  EXPECT_EQ(code({.environment = "dev", .applications = {"a"}, .profiles = many, .configs = many}),
+  EXPECT_EQ(code({.environment = "dev", .applications = {"a"}, .profiles = many, .config_stems = many}),
             Code::invalid_argument);
 }
 
 TEST(SourceNames, CountOnceAtTheirFirstPlace) {
-  EXPECT_THAT(source_names_in("eu, dev,,eu,dev ,a"), ElementsAre("eu", "dev", "a"));
-  EXPECT_THAT(source_names_in("a,b,a"), ElementsAre("a", "b"));
+  EXPECT_THAT(parse_name_list("eu, dev,,eu,dev ,a"), ElementsAre("eu", "dev", "a"));
+  EXPECT_THAT(parse_name_list("a,b,a"), ElementsAre("a", "b"));
 }
 
 // --- flat keys of one config ---
@@ -101,7 +101,7 @@ TEST(SourceNames, CountOnceAtTheirFirstPlace) {
 class FlatConfigsTest : public PropertySourcesTest {
  protected:
   FlatConfigPtr get(FlatConfigCache& flat, std::string_view key) {
-    return node.run(flat.get(node.context(), node.admin(), node.view().find(key))).value();
+    return node.run(flat.get(node.context(), node.admin_context(), node.view().find(key))).value();
   }
 };
 
@@ -121,9 +121,9 @@ TEST_F(FlatConfigsTest, AreComputedOnceForConcurrentRequests) {
   FlatConfigCache flat;
   publish_config("dev/shop/default/large.properties", "a=" + std::string(100'000, 'x'));
   const ReleasePtr release = node.view().find("dev/shop/default/large.properties");
-  std::vector<std::shared_ptr<TestNode::Running<Result<FlatConfigPtr>>>> running;
+  std::vector<std::shared_ptr<TestNode::TaskHandle<Result<FlatConfigPtr>>>> running;
   for (int i = 0; i < 100; ++i)
-    running.push_back(node.start(flat.get(node.context(), node.admin(), release)));
+    running.push_back(node.start(flat.get(node.context(), node.admin_context(), release)));
   const FlatConfigPtr first = running.front()->value().value();
   for (std::size_t i = 1; i < running.size(); ++i)
     EXPECT_EQ(running[i]->value().value(), first);

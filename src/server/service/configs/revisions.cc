@@ -14,9 +14,9 @@
 namespace cc::service {
 namespace {
 
-Task<Result<std::vector<state::ConfigChange>>> changes_in(Context& context, const Call& call, Revision revision) {
-  CO_TRY(auto changes, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-           return queries.changes_in(revision);
+Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceContext& services, const RequestContext& ctx, Revision revision) {
+  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_revision_changes(revision);
          }));
   if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   co_return changes;
@@ -24,48 +24,48 @@ Task<Result<std::vector<state::ConfigChange>>> changes_in(Context& context, cons
 
 }  // namespace
 
-Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, const Call& call, Revision revision) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::revision_read));
-  CO_TRY(auto changes, co_await changes_in(context, call, revision));
-  const state::Visible visible = visible_to(call, Permission::read);
-  const bool anonymous = call.caller->kind == identity::Caller::Kind::anonymous;
+Task<Result<std::vector<state::ConfigChange>>> read_revision(ServiceContext& services, const RequestContext& ctx, Revision revision) {
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::revision_read));
+  CO_TRY(auto changes, co_await load_revision_changes(services, ctx, revision));
+  const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
+  const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
   std::erase_if(changes, [&](const auto& change) {
-    const ConfigKey key = ConfigKey::of(parts_of(change.after.key_text));
-    return !visible(key) || (anonymous && (change.after.secret || is_secret(context, key)));
+    const ConfigAddress address = ConfigAddress::from_parts(split_address(change.release.address_text));
+    return !visible(address) || (anonymous && (change.release.secret || is_secret(services, address)));
   });
   if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   for (state::ConfigChange& change : changes)
-    hide_checksums(context, call, change.after);
+    hide_checksums(services, ctx, change.release);
   co_return changes;
 }
 
-Task<Result<contract::RevisionChanges>> describe_revision(Context& context, const Call& call,
-                                                          contract::OfRevision which) {
-  const auto changes = co_await read_revision(context, call, which.revision);
+Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,
+                                                          contract::ReadRevisionRequest request) {
+  const auto changes = co_await read_revision(services, ctx, request.revision);
   if (!changes && changes.error().code != Code::not_found) co_return fail(changes.error());
-  contract::RevisionChanges shown{.revision = which.revision, .changes = {}};
-  CO_TRY(shown.gray_contents, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-           return queries.gray_contents_in(which.revision);
+  contract::RevisionChanges response{.revision = request.revision, .changes = {}};
+  CO_TRY(response.gray_contents, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_revision_gray_contents(request.revision);
          }));
-  const state::Visible visible = visible_to(call, Permission::read);
-  const bool anonymous = call.caller->kind == identity::Caller::Kind::anonymous;
-  std::erase_if(shown.gray_contents, [&](const GrayContentInfo& gray) {
-    const ConfigKey key = ConfigKey::of(parts_of(gray.key));
-    return !visible(key) || (anonymous && is_secret(context, key));
+  const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
+  const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
+  std::erase_if(response.gray_contents, [&](const GrayContentInfo& gray) {
+    const ConfigAddress address = ConfigAddress::from_parts(split_address(gray.address));
+    return !visible(address) || (anonymous && is_secret(services, address));
   });
-  if (!changes && shown.gray_contents.empty()) co_return fail(changes.error());
+  if (!changes && response.gray_contents.empty()) co_return fail(changes.error());
   if (changes) {
     for (const state::ConfigChange& change : *changes)
-      shown.changes.push_back({change.after, change.before});
+      response.changes.push_back({change.release, change.previous_release});
   }
-  co_return shown;
+  co_return response;
 }
 
-Task<Result<Change>> roll_back_revision(Context& context, const Call& call, contract::RevisionToRollBack wanted) {
-  if (wanted.revision == 0) co_return fail(errors::RevisionWithoutVisibleChange{.revision = wanted.revision});
+Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx, contract::RollBackRevisionRequest request) {
+  if (request.revision == 0) co_return fail(errors::RevisionWithoutVisibleChange{.revision = request.revision});
   co_return co_await roll_back_configs(
-      context, call,
-      {.target = {.revision = wanted.revision, .force = wanted.force}, .comment = std::move(wanted.comment)});
+      services, ctx,
+      {.target = {.revision = request.revision, .force = request.force}, .comment = std::move(request.comment)});
 }
 
 }  // namespace cc::service

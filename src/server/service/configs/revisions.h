@@ -14,14 +14,14 @@
 namespace cc::service {
 
 // Returns only configs that the caller may read. not_found when the commit changed none, or its releases were deleted.
-Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, const Call& call, Revision revision);
+Task<Result<std::vector<state::ConfigChange>>> read_revision(ServiceContext& services, const RequestContext& ctx, Revision revision);
 
 // The same with the contents that gray releases got in the commit. not_found if there is neither.
-Task<Result<contract::RevisionChanges>> describe_revision(Context& context, const Call& call,
-                                                          contract::OfRevision which);
+Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,
+                                                          contract::ReadRevisionRequest request);
 
 // Restores each config that the commit changed: publishes the previous release, or deletes the config. All in one
 // commit or none. conflict when one of them has changed since then.
-Task<Result<Change>> roll_back_revision(Context& context, const Call& call, contract::RevisionToRollBack wanted);
+Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx, contract::RollBackRevisionRequest request);
 
 }  // namespace cc::service

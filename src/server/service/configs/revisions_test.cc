@@ -10,11 +10,11 @@ namespace {
 
 class Revisions : public testing::Test {
  protected:
-  static ConfigKey key(const std::string& name) { return {"dev", "shop", "default", name}; }
+  static ConfigAddress key(const std::string& name) { return {"dev", "shop", "default", name}; }
 
   Revision publish(const std::string& name, const std::string& content) {
     const auto change =
-        node.run(service::publish(node.context(), node.admin(), {.key = key(name), .content = content}));
+        node.run(service::publish(node.context(), node.admin_context(), {.address = key(name), .content = content}));
     EXPECT_TRUE(change);
     return change->revision;
   }
@@ -22,23 +22,23 @@ class Revisions : public testing::Test {
   Revision publish_together(const std::vector<std::pair<std::string, std::string>>& all) {
     log::Command command;
     for (const auto& [name, content] : all) {
-      auto& one = *command.mutable_publish_configs()->add_configs();
-      one.mutable_key()->set_environment("dev");
-      one.mutable_key()->set_application("shop");
-      one.mutable_key()->set_cluster("default");
-      one.mutable_key()->set_name(name);
-      one.set_format("text");
-      one.set_content(content);
+      auto& item = *command.mutable_publish_configs()->add_configs();
+      item.mutable_address()->set_environment("dev");
+      item.mutable_address()->set_application("shop");
+      item.mutable_address()->set_cluster("default");
+      item.mutable_address()->set_name(name);
+      item.set_format("text");
+      item.set_content(content);
     }
-    return node.must(std::move(command)).revision();
+    return node.must_propose(std::move(command)).revision();
   }
-  Result<Change> roll_back(Revision revision, bool force = false) {
+  Result<PublishResult> roll_back(Revision revision, bool force = false) {
     return node.run(
-        roll_back_revision(node.context(), node.admin(), {.revision = revision, .comment = "", .force = force}));
+        roll_back_revision(node.context(), node.admin_context(), {.revision = revision, .comment = "", .force = force}));
   }
   std::string content(const std::string& name) {
     const ReleasePtr release = node.view().find(key(name).to_string());
-    return !release ? "never there" : release->deleted ? "deleted" : release->content.unguarded();
+    return !release ? "never there" : release->deleted ? "deleted" : release->content.unchecked_bytes();
   }
 
   TestNode node;
@@ -56,7 +56,7 @@ TEST_F(Revisions, AreRolledBackCompletely) {
 
 TEST_F(Revisions, RestoreADeletedConfig) {
   publish("gone", "1");
-  const auto deleted = node.run(delete_config(node.context(), node.admin(), key("gone"), "", std::nullopt));
+  const auto deleted = node.run(delete_config(node.context(), node.admin_context(), key("gone"), "", std::nullopt));
   ASSERT_TRUE(roll_back(deleted->revision));
   EXPECT_EQ(content("gone"), "1");
 }

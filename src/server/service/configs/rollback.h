@@ -11,11 +11,11 @@
 namespace cc::service {
 
 // All three return not_found if a part of the history that they need is missing.
-Task<Result<contract::RollbackPreview>> preview_rollback(Context& context, const Call& call,
+Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& services, const RequestContext& ctx,
                                                          contract::RollbackTarget target);
 // conflict if a config has changed since the preview, or without `force` since the revision.
-Task<Result<Change>> roll_back_configs(Context& context, const Call& call, contract::Rollback wanted);
-Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Call& call,
-                                                      contract::RollbackRequest wanted);
+Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx, contract::RollbackRequest request);
+Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
+                                                      contract::RollbackProposal request);
 
 }  // namespace cc::service

@@ -16,121 +16,121 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMaxReleasesOfSnapshot = 400;  // with shared and imported ones; limits the size of a cursor
+constexpr std::size_t kMaxSnapshotReleases = 400;  // with shared and imported ones; limits the size of a cursor
 
-SourcesRequest sources_with(const contract::SnapshotRequest& wanted, Context& context, const Call& call,
-                            OwnConfigs& own) {
-  SourcesRequest request{
-      .environment = wanted.environment, .applications = {wanted.application}, .cluster = wanted.cluster};
-  if (!wanted.profiles.empty()) request.profiles = wanted.profiles;
-  if (wanted.configs.empty()) {
-    own = own_configs(context, call, request);
-    request.names = names_of_all(own, request);
+SourcesRequest build_sources_request(const contract::SnapshotRequest& request, ServiceContext& services, const RequestContext& ctx,
+                            ConfigInventory& inventory) {
+  SourcesRequest sources_request{
+      .environment = request.environment, .applications = {request.application}, .cluster = request.cluster};
+  if (!request.profiles.empty()) sources_request.profiles = request.profiles;
+  if (request.configs.empty()) {
+    inventory = get_config_inventory(services, ctx, sources_request);
+    sources_request.config_names = mergeable_config_names(inventory, sources_request);
   } else {
-    request.configs.clear();
-    request.names = wanted.configs;
+    sources_request.config_stems.clear();
+    sources_request.config_names = request.configs;
   }
-  return request;
+  return sources_request;
 }
 
 // A mistyped name must not look like an application whose values are all defaults.
-Result<> check_snapshot_exists(const Context& context, const Call& call, const contract::SnapshotRequest& wanted,
-                               const OwnConfigs& own, const SelectedSources& selected) {
-  const std::string place = wanted.environment + "/" + wanted.application;
-  if (wanted.configs.empty() && own.names.empty()) return fail(errors::SnapshotWithoutConfigs{.place = place});
-  for (const std::string& name : wanted.configs) {
-    const auto has_keys = [&](const ConfigPlace& each) {
-      const ReleasePtr release = parts_of(each.key).name == name ? context.view.find(each.key, call.instance) : nullptr;
-      return release && !release->deleted && has_flat_keys(release->format);
+Result<> check_snapshot_exists(const ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request,
+                               const ConfigInventory& inventory, const SelectedSources& selected) {
+  const std::string scope = request.environment + "/" + request.application;
+  if (request.configs.empty() && inventory.names.empty()) return fail(errors::SnapshotWithoutConfigs{.place = scope});
+  for (const std::string& name : request.configs) {
+    const auto has_keys = [&](const ConfigRank& config) {
+      const ReleasePtr release = split_address(config.address).name == name ? services.view.find(config.address, ctx.instance) : nullptr;
+      return release && !release->deleted && can_flatten(release->format);
     };
     if (std::ranges::none_of(selected.configs, has_keys))
-      return fail(errors::SnapshotLacksConfig{.place = place, .name = name});
+      return fail(errors::SnapshotLacksConfig{.place = scope, .name = name});
   }
   return {};
 }
 
 constexpr std::size_t kReleaseHashSize = 10;  // hexadecimal digits
 
-std::string hash_in_cursor(const Release& release) {
+std::string release_cursor_hash(const Release& release) {
   return sha256_hex(
-             fmt::format("{}\n{} {} {}", release.key_text, release.revision, release.gray_name, release.shows_values))
+             fmt::format("{}\n{} {} {}", release.address_text, release.revision, release.gray_name, release.is_revealed))
       .substr(0, kReleaseHashSize);
 }
 
-std::set<std::string> releases_in_cursor(const Context& context, std::string_view cursor) {
-  const std::string all = known_cursor(context, cursor).value_or(SnapshotCursor{}).releases;
+std::set<std::string> parse_release_hashes(const ServiceContext& services, std::string_view cursor) {
+  const std::string encoded = parse_snapshot_cursor(services, cursor).value_or(SnapshotCursor{}).release_hashes;
   std::set<std::string> hashes;
-  for (std::size_t at = 0; at < all.size() && hashes.size() < kMaxReleasesOfSnapshot; at += kReleaseHashSize)
-    hashes.insert(all.substr(at, kReleaseHashSize));
+  for (std::size_t offset = 0; offset < encoded.size() && hashes.size() < kMaxSnapshotReleases; offset += kReleaseHashSize)
+    hashes.insert(encoded.substr(offset, kReleaseHashSize));
   return hashes;
 }
 
-SnapshotCursor cursor_of_snapshot(const Context& context, const Call& call, const SelectedSources& selected,
+SnapshotCursor make_snapshot_cursor(const ServiceContext& services, const RequestContext& ctx, const SelectedSources& selected,
                                   Revision changed) {
-  SnapshotCursor cursor{.revision = changed, .timeline = context.timeline};
-  for (const ConfigPlace& place : selected.configs) {
-    if (const view::PackedRelease* const release = context.view.look_up(place.key))
-      cursor.revision = std::max(cursor.revision, view::revision_for(*release, call.instance));
+  SnapshotCursor cursor{.revision = changed, .timeline = services.timeline};
+  for (const ConfigRank& config : selected.configs) {
+    if (const view::PackedRelease* const release = services.view.find_packed(config.address))
+      cursor.revision = std::max(cursor.revision, view::effective_revision(*release, ctx.instance));
   }
   for (const ReleasePtr& release : selected.releases)
-    cursor.releases += hash_in_cursor(*release);
+    cursor.release_hashes += release_cursor_hash(*release);
   return cursor;
 }
 
 }  // namespace
 
-std::string SnapshotCursor::text() const {
-  return fmt::format("{}.{}.{}", revision, releases, timeline);
+std::string SnapshotCursor::to_string() const {
+  return fmt::format("{}.{}.{}", revision, release_hashes, timeline);
 }
 
-std::optional<SnapshotCursor> known_cursor(const Context& context, std::string_view text) {
+std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& services, std::string_view text) {
   const std::size_t first = text.find('.'), second = text.find('.', first + 1);
-  if (second == std::string_view::npos || text.substr(second + 1) != context.timeline) return std::nullopt;
+  if (second == std::string_view::npos || text.substr(second + 1) != services.timeline) return std::nullopt;
   const auto revision = parse_uint(text.substr(0, first), "cursor");
-  if (!revision || *revision > context.view.revision()) return std::nullopt;
-  return SnapshotCursor{*revision, std::string(text.substr(first + 1, second - first - 1)), context.timeline};
+  if (!revision || *revision > services.view.revision()) return std::nullopt;
+  return SnapshotCursor{*revision, std::string(text.substr(first + 1, second - first - 1)), services.timeline};
 }
 
-SourcesRequest sources_of_snapshot(Context& context, const Call& call, const contract::SnapshotRequest& wanted) {
-  OwnConfigs own;
-  return sources_with(wanted, context, call, own);
+SourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
+  ConfigInventory inventory;
+  return build_sources_request(request, services, ctx, inventory);
 }
 
-Task<Result<Snapshot>> take_snapshot(Context& context, const Call& call, const contract::SnapshotRequest& wanted) {
+Task<Result<Snapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
   constexpr std::size_t kMaxConfigs = 100;
-  CO_TRYV(check_name(wanted.cluster, "cluster", context.limits.name));
+  CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
   // Parsing can take a worker. If a config changes meanwhile, the sources may be of two revisions.
-  while (context.clock.now() < call.deadline) {
-    OwnConfigs own;
-    const SourcesRequest request = sources_with(wanted, context, call, own);
-    if (!own.is_complete || (wanted.configs.empty() && request.names.size() > kMaxConfigs))
+  while (services.clock.now() < ctx.deadline) {
+    ConfigInventory inventory;
+    const SourcesRequest sources_request = build_sources_request(request, services, ctx, inventory);
+    if (!inventory.is_complete || (request.configs.empty() && sources_request.config_names.size() > kMaxConfigs))
       co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
-    CO_TRYV(authorize_sources(context, call, request));
-    const std::uint64_t changes = changes_of_sources(context, call, request);
-    CO_TRY(SelectedSourcesPtr selected, co_await find_sources(context, call, request));
-    if (changes != changes_of_sources(context, call, request)) continue;
-    if (selected->releases.size() > kMaxReleasesOfSnapshot)
+    CO_TRYV(authorize_sources(services, ctx, sources_request));
+    const std::uint64_t generation = sources_generation(services, ctx, sources_request);
+    CO_TRY(SelectedSourcesPtr selected, co_await resolve_sources(services, ctx, sources_request));
+    if (generation != sources_generation(services, ctx, sources_request)) continue;
+    if (selected->releases.size() > kMaxSnapshotReleases)
       co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
-    CO_TRYV(check_snapshot_exists(context, call, wanted, own, *selected));
-    SnapshotCursor cursor = cursor_of_snapshot(context, call, *selected, own.changed);
+    CO_TRYV(check_snapshot_exists(services, ctx, request, inventory, *selected));
+    SnapshotCursor cursor = make_snapshot_cursor(services, ctx, *selected, inventory.latest_revision);
     co_return Snapshot{
-        .selected = std::move(selected), .cursor = std::move(cursor), .taken_at = context.view.revision()};
+        .selection = std::move(selected), .cursor = std::move(cursor), .view_revision = services.view.revision()};
   }
   co_return fail(errors::SourceSelectionTimeout{});
 }
 
-Result<std::string> snapshot_json(const Call& call, const Snapshot& snapshot, bool resolves) {
-  const PropertySources& sources = snapshot.selected->sources;
+Result<std::string> render_snapshot_json(const RequestContext& ctx, const Snapshot& snapshot, bool expand_placeholders) {
+  const PropertySources& sources = snapshot.selection->sources;
   FlatKeys written, resolved;
-  if (resolves) {
-    written = merged_keys(sources);
-    TRY(resolved, resolved_keys(sources, written));
+  if (expand_placeholders) {
+    written = merge_sources(sources);
+    TRY(resolved, resolve_source_placeholders(sources, written));
   }
-  TRY(std::string values, merged_document(document_texts(call, sources), Format::json, written, resolved));
+  TRY(std::string values, render_merged_document(document_texts(ctx, sources), Format::json, written, resolved));
   values.pop_back();  // the end of the line
   if (!values.starts_with('{')) values = values == "null" ? "{}" : fmt::format(R"({{"document":{}}})", values);
-  contract::Snapshot body{
-      .cursor = snapshot.cursor.text(), .revision = snapshot.cursor.revision, .secret = has_secrets(sources)};
+  contract::SnapshotResponse body{
+      .cursor = snapshot.cursor.to_string(), .revision = snapshot.cursor.revision, .secret = has_secrets(sources)};
   for (const PropertySource& source : sources)
     body.sources.push_back(source.name);
   // The values are inserted as text: parsing would round large numbers.
@@ -139,45 +139,45 @@ Result<std::string> snapshot_json(const Call& call, const Snapshot& snapshot, bo
   return text.replace(text.size() - 3, 2, values);
 }
 
-std::vector<std::string> configs_of_snapshot(const Snapshot& snapshot) {
-  std::vector<std::string> keys;
-  for (const ReleasePtr& release : snapshot.selected->releases)
-    keys.push_back(release->key_text);
-  return keys;
+std::vector<std::string> snapshot_addresses(const Snapshot& snapshot) {
+  std::vector<std::string> addresses;
+  for (const ReleasePtr& release : snapshot.selection->releases)
+    addresses.push_back(release->address_text);
+  return addresses;
 }
 
-std::vector<view::Interest> interests_of_snapshot(const Context& context, const Call& call,
-                                                  const contract::SnapshotRequest& wanted, const Snapshot& snapshot) {
-  std::vector<view::Interest> interests;
+std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, const RequestContext& ctx,
+                                                  const contract::SnapshotRequest& request, const Snapshot& snapshot) {
+  std::vector<view::WatchKey> watch_keys;
   for (const std::string_view application :
-       {std::string_view(wanted.application), readable_shared_application(context, call, wanted.environment)}) {
+       {std::string_view(request.application), readable_shared_application(services, ctx, request.environment)}) {
     if (application.empty()) continue;
-    interests.push_back(
-        {.text = fmt::format("{}/{}/", wanted.environment, application), .prefix = true, .after = snapshot.taken_at});
+    watch_keys.push_back(
+        {.address = fmt::format("{}/{}/", request.environment, application), .is_prefix = true, .after_revision = snapshot.view_revision});
   }
-  return interests;
+  return watch_keys;
 }
 
-Result<> report_snapshot(Context& context, const Call& call, const Requester& requester,
-                         const contract::SnapshotRequest& wanted, const Snapshot& snapshot) {
-  const std::set<std::string> in_use = releases_in_cursor(context, wanted.applied);
-  const std::set<std::string> received = releases_in_cursor(context, wanted.refusal.empty() ? "" : wanted.after);
-  const std::vector<ReleasePtr>& releases = snapshot.selected->releases;
-  const auto is_own = [&](const ReleasePtr& release) { return release->key.application == wanted.application; };
+Result<> record_snapshot_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+                         const contract::SnapshotRequest& request, const Snapshot& snapshot) {
+  const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
+  const std::set<std::string> received = parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
+  const std::vector<ReleasePtr>& releases = snapshot.selection->releases;
+  const auto is_own = [&](const ReleasePtr& release) { return release->address.application == request.application; };
   // A program that refuses a snapshot without any new release misses a deleted config. Its own others show that.
   const bool misses_config = !received.empty() && std::ranges::includes(in_use, received);
   // A program that is stuck at a config of its own says nothing about a shared config that changes later.
   Revision stuck_since = std::numeric_limits<Revision>::max();
   for (const ReleasePtr& release : releases) {
-    const std::string hash = hash_in_cursor(*release);
+    const std::string hash = release_cursor_hash(*release);
     if (!in_use.empty() && is_own(release) && received.contains(hash) && !in_use.contains(hash))
       stuck_since = std::min(stuck_since, release->revision);
   }
-  contract::InstanceReport applied{.state = Report::applied},
-      refused{.state = Report::refused, .reason = wanted.refusal};
+  contract::InstanceReport applied{.state = ReportedState::applied},
+      refused{.state = ReportedState::refused, .reason = request.refusal_reason};
   for (const ReleasePtr& release : releases) {
-    const std::string hash = hash_in_cursor(*release);
-    const contract::ReportedConfig config{.key = release->key_text, .revision = release->revision};
+    const std::string hash = release_cursor_hash(*release);
+    const contract::ReportedConfig config{.address = release->address_text, .revision = release->revision};
     if (in_use.contains(hash) && !(misses_config && is_own(release))) {
       applied.configs.push_back(config);
     } else if (received.contains(hash) && (is_own(release) || release->revision <= stuck_since)) {
@@ -185,7 +185,7 @@ Result<> report_snapshot(Context& context, const Call& call, const Requester& re
     }
   }
   for (const contract::InstanceReport* report : {&applied, &refused})
-    if (!report->configs.empty()) TRYV(report_instance(context, call, requester, *report));
+    if (!report->configs.empty()) TRYV(report_instance(services, ctx, requester, *report));
   return {};
 }
 

@@ -12,74 +12,74 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_write(Context& context, const Call& call, const Write& write) {
-  return write.remove ? authorize(context, call, Permission::remove, AuditAction::config_delete, write.key)
-                      : authorize(context, call, Permission::publish, AuditAction::config_publish, write.key);
+Result<> authorize_write(ServiceContext& services, const RequestContext& ctx, const WriteOperation& write) {
+  return write.remove ? authorize(services, ctx, Permission::remove, AuditAction::config_delete, write.address)
+                      : authorize(services, ctx, Permission::publish, AuditAction::config_publish, write.address);
 }
 
-Task<Result<log::Command>> command_of(Context& context, const Call& call, const Transaction& transaction,
-                                      Warnings& warnings) {
+Task<Result<log::Command>> make_transaction_command(ServiceContext& services, const RequestContext& ctx, const Transaction& transaction,
+                                      WarningsByAddress& warnings) {
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(transaction.comment);
-  publishing.set_by_other_protocol(transaction.by_other_protocol);
-  for (const Write& write : transaction.writes) {
-    auto& one = *publishing.add_configs();
-    put(write.key, *one.mutable_key());
-    if (write.expected) put(*write.expected, *one.mutable_expected());
+  publishing.set_from_compat_protocol(transaction.via_compat_protocol);
+  for (const WriteOperation& write : transaction.writes) {
+    auto& item = *publishing.add_configs();
+    to_proto(write.address, *item.mutable_address());
+    if (write.expected) to_proto(*write.expected, *item.mutable_expected());
     if (write.remove) {
-      one.set_remove(true);
+      item.set_remove(true);
       continue;
     }
-    if (write.draft) {
-      CO_TRYV(co_await put_draft(context, call, write.key, write.key.to_string(), false, one, warnings));
-      put(Expected(*write.draft), *one.mutable_expected_draft());
+    if (write.draft_revision) {
+      CO_TRYV(co_await add_draft_to_command(services, ctx, write.address, write.address.to_string(), false, item, warnings));
+      to_proto(ExpectedRevision(*write.draft_revision), *item.mutable_expected_draft());
       continue;
     }
-    CO_TRYV(check_new_key(context, write.key));
-    CO_TRYV(check_size(context.limits, write.content, write.key.name));
-    if (!write.may_be_empty) CO_TRYV(check_not_emptied(context, write.key, write.content));
-    if (is_secret(context, write.key)) CO_TRYV(check_not_masked(write.content, write.key.name));
-    const Format format = write.format.value_or(format_of(context, write.key, write.content));
-    const ContentPolicy policy = content_policy(context, write.key, is_secret(context, write.key));
+    CO_TRYV(validate_new_address(services, write.address));
+    CO_TRYV(validate_content_size(services.limits, write.content, write.address.name));
+    if (!write.allow_empty) CO_TRYV(check_not_emptied(services, write.address, write.content));
+    if (is_secret(services, write.address)) CO_TRYV(check_not_masked(write.content, write.address.name));
+    const Format format = write.format.value_or(default_config_format(services, write.address, write.content));
+    const ContentPolicy policy = make_content_policy(services, write.address, is_secret(services, write.address));
     std::string content = write.content;
-    CO_TRY(CheckedContent sums,
-           co_await check_and_seal(context, call, policy, write.key.name, format, content, in_clear(false)));
-    warnings[write.key.to_string()] = sums.warnings;
-    one.set_format(std::string(to_string(format)));
-    if (is_secret(context, write.key)) mark_same_as_published(context.view.find(write.key.to_string()), sums, one);
-    put_warnings(policy.secret, sums.warnings, one);
-    put_content(context.keyring.get(), write.key, policy.secret, content, std::move(sums), one);
-    if (write.flags) one.set_flags(*write.flags);
+    CO_TRY(ContentCheckResult check_result,
+           co_await check_and_encrypt(services, ctx, policy, write.address.name, format, content, to_plaintext_policy(false)));
+    warnings[write.address.to_string()] = check_result.warnings;
+    item.set_format(std::string(to_string(format)));
+    if (is_secret(services, write.address)) mark_same_as_published(services.view.find(write.address.to_string()), check_result, item);
+    set_command_warnings(policy.secret, check_result.warnings, item);
+    set_command_content(services.keyring.get(), write.address, policy.secret, content, std::move(check_result), item);
+    if (write.flags) item.set_flags(*write.flags);
   }
-  skip_unchanged(context, call, publishing);
-  for (const view::Interest& read : transaction.reads) {
-    auto& one = *publishing.add_reads();
-    one.set_text(read.text);
-    one.set_prefix(read.prefix);
-    one.set_revision(read.after);
+  enable_skip_unchanged(services, ctx, publishing);
+  for (const view::WatchKey& read : transaction.read_set) {
+    auto& item = *publishing.add_read_conditions();
+    item.set_address(read.address);
+    item.set_is_prefix(read.is_prefix);
+    item.set_revision(read.after_revision);
   }
   co_return command;
 }
 
 }  // namespace
 
-Task<Result<Change>> write_configs(Context& context, const Call& call, Transaction transaction) {
-  for (Write& write : transaction.writes) {
-    CO_TRYV(authorize_write(context, call, write));
-    CO_TRYV(take_as_published(context, call, write.key, write.expected));
+Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx, Transaction transaction) {
+  for (WriteOperation& write : transaction.writes) {
+    CO_TRYV(authorize_write(services, ctx, write));
+    CO_TRYV(resolve_expected_revision(services, ctx, write.address, write.expected));
   }
-  CO_TRYV(check_text(context.limits, transaction.comment, "comment"));
+  CO_TRYV(validate_text(services.limits, transaction.comment, "comment"));
 
   Result<log::Outcome> outcome;
   ProposalRetry retry;
-  Warnings warnings;
+  WarningsByAddress warnings;
   do {
-    CO_TRY(log::Command command, co_await command_of(context, call, transaction, warnings));
-    outcome = co_await propose(context, call, std::move(command));
-  } while (co_await retry.must_retry(context, call, outcome));
+    CO_TRY(log::Command command, co_await make_transaction_command(services, ctx, transaction, warnings));
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return change_of(context, call, *std::move(outcome), std::move(warnings));
+  co_return to_publish_result(services, ctx, *std::move(outcome), std::move(warnings));
 }
 
 }  // namespace cc::service

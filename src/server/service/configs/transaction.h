@@ -16,27 +16,27 @@
 
 namespace cc::service {
 
-struct Write {
-  ConfigKey key;
+struct WriteOperation {
+  ConfigAddress address;
   bool remove = false;  // delete it; no effect if it does not exist
   std::string content;
   std::optional<Format> format;        // absent: the format of the published config, otherwise by its name
   std::optional<std::uint64_t> flags;  // absent: unchanged
-  std::optional<Expected> expected;
-  std::optional<Revision> draft{};  // revision of a draft, which is published instead of `content`
-  bool may_be_empty = true;         // accepts blank content for a config that has content
+  std::optional<ExpectedRevision> expected;
+  std::optional<Revision> draft_revision{};  // revision of a draft, which is published instead of `content`
+  bool allow_empty = true;         // accepts blank content for a config that has content
 };
 
 struct Transaction {
-  std::vector<Write> writes;  // each config at most once
+  std::vector<WriteOperation> writes;  // each config at most once
   std::string comment;
-  std::vector<view::Interest> reads;  // the configs that the client has read, and on which the writes depend
-  bool by_other_protocol = false;     // as in NewRelease
+  std::vector<view::WatchKey> read_set;  // the configs that the client has read, and on which the writes depend
+  bool via_compat_protocol = false;     // as in PublishRequest
 };
 
 // Requires the permission for each write. Unchanged configs get no new version. conflict if a config is not in the
 // expected state, if a draft was saved again, if a config has changed since its draft was created (unless `expected` is
-// the new revision), or if a config in `reads` has changed since its revision.
-Task<Result<Change>> write_configs(Context& context, const Call& call, Transaction transaction);
+// the new revision), or if a config in `read_set` has changed since its revision.
+Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx, Transaction transaction);
 
 }  // namespace cc::service

@@ -11,18 +11,18 @@
 namespace cc::service {
 
 // The prefix of the keys: "dev/", "dev/shop/".
-inline std::string prefix_of(const std::string& environment, const std::string& application) {
+inline std::string transfer_prefix(const std::string& environment, const std::string& application) {
   return application.empty() ? environment + '/' : environment + '/' + application + '/';
 }
 
 // not_found when the environment or application does not exist.
-inline Result<> must_exist(const state::Queries& queries, const std::string& environment,
+inline Result<> check_transfer_scope_exists(const state::Queries& queries, const std::string& environment,
                            const std::string& application) {
-  TRY(const auto environments, queries.environments());
-  if (std::ranges::none_of(environments, [&](const Environment& one) { return one.name == environment; })) {
+  TRY(const auto environments, queries.list_environments());
+  if (std::ranges::none_of(environments, [&](const Environment& candidate) { return candidate.name == environment; })) {
     return fail(errors::TransferEnvironmentNotFound{.name = environment});
   }
-  if (!application.empty()) TRYV(queries.application(application));
+  if (!application.empty()) TRYV(queries.get_application(application));
   return {};
 }
 

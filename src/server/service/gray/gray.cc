@@ -23,62 +23,62 @@
 namespace cc::service {
 namespace {
 
-std::unexpected<Error> no_gray_release(const ConfigKey& key, std::string_view name) {
-  return fail(errors::GrayReleaseNotFound{.key = key.to_string(), .name = name});
+std::unexpected<Error> gray_not_found_error(const ConfigAddress& address, std::string_view name) {
+  return fail(errors::GrayReleaseNotFound{.key = address.to_string(), .name = name});
 }
 
-ReleasePtr find_gray(const Context& context, const ConfigKey& key, std::string_view name) {
-  const ReleasePtr published = context.view.find(key.to_string());
-  return published && published->gray ? published->gray->find(name) : nullptr;
+ReleasePtr find_gray(const ServiceContext& services, const ConfigAddress& address, std::string_view name) {
+  const ReleasePtr published = services.view.find(address.to_string());
+  return published && published->gray_releases ? published->gray_releases->find(name) : nullptr;
 }
 
 Result<> check_steps(const GraySteps& steps, const Limits& limits) {
   constexpr std::size_t kMaxSteps = 50;
-  constexpr std::chrono::milliseconds kShortest = std::chrono::seconds(1), kLongest = std::chrono::hours(24 * 90);
+  constexpr std::chrono::milliseconds kMin = std::chrono::seconds(1), kMax = std::chrono::hours(24 * 90);
   if (steps == GraySteps()) return {};
   if (steps.shares.size() > kMaxSteps) return fail(errors::GrayTooManySteps{.limit = kMaxSteps});
   if (std::ranges::adjacent_find(steps.shares, std::ranges::greater_equal()) != steps.shares.end())
     return fail(errors::GrayStepsNotIncreasing{});
-  if (!steps.goes_on()) return fail(errors::GrayStepsMissing{});
-  if (steps.every < kShortest || steps.every > kLongest) return fail(errors::InvalidGrayStepDuration{});
-  if (!steps.prometheus.empty() && !steps.webhook.empty()) return fail(errors::GrayGuardAmbiguous{});
-  if (steps.prometheus.empty() != steps.query.empty()) return fail(errors::GrayGuardQueryIncomplete{});
-  if (std::max({steps.prometheus.size(), steps.query.size(), steps.webhook.size()}) > limits.comment)
-    return fail(errors::GrayGuardTooLong{.limit = limits.comment});
+  if (!steps.has_next_step()) return fail(errors::GrayStepsMissing{});
+  if (steps.interval < kMin || steps.interval > kMax) return fail(errors::InvalidGrayStepDuration{});
+  if (!steps.prometheus_url.empty() && !steps.webhook_url.empty()) return fail(errors::GrayGuardAmbiguous{});
+  if (steps.prometheus_url.empty() != steps.query.empty()) return fail(errors::GrayGuardQueryIncomplete{});
+  if (std::max({steps.prometheus_url.size(), steps.query.size(), steps.webhook_url.size()}) > limits.max_comment_bytes)
+    return fail(errors::GrayGuardTooLong{.limit = limits.max_comment_bytes});
   return {};
 }
 
 }  // namespace
 
-Result<> prepare_steps(const Context& context, const GraySteps& before, GrayChange& change) {
+Result<> prepare_steps(const ServiceContext& services, const GraySteps& before, GrayChange& change) {
   if (!change.steps) return {};
-  TRYV(check_steps(*change.steps, context.limits));
-  return seal_guard(context, before, change.guard_token, *change.steps);
+  TRYV(check_steps(*change.steps, services.limits));
+  return encrypt_guard(services, before, change.guard_token, *change.steps);
 }
 
-std::uint32_t last_share(const GrayChange& change, const GrayRelease& before) {
+std::uint32_t final_share(const GrayChange& change, const GrayRelease& before) {
   const GraySteps& steps = change.steps ? *change.steps : before.steps;
   if (!steps.shares.empty()) return steps.shares.back();
   const bool has_members = !(change.rule ? *change.rule : before.rule).members.empty();
-  const std::uint32_t share = before.rule.share();
-  return change.share.value_or(share != 0 || has_members ? share : kSlots);
+  const std::uint32_t share = before.rule.slot_count();
+  return change.share.value_or(share != 0 || has_members ? share : kGraySlotCount);
 }
 
-void put(const GrayChange& change, log::PutGrayRelease& into) {
-  into.set_name(change.name);
+void to_proto(const GrayChange& change, log::PutGrayRelease& out) {
+  out.set_name(change.name);
   if (change.rule) {
-    auto& rule = *into.mutable_rule();
+    auto& rule = *out.mutable_rule();
     for (const std::string& label : change.rule->labels)
       rule.add_labels(label);
-    for (const std::string& address : change.rule->addresses)
+    for (const std::string& address : change.rule->ip_ranges)
       rule.add_addresses(address);
     for (const std::string& member : change.rule->members)
       rule.add_members(member);
   }
-  if (change.share) into.set_share(*change.share);
-  if (change.comment) into.set_comment(*change.comment);
-  if (change.steps) into.set_steps(to_text(*change.steps));
-  if (change.held) into.set_held(*change.held);
+  if (change.share) out.set_share(*change.share);
+  if (change.comment) out.set_comment(*change.comment);
+  if (change.steps) out.set_steps(serialize(*change.steps));
+  if (change.paused) out.set_paused(*change.paused);
 }
 
 namespace {
@@ -86,311 +86,311 @@ namespace {
 // Encrypts values again that the author has seen decrypted, in the gray release or in the published release, and
 // refuses others in clear. The values of the published release are encrypted first, so that the second step detects
 // secrets that were added in clear to the gray release.
-Task<Result<>> seal_values_again(Context& context, const Call& call, const GrayChange& change, Format format,
+Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestContext& ctx, const GrayChange& change, Format format,
                                  std::string& content) {
-  const ReleasePtr gray = find_gray(context, change.key, change.name);
-  if (!context.keyring || !gray || !gray->with_values) co_return Result<>{};
-  const auto seal = [&, keyring = context.keyring,
-                     published = context.view.find(change.key.to_string())](const Deadline& until) -> Result<> {
+  const ReleasePtr gray = find_gray(services, change.address, change.name);
+  if (!services.keyring || !gray || !gray->revealed_copy) co_return Result<>{};
+  const auto encrypt = [&, keyring = services.keyring,
+                     published = services.view.find(change.address.to_string())](const Deadline& deadline) -> Result<> {
     if (!check_format(format, content)) return {};  // invalid content is refused later
-    TRY(content, seal_values_of(*keyring, call, *published, format, content, sealing::PlaintextPolicy::taken, until));
-    TRY(content, seal_values_of(*keyring, call, *gray, format, content, in_clear(change.force), until));
+    TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, content, sealing::PlaintextPolicy::allow, deadline));
+    TRY(content, reencrypt_known_values(*keyring, ctx, *gray, format, content, to_plaintext_policy(change.force), deadline));
     return {};
   };
-  co_return co_await on_worker(context, call, Work::parse, seal);
+  co_return co_await run_on_worker(services, ctx, WorkKind::parse, encrypt);
 }
 
-Task<Result<>> put_gray_content(Context& context, const Call& call, const GrayChange& change, log::PutGrayRelease& into,
+Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& ctx, const GrayChange& change, log::PutGrayRelease& out,
                                 std::vector<lint::Problem>& warnings) {
-  const ConfigKey& key = change.key;
-  const bool secret = is_secret(context, key);
+  const ConfigAddress& address = change.address;
+  const bool secret = is_secret(services, address);
   std::string content = *change.content;
-  if (!change.may_be_empty) CO_TRYV(check_not_emptied(context, key, content));
-  if (secret) CO_TRYV(check_not_masked(content, key.name));
-  const Format format = change.format.value_or(format_of(context, key, content));
-  CO_TRYV(co_await seal_values_again(context, call, change, format, content));
-  CO_TRY(CheckedContent sums, co_await check_and_seal(context, call, content_policy(context, key, secret), key.name,
-                                                      format, content, in_clear(change.force)));
-  warnings = std::move(sums.warnings);
-  log::PublishConfigs::One& one = *into.mutable_content();
-  one.set_format(std::string(to_string(format)));
-  put_content(context.keyring.get(), key, secret, std::move(content), std::move(sums), one);
+  if (!change.allow_empty) CO_TRYV(check_not_emptied(services, address, content));
+  if (secret) CO_TRYV(check_not_masked(content, address.name));
+  const Format format = change.format.value_or(default_config_format(services, address, content));
+  CO_TRYV(co_await reencrypt_gray_values(services, ctx, change, format, content));
+  CO_TRY(ContentCheckResult check_result, co_await check_and_encrypt(services, ctx, make_content_policy(services, address, secret), address.name,
+                                                      format, content, to_plaintext_policy(change.force)));
+  warnings = std::move(check_result.warnings);
+  log::PublishConfigs::Item& item = *out.mutable_content();
+  item.set_format(std::string(to_string(format)));
+  set_command_content(services.keyring.get(), address, secret, std::move(content), std::move(check_result), item);
   co_return Result<>{};
 }
 
-Task<Result<log::Command>> command_of(Context& context, const Call& call, const GrayChange& change,
+Task<Result<log::Command>> make_gray_command(ServiceContext& services, const RequestContext& ctx, const GrayChange& change,
                                       std::vector<lint::Problem>& warnings) {
   log::Command command;
-  log::PutGrayRelease& what = *command.mutable_put_gray_release();
-  put(change.key, *what.mutable_key());
-  put(change, what);
-  if (change.expected) put(*change.expected, *what.mutable_expected());
-  if (change.content) CO_TRYV(co_await put_gray_content(context, call, change, what, warnings));
+  log::PutGrayRelease& payload = *command.mutable_put_gray_release();
+  to_proto(change.address, *payload.mutable_address());
+  to_proto(change, payload);
+  if (change.expected) to_proto(*change.expected, *payload.mutable_expected());
+  if (change.content) CO_TRYV(co_await put_gray_content(services, ctx, change, payload, warnings));
   co_return command;
 }
 
 // The log refuses new steps where changes need approvals. Existing steps must not be resumed either: the log would
 // refuse each attempt of the leader.
-Task<Result<>> check_resumed_steps(Context& context, const Call& call, const GrayChange& change,
+Task<Result<>> check_resumed_steps(ServiceContext& services, const RequestContext& ctx, const GrayChange& change,
                                    const GrayRelease& gray) {
-  if (call.emergency.empty() || change.held.value_or(true) || change.steps) co_return Result<>{};
-  if (!gray.steps.goes_on()) co_return Result<>{};
-  co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
+  if (ctx.emergency_reason.empty() || change.paused.value_or(true) || change.steps) co_return Result<>{};
+  if (!gray.steps.has_next_step()) co_return Result<>{};
+  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<> {
     log::Command next;
-    next.set_time_ms(context.clock.wall().time_since_epoch().count());
+    next.set_time_ms(services.clock.wall_time().time_since_epoch().count());
     log::StepGrayRelease& step = *next.mutable_step_gray_release();
-    put(change.key, *step.mutable_key());
+    to_proto(change.address, *step.mutable_address());
     step.set_name(change.name);
     step.set_revision(gray.revision);
-    const auto allowed = queries.check_command(next.SerializeAsString());
-    if (allowed || !state::lacks_approvals(allowed.error())) return {};
-    return fail(errors::GrayStepsNeedApprovals{.environment = change.key.environment, .name = change.name});
+    const auto allowed = queries.dry_run_command(next.SerializeAsString());
+    if (allowed || !state::is_missing_approvals_error(allowed.error())) return {};
+    return fail(errors::GrayStepsNeedApprovals{.environment = change.address.environment, .name = change.name});
   });
 }
 
-log::EndGrayRelease end_of(const ConfigKey& key, std::string name, std::string comment,
-                           const std::optional<Expected>& expected, bool promote) {
-  log::EndGrayRelease what;
-  put(key, *what.mutable_key());
-  what.set_name(std::move(name));
-  what.set_promote(promote);
-  what.set_comment(std::move(comment));
-  if (expected) put(*expected, *what.mutable_expected());
-  return what;
+log::EndGrayRelease make_end_gray_command(const ConfigAddress& address, std::string name, std::string comment,
+                           const std::optional<ExpectedRevision>& expected, bool promote) {
+  log::EndGrayRelease payload;
+  to_proto(address, *payload.mutable_address());
+  payload.set_name(std::move(name));
+  payload.set_promote(promote);
+  payload.set_comment(std::move(comment));
+  if (expected) to_proto(*expected, *payload.mutable_expected());
+  return payload;
 }
 
 // The gray release in the state; without a name if there is none.
-Task<Result<GrayRelease>> stored_gray_release(Context& context, const Call& call, const ConfigKey& key,
+Task<Result<GrayRelease>> stored_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                                               std::string_view name) {
-  CO_TRY(const auto all, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-           return queries.gray_releases(key.to_string(), false, {});
+  CO_TRY(const auto releases, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_gray_releases(address.to_string(), false, {});
          }));
-  const auto gray = std::ranges::find(all, name, &GrayRelease::name);
-  if (gray == all.end()) co_return GrayRelease{};
+  const auto gray = std::ranges::find(releases, name, &GrayRelease::name);
+  if (gray == releases.end()) co_return GrayRelease{};
   co_return *gray;
 }
 
 // Returns the other configs whose gray releases change together with this one. The caller needs the permission to
 // publish for all of them, unless the change `only_stops`: each team can stop what harms its instances.
-Result<std::vector<ConfigKey>> authorize_others(Context& context, const Call& call, AuditAction action,
+Result<std::vector<ConfigAddress>> authorize_others(ServiceContext& services, const RequestContext& ctx, AuditAction action,
                                                 const GrayRelease& gray, bool only_stops) {
-  std::vector<ConfigKey> others;
-  for (const std::string& other : gray.together_with) {
-    others.push_back(ConfigKey::of(parts_of(other)));
+  std::vector<ConfigAddress> others;
+  for (const std::string& other : gray.grouped_configs) {
+    others.push_back(ConfigAddress::from_parts(split_address(other)));
     if (only_stops) continue;
-    TRYV(hide_refusal(authorize(context, call, Permission::publish, action, others.back()),
+    TRYV(mask_denial(authorize(services, ctx, Permission::publish, action, others.back()),
                       errors::GrayHasConfigsOfOthers{.name = gray.name}));
   }
   return others;
 }
 
-bool only_pauses(const Call& call, const GrayChange& change) {
-  return change.held == true && !change.content && !change.format && !change.rule && !change.share && !change.comment &&
-         !change.steps && call.emergency.empty();
+bool only_pauses(const RequestContext& ctx, const GrayChange& change) {
+  return change.paused == true && !change.content && !change.format && !change.rule && !change.share && !change.comment &&
+         !change.steps && ctx.emergency_reason.empty();
 }
 
-void keep_readable_configs(const Call& call, std::vector<std::string>& keys) {
+void keep_readable_configs(const RequestContext& ctx, std::vector<std::string>& addresses) {
   std::erase_if(
-      keys, [&](const std::string& key) { return !call.caller->may(Permission::read, ConfigKey::of(parts_of(key))); });
+      addresses, [&](const std::string& address) { return !ctx.caller->has_permission(Permission::read, ConfigAddress::from_parts(split_address(address))); });
 }
 
 // Before more instances get the gray releases of these configs: checks their contents like a publish, because schemas
 // and refused warnings may have changed since. Returns the value for `schemas` of the command, without which the log
 // refuses it after a change of a schema.
-Task<Result<Revision>> check_gray_contents(Context& context, const Call& call, const std::vector<ConfigKey>& keys,
-                                           std::string_view name, Warnings& warnings) {
-  const Revision schemas = context.schemas->newest;
-  for (const ConfigKey& key : keys) {
-    const ReleasePtr gray = find_gray(context, key, name);
+Task<Result<Revision>> check_gray_contents(ServiceContext& services, const RequestContext& ctx, const std::vector<ConfigAddress>& addresses,
+                                           std::string_view name, WarningsByAddress& warnings) {
+  const Revision schemas = services.schemas->latest_revision;
+  for (const ConfigAddress& address : addresses) {
+    const ReleasePtr gray = find_gray(services, address, name);
     if (!gray) continue;
-    ContentPolicy policy = content_policy(context, key, gray->secret);
+    ContentPolicy policy = make_content_policy(services, address, gray->secret);
     // For every caller: all readers of the gray release see why a step has failed.
-    policy.hidden = gray->secret || is_secret(context, key);
-    const std::string& content = open_for_check(call, *gray, policy);
-    CO_TRY(CheckedContent sums, co_await check_content_async(context, call, policy, gray->format, content, key.name));
-    if (!gray->secret) warnings[key.to_string()] = std::move(sums.warnings);
+    policy.redact_errors = gray->secret || is_secret(services, address);
+    const std::string& content = read_for_validation(ctx, *gray, policy);
+    CO_TRY(ContentCheckResult check_result, co_await check_content_async(services, ctx, policy, gray->format, content, address.name));
+    if (!gray->secret) warnings[address.to_string()] = std::move(check_result.warnings);
   }
   co_return schemas;
 }
 
 // Promotes or abandons it, with the gray releases that change together with it.
-Task<Result<log::Outcome>> propose_end(Context& context, const Call& call, const ConfigKey& key,
-                                       const log::EndGrayRelease& end, Warnings& warnings) {
+Task<Result<log::Outcome>> propose_end(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                       const log::EndGrayRelease& end, WarningsByAddress& warnings) {
   const AuditAction action = end.promote() ? AuditAction::gray_promote : AuditAction::gray_abandon;
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   do {
-    CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, key, end.name()));
-    CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, action, gray, !end.promote()));
+    CO_TRY(const GrayRelease gray, co_await stored_gray_release(services, ctx, address, end.name()));
+    CO_TRY(std::vector<ConfigAddress> addresses, authorize_others(services, ctx, action, gray, !end.promote()));
     log::Command command;
-    log::EndGrayRelease& what = *command.mutable_end_gray_release();
-    what = end;
-    for (const ConfigKey& other : keys)
-      put(other, *what.add_others());
+    log::EndGrayRelease& payload = *command.mutable_end_gray_release();
+    payload = end;
+    for (const ConfigAddress& other : addresses)
+      to_proto(other, *payload.add_linked_configs());
     if (end.promote()) {
-      keys.insert(keys.begin(), key);
-      CO_TRY(const Revision schemas, co_await check_gray_contents(context, call, keys, end.name(), warnings));
-      what.set_schemas(schemas);
+      addresses.insert(addresses.begin(), address);
+      CO_TRY(const Revision schemas, co_await check_gray_contents(services, ctx, addresses, end.name(), warnings));
+      payload.set_schema_revision(schemas);
     }
-    outcome = co_await propose(context, call, std::move(command));
-  } while (co_await retry.must_retry(context, call, outcome));
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
   co_return outcome;
 }
 
 // For secret configs the stored size and checksums are those of the encrypted bytes. Replaces them by those of the
-// content, if lists_secrets_for() the caller.
-void show_sums(const Context& context, const Call& call, GrayRelease& release) {
+// content, if try_reveal_metadata() the caller.
+void redact_gray_release(const ServiceContext& services, const RequestContext& ctx, GrayRelease& release) {
   if (release.secret) {
-    const ConfigKey key = ConfigKey::of(parts_of(release.key));
-    const ReleasePtr gray = lists_secrets_for(call, key) ? find_gray(context, key, release.name) : nullptr;
-    const bool shown = gray && gray->revision == release.content_revision;
-    release.size = shown ? gray->content.size() : 0;
-    release.md5 = shown ? gray->md5 : "";
-    release.sha256 = shown ? gray->sha256 : "";
+    const ConfigAddress address = ConfigAddress::from_parts(split_address(release.address));
+    const ReleasePtr gray = try_reveal_metadata(ctx, address) ? find_gray(services, address, release.name) : nullptr;
+    const bool is_visible = gray && gray->revision == release.content_revision;
+    release.size = is_visible ? gray->content.size() : 0;
+    release.md5 = is_visible ? gray->md5 : "";
+    release.sha256 = is_visible ? gray->sha256 : "";
   }
-  keep_readable_configs(call, release.together_with);
-  release.steps.sealed_guard.clear();
-  if (!call.caller->may(Permission::publish, ConfigKey::of(parts_of(release.key))))
-    release.steps.prometheus = release.steps.query = release.steps.webhook = "";
+  keep_readable_configs(ctx, release.grouped_configs);
+  release.steps.encrypted_guard.clear();
+  if (!ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(split_address(release.address))))
+    release.steps.prometheus_url = release.steps.query = release.steps.webhook_url = "";
 }
 
 }  // namespace
 
-Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, GrayChange change) {
-  const ConfigKey& key = change.key;
-  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::gray_change, key));
-  CO_TRYV(check_gray_name(change.name));
-  CO_TRYV(check_text(context.limits, change.comment.value_or(""), "comment"));
-  if (change.content) CO_TRYV(check_size(context.limits, *change.content, key.name));
-  if (change.rule) CO_TRYV(check_rule(*change.rule));
-  ChangedGray changed;
+Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const RequestContext& ctx, GrayChange change) {
+  const ConfigAddress& address = change.address;
+  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_change, address));
+  CO_TRYV(validate_gray_name(change.name));
+  CO_TRYV(validate_text(services.limits, change.comment.value_or(""), "comment"));
+  if (change.content) CO_TRYV(validate_content_size(services.limits, *change.content, address.name));
+  if (change.rule) CO_TRYV(validate_gray_rule(*change.rule));
+  GrayChangeResult changed;
   Result<log::Outcome> outcome;
   ProposalRetry retry;
-  const std::optional<GraySteps> given_steps = change.steps;
+  const std::optional<GraySteps> requested_steps = change.steps;
   do {
-    CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, key, change.name));
-    change.steps = given_steps;  // an earlier attempt has encrypted their guard
-    CO_TRYV(prepare_steps(context, gray.steps, change));
-    CO_TRYV(co_await check_resumed_steps(context, call, change, gray));
-    if (change.content || change.rule || last_share(change, gray) > last_share({}, gray)) {
+    CO_TRY(const GrayRelease gray, co_await stored_gray_release(services, ctx, address, change.name));
+    change.steps = requested_steps;  // an earlier attempt has encrypted their guard
+    CO_TRYV(prepare_steps(services, gray.steps, change));
+    CO_TRYV(co_await check_resumed_steps(services, ctx, change, gray));
+    if (change.content || change.rule || final_share(change, gray) > final_share({}, gray)) {
       const GrayRule rule = change.rule.value_or(gray.rule);
-      CO_TRYV(co_await check_reach(context, call, key, rule, last_share(change, gray)));
+      CO_TRYV(co_await check_gray_coverage(services, ctx, address, rule, final_share(change, gray)));
     }
-    CO_TRY(log::Command command, co_await command_of(context, call, change, changed.warnings));
-    log::PutGrayRelease& what = *command.mutable_put_gray_release();
-    CO_TRY(std::vector<ConfigKey> keys,
-           authorize_others(context, call, AuditAction::gray_change, gray, only_pauses(call, change)));
-    for (const ConfigKey& other : keys)
-      put(other, *what.add_others());
-    if (change.rule || change.share.value_or(0) > gray.rule.share()) {
-      if (!change.content) keys.insert(keys.begin(), key);
-      Warnings accepted;
-      CO_TRY(const Revision schemas, co_await check_gray_contents(context, call, keys, change.name, accepted));
-      what.set_schemas(schemas);
+    CO_TRY(log::Command command, co_await make_gray_command(services, ctx, change, changed.warnings));
+    log::PutGrayRelease& payload = *command.mutable_put_gray_release();
+    CO_TRY(std::vector<ConfigAddress> addresses,
+           authorize_others(services, ctx, AuditAction::gray_change, gray, only_pauses(ctx, change)));
+    for (const ConfigAddress& other : addresses)
+      to_proto(other, *payload.add_linked_configs());
+    if (change.rule || change.share.value_or(0) > gray.rule.slot_count()) {
+      if (!change.content) addresses.insert(addresses.begin(), address);
+      WarningsByAddress accepted;
+      CO_TRY(const Revision schemas, co_await check_gray_contents(services, ctx, addresses, change.name, accepted));
+      payload.set_schema_revision(schemas);
     }
-    outcome = co_await propose(context, call, std::move(command));
-  } while (co_await retry.must_retry(context, call, outcome));
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
   changed.created = outcome->created();
-  changed.repeated = outcome->repeated_request();
-  if (call.dry_run) co_return changed;
-  CO_TRY(changed.release, co_await stored_gray_release(context, call, key, change.name));
-  if (changed.release.name.empty()) co_return no_gray_release(key, change.name);  // it was ended meanwhile
-  show_sums(context, call, changed.release);
+  changed.replayed = outcome->is_duplicate();
+  if (ctx.dry_run) co_return changed;
+  CO_TRY(changed.release, co_await stored_gray_release(services, ctx, address, change.name));
+  if (changed.release.name.empty()) co_return gray_not_found_error(address, change.name);  // it was ended meanwhile
+  redact_gray_release(services, ctx, changed.release);
   co_return changed;
 }
 
-Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<std::string> keys, std::string name) {
+Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses, std::string name) {
   constexpr int kMaxPages = 100;
-  const Call brief = with_short_deadline(context, call);
+  const RequestContext short_ctx = with_short_deadline(services, ctx);
   int pages = 0;
   bool knows_any = false;
-  for (const std::string& key : keys) {
-    const ConfigKey config = ConfigKey::of(parts_of(key));
-    const Result<GrayRelease> gray = co_await stored_gray_release(context, brief, config, name);
+  for (const std::string& address : addresses) {
+    const ConfigAddress config = ConfigAddress::from_parts(split_address(address));
+    const Result<GrayRelease> gray = co_await stored_gray_release(services, short_ctx, config, name);
     if (!gray || (gray->rule.slots.empty() && gray->steps.instances > 0)) co_return false;
-    InstanceRange range{.key = key};
+    InstanceRange range{.address = address};
     do {
-      const auto page = co_await list_instances(context, brief, range, PageRequest::kMaxItems);
-      if (!page || page->may_lack_instances() || ++pages > kMaxPages) co_return false;
-      for (const Instance& each : page->items) {
-        const ReleasePtr given = context.view.find(key, each.who);
-        if (given && given->gray_name == name) co_return false;
+      const auto page = co_await list_instances(services, short_ctx, range, PageRequest::kMaxItems);
+      if (!page || page->is_incomplete() || ++pages > kMaxPages) co_return false;
+      for (const Instance& entry : page->items) {
+        const ReleasePtr resolved = services.view.find(address, entry.identity);
+        if (resolved && resolved->gray_name == name) co_return false;
         knows_any = true;
       }
-      range.after = page->next;
-    } while (!range.after.empty());
+      range.cursor = page->next_cursor;
+    } while (!range.cursor.empty());
   }
   co_return knows_any;
 }
 
-Task<Result<Change>> promote_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
-                                          std::string comment, std::optional<Expected> expected) {
-  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::gray_promote, key));
-  CO_TRYV(check_text(context.limits, comment, "comment"));
-  Warnings warnings;
-  const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, true);
-  CO_TRY(log::Outcome outcome, co_await propose_end(context, call, key, end, warnings));
-  Change change = change_of(context, call, std::move(outcome), std::move(warnings));
-  for (Published& each : change.would_be_hidden)
-    std::erase(each.gray_releases, end.name());
+Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
+                                          std::string comment, std::optional<ExpectedRevision> expected) {
+  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_promote, address));
+  CO_TRYV(validate_text(services.limits, comment, "comment"));
+  WarningsByAddress warnings;
+  const log::EndGrayRelease end = make_end_gray_command(address, std::move(name), std::move(comment), expected, true);
+  CO_TRY(log::Outcome outcome, co_await propose_end(services, ctx, address, end, warnings));
+  PublishResult change = to_publish_result(services, ctx, std::move(outcome), std::move(warnings));
+  for (PublishedConfig& entry : change.shadowed_by_gray)
+    std::erase(entry.gray_releases, end.name());
   co_return change;
 }
 
-Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
-                                          std::string comment, std::optional<Expected> expected) {
-  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::gray_abandon, key));
-  CO_TRYV(check_text(context.limits, comment, "comment"));
-  Warnings none;
-  const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, false);
-  CO_TRY(log::Outcome outcome, co_await propose_end(context, call, key, end, none));
-  Change change = change_of(context, call, std::move(outcome));
-  keep_readable_configs(call, change.together_with);
+Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
+                                          std::string comment, std::optional<ExpectedRevision> expected) {
+  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_abandon, address));
+  CO_TRYV(validate_text(services.limits, comment, "comment"));
+  WarningsByAddress none;
+  const log::EndGrayRelease end = make_end_gray_command(address, std::move(name), std::move(comment), expected, false);
+  CO_TRY(log::Outcome outcome, co_await propose_end(services, ctx, address, end, none));
+  PublishResult change = to_publish_result(services, ctx, std::move(outcome));
+  keep_readable_configs(ctx, change.grouped_configs);
   co_return change;
 }
 
-Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::string name) {
-  CO_TRY(const Call call, co_await system_call(context));
-  std::vector<ConfigKey> keys{ConfigKey::of(parts_of(key))};
-  CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, keys.front(), name));
-  if (gray.name.empty()) co_return no_gray_release(keys.front(), name);
-  for (const std::string& other : gray.together_with)
-    keys.push_back(ConfigKey::of(parts_of(other)));
-  const identity::CallerPtr author = context.directory->find_by_name(gray.steps_by, context.clock.wall());
-  for (const ConfigKey& each : keys) {
-    if (author && author->may(Permission::publish, each)) continue;
-    co_return fail(errors::GrayStepsOwnerMayNotPublish{.user = gray.steps_by});
+Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string address, std::string name) {
+  CO_TRY(const RequestContext ctx, co_await make_system_context(services));
+  std::vector<ConfigAddress> addresses{ConfigAddress::from_parts(split_address(address))};
+  CO_TRY(const GrayRelease gray, co_await stored_gray_release(services, ctx, addresses.front(), name));
+  if (gray.name.empty()) co_return gray_not_found_error(addresses.front(), name);
+  for (const std::string& other : gray.grouped_configs)
+    addresses.push_back(ConfigAddress::from_parts(split_address(other)));
+  const identity::CallerPtr author = services.user_directory->find_caller_by_name(gray.steps_actor, services.clock.wall_time());
+  for (const ConfigAddress& entry : addresses) {
+    if (author && author->has_permission(Permission::publish, entry)) continue;
+    co_return fail(errors::GrayStepsOwnerMayNotPublish{.user = gray.steps_actor});
   }
-  Warnings accepted;
-  co_return co_await check_gray_contents(context, call, keys, name, accepted);
+  WarningsByAddress accepted;
+  co_return co_await check_gray_contents(services, ctx, addresses, name, accepted);
 }
 
-Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, const Call& call, std::string key,
-                                                          bool prefix) {
-  const KeyParts place = parts_of(key);
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::gray_list, place.environment,
-                              place.application));
-  CO_TRY(auto found, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-           return queries.gray_releases(key, prefix, visible_to(call, Permission::read));
+Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& services, const RequestContext& ctx, std::string address,
+                                                          bool is_prefix) {
+  const AddressParts scope = split_address(address);
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::gray_list, scope.environment,
+                              scope.application));
+  CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_gray_releases(address, is_prefix, make_visibility_filter(ctx, Permission::read));
          }));
-  if (call.caller->kind == identity::Caller::Kind::anonymous) {
-    std::erase_if(found, [](const GrayRelease& each) { return each.secret; });
-    for (GrayRelease& each : found)
-      each.together_with.clear();  // it can contain secret configs
+  if (ctx.caller->kind == identity::Caller::Kind::anonymous) {
+    std::erase_if(found, [](const GrayRelease& entry) { return entry.secret; });
+    for (GrayRelease& entry : found)
+      entry.grouped_configs.clear();  // it can contain secret configs
   }
-  for (GrayRelease& each : found)
-    show_sums(context, call, each);
+  for (GrayRelease& entry : found)
+    redact_gray_release(services, ctx, entry);
   co_return found;
 }
 
-Result<ReleasePtr> read_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string_view name,
-                                     Values values) {
-  TRYV(authorize(context, call, name == "main" ? Permission::read : Permission::read_draft, AuditAction::config_read,
-                 key));
-  ReleasePtr release = name == "main" ? context.view.find(key.to_string()) : find_gray(context, key, name);
-  if (!release && name != "main") return no_gray_release(key, name);
-  if (values == Values::sealed && release && !release->secret) return release;
-  return show(context, call, std::move(release));
+Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string_view name,
+                                     ValueMode value_mode) {
+  TRYV(authorize(services, ctx, name == "main" ? Permission::read : Permission::read_draft, AuditAction::config_read,
+                 address));
+  ReleasePtr release = name == "main" ? services.view.find(address.to_string()) : find_gray(services, address, name);
+  if (!release && name != "main") return gray_not_found_error(address, name);
+  if (value_mode == ValueMode::encrypted && release && !release->secret) return release;
+  return reveal_or_mask(services, ctx, std::move(release));
 }
 
 }  // namespace cc::service

@@ -19,7 +19,7 @@ namespace cc::service {
 
 // Absent fields keep their current value.
 struct GrayChange {
-  ConfigKey key;
+  ConfigAddress address;
   std::string name;
   std::optional<std::string> content{};  // required at the start
   std::optional<Format> format{};        // absent: the format of the config
@@ -28,54 +28,54 @@ struct GrayChange {
   std::optional<std::string> comment{};
   std::optional<GraySteps> steps{};    // empty: no automatic steps
   std::string guard_token{};           // with `steps`: for the requests to their guard
-  std::optional<bool> held{};          // true: pause the steps; false: continue them
-  std::optional<Expected> expected{};  // expected state of the gray release; 0: start it
-  bool force = false;                  // see NewRelease
-  bool may_be_empty = false;
+  std::optional<bool> paused{};          // true: pause the steps; false: continue them
+  std::optional<ExpectedRevision> expected{};  // expected state of the gray release; 0: start it
+  bool force = false;                  // see PublishRequest
+  bool allow_empty = false;
 };
 // Checks the steps of the change, if it has any, and encrypts the address of their guard. `before`: the current steps
 // of the gray release.
-Result<> prepare_steps(const Context& context, const GraySteps& before, GrayChange& change);
+Result<> prepare_steps(const ServiceContext& services, const GraySteps& before, GrayChange& change);
 // The number of slots that it will have after the change and its steps. `before`: without a name if it starts.
-std::uint32_t last_share(const GrayChange& change, const GrayRelease& before);
+std::uint32_t final_share(const GrayChange& change, const GrayRelease& before);
 // Sets all fields except key, content and expected revision.
-void put(const GrayChange& change, log::PutGrayRelease& into);
+void to_proto(const GrayChange& change, log::PutGrayRelease& out);
 
-struct ChangedGray {
+struct GrayChangeResult {
   GrayRelease release{};
-  bool created = false, repeated = false;
+  bool created = false, replayed = false;
   std::vector<lint::Problem> warnings{};  // about the given content
 };
 
 // The gray releases of one change request with the same name change together, except for their contents. All functions
 // for changes require the permission to publish all these configs. Content is checked with the rules for publishing.
-// With Call::dry_run the release is empty.
-Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, GrayChange change);
+// With RequestContext::dry_run the release is empty.
+Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const RequestContext& ctx, GrayChange change);
 // Publishes its content as the next release of the config and ends the gray release, in one commit.
-Task<Result<Change>> promote_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
-                                          std::string comment, std::optional<Expected> expected);
+Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
+                                          std::string comment, std::optional<ExpectedRevision> expected);
 // Ends the gray release: its instances get the published release again. The result contains the revision of that
 // release.
-Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
-                                          std::string comment, std::optional<Expected> expected);
+Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
+                                          std::string comment, std::optional<ExpectedRevision> expected);
 
 // For the leader, before an automatic step or promotion: checks what the node checks when a user does the same, with
-// the current permissions of GrayRelease::steps_by. Returns the value for `schemas` of the command. permission_denied
+// the current permissions of GrayRelease::steps_actor. Returns the value for `schemas` of the command. permission_denied
 // only if these permissions are gone.
-Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::string name);
+Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string address, std::string name);
 
-// The gray releases of one config, or with `prefix` of all configs below `key` that the caller may read. For secret
+// The gray releases of one config, or with `is_prefix` of all configs below `address` that the caller may read. For secret
 // configs, checksums require the permission `reveal`; the addresses of health checks require the permission to publish.
-Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, const Call& call, std::string key,
-                                                          bool prefix);
+Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& services, const RequestContext& ctx, std::string address,
+                                                          bool is_prefix);
 
 // A gray release for the console. Requires the permission to read drafts. "main": the published release, which requires
 // the permission to read.
-Result<ReleasePtr> read_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string_view name,
-                                     Values values);
+Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string_view name,
+                                     ValueMode value_mode);
 
 // Whether these configs have instances, and the gray release with this name selects none of them. False also if that
 // is unknown: a node does not answer quickly, its list is still filling, or the leader chooses the first instances.
-Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<std::string> keys, std::string name);
+Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses, std::string name);
 
 }  // namespace cc::service

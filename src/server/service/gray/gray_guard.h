@@ -11,7 +11,7 @@
 
 namespace cc::service {
 
-struct GuardAccess {
+struct GuardCredentials {
   std::string url;      // can contain a user name and a password
   std::string token{};  // for "Authorization: Bearer"; empty: none
 };
@@ -23,9 +23,9 @@ Result<> check_guard_host(std::string_view hosts, const std::string& url);
 // Encrypts the address of the guard in `steps` and `token`, and leaves only the server in clear: "https://host:port",
 // followed by "/…" if more was given. An address in this short form keeps the guard of `before`, the current steps of
 // the gray release. Does nothing for steps without a guard.
-Result<> seal_guard(const Context& context, const GraySteps& before, const std::string& token, GraySteps& steps);
+Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, const std::string& token, GraySteps& steps);
 
 // corruption if the keyring does not have its key. requires: steps.has_guard()
-Result<GuardAccess> open_guard(const sealing::Keyring& keyring, const GraySteps& steps);
+Result<GuardCredentials> decrypt_guard(const sealing::Keyring& keyring, const GraySteps& steps);
 
 }  // namespace cc::service

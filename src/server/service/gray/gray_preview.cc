@@ -18,78 +18,78 @@
 namespace cc::service {
 namespace {
 
-using GrayReleasesByKey = std::map<std::string, std::vector<GrayRelease>>;
+using GrayReleasesByAddress = std::map<std::string, std::vector<GrayRelease>>;
 
 // The gray release as a change would store it, without a content.
-Result<GrayRelease> previewed_release(const contract::PreviewedRule& wanted, const GrayReleasesByKey& running) {
-  GrayRelease release{.key = {}, .name = wanted.name, .begun = std::numeric_limits<Revision>::max()};
-  release.rule.group = wanted.change_request;
+Result<GrayRelease> previewed_release(const contract::GrayPreviewRequest& request, const GrayReleasesByAddress& running) {
+  GrayRelease release{.address = {}, .name = request.name, .start_revision = std::numeric_limits<Revision>::max()};
+  release.rule.group = request.change_request;
   std::vector<GrayRule> others;
-  for (const auto& [key, of_config] : running) {
-    for (const GrayRelease& each : of_config) {
-      if (each.name == wanted.name) {
-        release = each;
+  for (const auto& [address, releases] : running) {
+    for (const GrayRelease& entry : releases) {
+      if (entry.name == request.name) {
+        release = entry;
       } else {
-        others.push_back(each.rule);
+        others.push_back(entry.rule);
       }
     }
   }
-  release.rule.labels = wanted.labels;
-  release.rule.addresses = wanted.addresses;
-  release.rule.members = wanted.members;
-  TRYV(check_rule(release.rule));
-  TRYV(allot(release.rule, wanted.percent ? wanted.percent->slots : 0, others));
+  release.rule.labels = request.labels;
+  release.rule.ip_ranges = request.ip_ranges;
+  release.rule.members = request.members;
+  TRYV(validate_gray_rule(release.rule));
+  TRYV(allocate_slots(release.rule, request.percent ? request.percent->slots : 0, others));
   return release;
 }
 
 // The rules of the config that are tried before that of `previewed`.
-std::vector<GrayMatcher> matchers_before(const GrayRelease& previewed, const std::string& key,
+std::vector<GrayMatcher> matchers_before(const GrayRelease& previewed, const std::string& address,
                                          std::vector<GrayRelease> running) {
-  std::erase_if(running, [&](const GrayRelease& each) { return each.name == previewed.name; });
+  std::erase_if(running, [&](const GrayRelease& entry) { return entry.name == previewed.name; });
   running.push_back(previewed);
-  state::sort_as_tried(running);
+  state::sort_by_precedence(running);
   std::vector<GrayMatcher> matchers;
-  for (const GrayRelease& each : running) {
-    if (each.name == previewed.name) break;
-    matchers.emplace_back(each.rule, key);
+  for (const GrayRelease& entry : running) {
+    if (entry.name == previewed.name) break;
+    matchers.emplace_back(entry.rule, address);
   }
   return matchers;
 }
 
 }  // namespace
 
-Task<Result<contract::GrayPreview>> preview_gray_release(Context& context, const Call& call,
-                                                         contract::PreviewedRule wanted) {
+Task<Result<contract::GrayPreview>> preview_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                                         contract::GrayPreviewRequest request) {
   constexpr std::size_t kMaxInstances = 10'000;  // of one config
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::gray_list));
-  GrayReleasesByKey running;
-  for (const ConfigKey& key : wanted.keys) {
-    CO_TRYV(authorize(context, call, Permission::read, AuditAction::gray_list, key));
-    CO_TRY(running[key.to_string()], co_await list_gray_releases(context, call, key.to_string(), false));
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::gray_list));
+  GrayReleasesByAddress running;
+  for (const ConfigAddress& address : request.configs) {
+    CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::gray_list, address));
+    CO_TRY(running[address.to_string()], co_await list_gray_releases(services, ctx, address.to_string(), false));
   }
-  CO_TRY(const GrayRelease previewed, previewed_release(wanted, running));
+  CO_TRY(const GrayRelease previewed, previewed_release(request, running));
 
   contract::GrayPreview preview;
-  std::map<std::pair<std::string, std::string>, contract::PreviewedInstance> found;  // by name and address
-  for (const auto& [key, of_config] : running) {
-    const InstanceRange range{.key = key};
-    CO_TRY(const InstanceListing listing, co_await list_instances(context, call, range, kMaxInstances));
-    if (listing.may_lack_instances() || !listing.next.empty()) preview.incomplete = true;
-    const GrayMatcher own(previewed.rule, key);
-    const std::vector<GrayMatcher> earlier = matchers_before(previewed, key, of_config);
-    for (const auto& each : listing.items) {
-      if (each.state == InstanceState::lost) continue;
+  std::map<std::pair<std::string, std::string>, contract::GrayPreviewInstance> found;  // by name and address
+  for (const auto& [address, releases] : running) {
+    const InstanceRange range{.address = address};
+    CO_TRY(const InstancePage listing, co_await list_instances(services, ctx, range, kMaxInstances));
+    if (listing.is_incomplete() || !listing.next_cursor.empty()) preview.incomplete = true;
+    const GrayMatcher matcher(previewed.rule, address);
+    const std::vector<GrayMatcher> earlier = matchers_before(previewed, address, releases);
+    for (const auto& entry : listing.items) {
+      if (entry.state == InstanceState::lost) continue;
       const bool is_taken =
-          std::ranges::any_of(earlier, [&](const GrayMatcher& other) { return other.matches(each.who); });
-      contract::PreviewedInstance& shown = found[{each.member_name(), each.address}];
-      shown.name = printable(each.member_name());
-      shown.address = each.address;
-      if (!is_taken && own.is_in_audience(each.who)) shown.matches = true;
-      if (!is_taken && own.matches(each.who)) shown.selected = true;
+          std::ranges::any_of(earlier, [&](const GrayMatcher& other) { return other.matches(entry.identity); });
+      contract::GrayPreviewInstance& item = found[{entry.member_name(), entry.ip}];
+      item.name = escape_unprintable(entry.member_name());
+      item.ip = entry.ip;
+      if (!is_taken && matcher.is_in_audience(entry.identity)) item.matches = true;
+      if (!is_taken && matcher.matches(entry.identity)) item.selected = true;
     }
   }
-  for (auto& [id, shown] : found)
-    preview.items.push_back(std::move(shown));
+  for (auto& [id, item] : found)
+    preview.items.push_back(std::move(item));
   co_return preview;
 }
 

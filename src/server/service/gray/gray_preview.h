@@ -8,8 +8,8 @@
 
 namespace cc::service {
 
-// Requires the permission to read each config. Errors: those of check_rule() and allot().
-Task<Result<contract::GrayPreview>> preview_gray_release(Context& context, const Call& call,
-                                                         contract::PreviewedRule wanted);
+// Requires the permission to read each config. Errors: those of check_rule() and allocate_slots().
+Task<Result<contract::GrayPreview>> preview_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                                         contract::GrayPreviewRequest request);
 
 }  // namespace cc::service

@@ -22,30 +22,30 @@ namespace cc::service {
 namespace {
 
 // The published release, if its changes need steps.
-ReleasePtr published_with_steps(const Context& context, const log::Key& key) {
-  if (!context.directory->needs_steps(key.environment(), key.application(), key.name())) return nullptr;
+ReleasePtr published_with_steps(const ServiceContext& services, const log::ConfigAddress& key) {
+  if (!services.user_directory->requires_rollout(key.environment(), key.application(), key.name())) return nullptr;
   ReleasePtr release =
-      context.view.find(fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
+      services.view.find(fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
   return release && !release->deleted ? release : nullptr;
 }
 
 // False if the caller may not see the published content: the answer would confirm a guess.
-bool keeps_text(const Context& context, const Call& call, const Release& published,
-                const log::PublishConfigs::One& one) {
-  if (one.remove() || one.format() != to_string(published.format)) return false;
-  if (!may_skip_unchanged(context, call, published.key)) return false;
-  if (one.from_draft() && !one.opened()) return false;  // the command lacks the content
-  return decrypt_unguarded(context.keyring.get(), published.key_text, one.content()) == open_for_check(call, published);
+bool keeps_text(const ServiceContext& services, const RequestContext& ctx, const Release& published,
+                const log::PublishConfigs::Item& item) {
+  if (item.remove() || item.format() != to_string(published.format)) return false;
+  if (!can_skip_unchanged(services, ctx, published.address)) return false;
+  if (item.from_draft() && !item.has_draft_content()) return false;  // the command lacks the content
+  return decrypt_unguarded(services.keyring.get(), published.address_text, item.content()) == read_for_validation(ctx, published);
 }
 
 }  // namespace
 
-Task<> add_rollout_facts(Context& context, const Call& call, log::Command& command) {
+Task<> add_rollout_hints(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
   if (command.has_delete_config()) {
-    const ReleasePtr published = published_with_steps(context, command.delete_config().key());
+    const ReleasePtr published = published_with_steps(services, command.delete_config().address());
     if (!published) co_return;
-    std::vector<std::string> keys{published->key_text};
-    const std::set<std::string> unused = co_await configs_without_instances(context, call, std::move(keys));
+    std::vector<std::string> addresses{published->address_text};
+    const std::set<std::string> unused = co_await find_configs_without_instances(services, ctx, std::move(addresses));
     command.mutable_delete_config()->set_has_no_instances(!unused.empty());
     co_return;
   }
@@ -55,52 +55,52 @@ Task<> add_rollout_facts(Context& context, const Call& call, log::Command& comma
       : command.has_publish_change_request()       ? command.mutable_publish_change_request()->mutable_configs()
                                                    : nullptr;
   if (publishing == nullptr || publishing->action() == AuditAction::config_rollback) co_return;
-  std::vector<std::string> keys;
-  std::vector<log::PublishConfigs::One*> changed;
-  for (log::PublishConfigs::One& one : *publishing->mutable_configs()) {
-    const ReleasePtr published = published_with_steps(context, one.key());
+  std::vector<std::string> addresses;
+  std::vector<log::PublishConfigs::Item*> changed;
+  for (log::PublishConfigs::Item& item : *publishing->mutable_configs()) {
+    const ReleasePtr published = published_with_steps(services, item.address());
     if (!published) continue;
-    if (keeps_text(context, call, *published, one)) {
-      one.set_same_text_as(published->revision);
+    if (keeps_text(services, ctx, *published, item)) {
+      item.set_same_plaintext_revision(published->revision);
     } else {
-      keys.push_back(published->key_text);
-      changed.push_back(&one);
+      addresses.push_back(published->address_text);
+      changed.push_back(&item);
     }
   }
-  if (keys.empty()) co_return;
-  const std::set<std::string> unused = co_await configs_without_instances(context, call, keys);
-  for (std::size_t i = 0; i < keys.size(); ++i)
-    changed[i]->set_has_no_instances(unused.contains(keys[i]));
+  if (addresses.empty()) co_return;
+  const std::set<std::string> unused = co_await find_configs_without_instances(services, ctx, addresses);
+  for (std::size_t i = 0; i < addresses.size(); ++i)
+    changed[i]->set_has_no_instances(unused.contains(addresses[i]));
 }
 
-Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, GrayRule rule, std::uint32_t share) {
+Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx, const ConfigAddress& address, GrayRule rule, std::uint32_t share) {
   constexpr std::size_t kSample = 10'000;
-  const bool needs_steps = context.directory->needs_steps(key.environment, key.application, key.name);
-  if (!needs_steps || !call.emergency.empty() || (!rule.has_audience() && rule.members.empty())) co_return Result<>{};
-  CO_TRYV(allot(rule, share, {}));
-  const InstanceRange range{.key = key.to_string()};
-  const GrayMatcher matcher(rule, range.key);
-  call.caller = system_caller();
-  CO_TRY(const InstanceListing listing, co_await list_instances(context, call, range, kSample));
-  std::size_t all = 0, reached = 0;
-  for (const Instance& each : listing.items) {
-    if (each.state == InstanceState::lost) continue;
-    const ReleasePtr now = context.view.find(range.key, each.who);
-    const bool has_one = now && !now->gray_name.empty() && !start_of_rollout(now->gray_name);
-    ++all;
-    reached += has_one || matcher.matches(each.who) ? 1 : 0;
+  const bool needs_steps = services.user_directory->requires_rollout(address.environment, address.application, address.name);
+  if (!needs_steps || !ctx.emergency_reason.empty() || (!rule.has_audience() && rule.members.empty())) co_return Result<>{};
+  CO_TRYV(allocate_slots(rule, share, {}));
+  const InstanceRange range{.address = address.to_string()};
+  const GrayMatcher matcher(rule, range.address);
+  ctx.caller = system_caller();
+  CO_TRY(const InstancePage listing, co_await list_instances(services, ctx, range, kSample));
+  std::size_t total = 0, reached = 0;
+  for (const Instance& instance : listing.items) {
+    if (instance.state == InstanceState::lost) continue;
+    const ReleasePtr current = services.view.find(range.address, instance.identity);
+    const bool has_gray = current && !current->gray_name.empty() && !parse_rollout_revision(current->gray_name);
+    ++total;
+    reached += has_gray || matcher.matches(instance.identity) ? 1 : 0;
   }
-  if (reached <= 1 || reached * kSlots <= all * state::kMaxShareByHand) co_return Result<>{};
+  if (reached <= 1 || reached * kGraySlotCount <= total * state::kMaxManualShare) co_return Result<>{};
   co_return fail(
       errors::GrayReachesTooMany{
-          .environment = key.environment, .key = range.key, .limit = percent_text(state::kMaxShareByHand)},
+          .environment = address.environment, .key = range.address, .limit = format_slot_percent(state::kMaxManualShare)},
       R"({"rule":"steps"})");
 }
 
-Task<Result<RolloutStatus>> read_rollout(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::gray_list));
-  co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-    return queries.rollout(name, visible_to(call, Permission::read));
+Task<Result<RolloutStatus>> read_rollout(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::gray_list));
+  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+    return queries.get_rollout(name, make_visibility_filter(ctx, Permission::read));
   });
 }
 

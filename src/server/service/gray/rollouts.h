@@ -13,13 +13,13 @@ namespace cc::service {
 
 // Adds to a command what the state cannot know, for its configs in environments that require steps: which keep their
 // content, and which have no instances. If a node does not answer, all configs count as having instances.
-Task<> add_rollout_facts(Context& context, const Call& call, log::Command& command);
+Task<> add_rollout_hints(ServiceContext& services, const RequestContext& ctx, log::Command& command);
 
-// Where changes need steps, refuses a rule by which more than state::kMaxShareByHand of the known instances of the
+// Where changes need steps, refuses a rule by which more than state::kMaxManualShare of the known instances of the
 // config, and more than one, would have gray releases.
-Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, GrayRule rule, std::uint32_t share);
+Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx, const ConfigAddress& address, GrayRule rule, std::uint32_t share);
 
 // not_found unless the caller may read one of its configs.
-Task<Result<RolloutStatus>> read_rollout(Context& context, const Call& call, std::string name);
+Task<Result<RolloutStatus>> read_rollout(ServiceContext& services, const RequestContext& ctx, std::string name);
 
 }  // namespace cc::service

@@ -31,170 +31,170 @@ constexpr std::size_t kMaxListedConfigs = 100, kMaxListedProblems = 10;
 constexpr std::size_t kMaxSamples = 100;
 
 // "" (any) if this part of the pattern contains a `*`.
-std::string place_in(const std::string& part) {
+std::string literal_scope_part(const std::string& part) {
   return part.contains('*') ? "" : part;
 }
 
-Result<> authorize_schema(Context& context, const Call& call, AuditAction action, const ConfigKey& pattern) {
-  return authorize(context, call, Permission::manage_applications, action, pattern.to_string(),
-                   place_in(pattern.environment), place_in(pattern.application));
+Result<> authorize_schema(ServiceContext& services, const RequestContext& ctx, AuditAction action, const ConfigAddress& pattern) {
+  return authorize(services, ctx, Permission::manage_applications, action, pattern.to_string(),
+                   literal_scope_part(pattern.environment), literal_scope_part(pattern.application));
 }
 
-bool may_see_schema(const identity::Caller& caller, const state::Schema& schema) {
-  const KeyParts place = parts_of(schema.pattern);
-  return caller.may_somewhere(Permission::read, place_in(std::string(place.environment)),
-                              place_in(std::string(place.application)));
+bool can_see_schema(const identity::Caller& caller, const state::Schema& schema) {
+  const AddressParts scope = split_address(schema.pattern);
+  return caller.has_permission_anywhere(Permission::read, literal_scope_part(std::string(scope.environment)),
+                              literal_scope_part(std::string(scope.application)));
 }
 
 // Published configs that match the pattern, if the caller may read them. Secret configs require permission to see them,
 // because the result of the check reveals something about their content.
-std::vector<view::PackedPtr> published_configs(const Context& context, const Call& call, const std::string& pattern) {
-  std::vector<view::PackedPtr> found = list_readable(context.view, *call.caller, literal_beginning(pattern));
-  std::erase_if(found, [&](const view::PackedPtr& release) {
-    return !matches_pattern(pattern, release->key()) ||
-           (release->secret() && !may_reveal(*call.caller, ConfigKey::of(parts_of(release->key()))));
+std::vector<view::PackedReleasePtr> published_configs(const ServiceContext& services, const RequestContext& ctx, const std::string& pattern) {
+  std::vector<view::PackedReleasePtr> found = list_readable_configs(services.view, *ctx.caller, literal_prefix(pattern));
+  std::erase_if(found, [&](const view::PackedReleasePtr& release) {
+    return !matches_address_pattern(pattern, release->address()) ||
+           (release->secret() && !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_address(release->address()))));
   });
   return found;
 }
 
 // Like a publish, it checks the content in the format of its name, too.
-std::vector<lint::Problem> problems_of_release(const Call& call, const schema::Schema& schema, const Release& release,
+std::vector<lint::Problem> find_release_problems(const RequestContext& ctx, const schema::Schema& schema, const Release& release,
                                                const identity::ContentRules& rules) {
-  const std::string& content = open_content(call, release);
-  const lint::Readers readers = readers_of(rules, release.key.application);
-  if (const Format named = format_of_name(release.key.name); named != release.format && schema::has_schema(named)) {
+  const std::string& content = reveal_content(ctx, release);
+  const lint::Parsers parsers = configured_parsers(rules, release.address.application);
+  if (const Format named = format_from_extension(release.address.name); named != release.format && schema::supports_schema(named)) {
     if (!check_format(named, content)) return lint::check(named, content);  // the syntax error
-    std::vector<lint::Problem> problems = schema.check(named, content, !release.secret, readers);
+    std::vector<lint::Problem> problems = schema.check(named, content, !release.secret, parsers);
     if (!problems.empty()) return problems;
   }
-  return schema.check(release.format, content, !release.secret, readers);
+  return schema.check(release.format, content, !release.secret, parsers);
 }
 
 // Blocks until all are checked, or the time is over.
-Result<> check_published(const Call& call, const schema::Schema& schema, const std::vector<view::PackedPtr>& configs,
-                         const identity::ContentRules& rules, const Deadline& until, SavedSchema& into) {
-  for (const view::PackedPtr& each : configs) {
-    if (until.passed()) {
-      return fail(errors::SchemaCheckTimeout{.checked = into.checked, .count = configs.size()});
+Result<> check_published(const RequestContext& ctx, const schema::Schema& schema, const std::vector<view::PackedReleasePtr>& configs,
+                         const identity::ContentRules& rules, const Deadline& deadline, PutSchemaResponse& out) {
+  for (const view::PackedReleasePtr& entry : configs) {
+    if (deadline.is_expired()) {
+      return fail(errors::SchemaCheckTimeout{.checked = out.checked_count, .count = configs.size()});
     }
-    const ReleasePtr release = each->unpack();
-    if (!schema::has_schema(release->format) && !schema::has_schema(format_of_name(release->key.name))) continue;
-    ++into.checked;
-    std::vector<lint::Problem> problems = problems_of_release(call, schema, *release, rules);
-    if (problems.empty() || ++into.unsatisfied > kMaxListedConfigs) continue;
+    const ReleasePtr release = entry->unpack();
+    if (!schema::supports_schema(release->format) && !schema::supports_schema(format_from_extension(release->address.name))) continue;
+    ++out.checked_count;
+    std::vector<lint::Problem> problems = find_release_problems(ctx, schema, *release, rules);
+    if (problems.empty() || ++out.violating_count > kMaxListedConfigs) continue;
     if (problems.size() > kMaxListedProblems) problems.resize(kMaxListedProblems);
-    into.configs.push_back({.key = release->key_text, .version = release->version, .problems = {}});
+    out.configs.push_back({.address = release->address_text, .release_number = release->number, .problems = {}});
     for (const lint::Problem& problem : problems)
-      into.configs.back().problems.push_back({problem.line, problem.column, problem.message});
+      out.configs.back().problems.push_back({problem.line, problem.column, problem.message});
   }
   return {};
 }
 
 }  // namespace
 
-Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSchema wanted) {
-  const std::string pattern = wanted.pattern.to_string();
-  CO_TRYV(authorize_schema(context, call, AuditAction::schema_put, wanted.pattern));
-  CO_TRYV(check(wanted.pattern));
-  CO_TRYV(check_nfc(pattern, "pattern"));
-  if (format_of_name(wanted.pattern.name) == Format::xml) co_return fail(errors::SchemaNotForXml{});
-  SavedSchema saved{.pattern = pattern};
-  const auto configs = published_configs(context, call, pattern);
-  const auto directory = context.directory;  // the context is not for workers
-  CO_TRYV(co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<> {
-    TRY(const schema::Schema parsed, schema::Schema::parse(wanted.content));
-    saved.warnings = contract::warnings_of(schema::ignored_keywords(wanted.content));
-    return check_published(call, parsed, configs, directory->content_rules(), until, saved);
+Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx, PutSchemaRequest request) {
+  const std::string pattern = request.pattern.to_string();
+  CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_put, request.pattern));
+  CO_TRYV(validate(request.pattern));
+  CO_TRYV(validate_nfc(pattern, "pattern"));
+  if (format_from_extension(request.pattern.name) == Format::xml) co_return fail(errors::SchemaNotForXml{});
+  PutSchemaResponse saved{.pattern = pattern};
+  const auto configs = published_configs(services, ctx, pattern);
+  const auto directory = services.user_directory;  // the context is not for workers
+  CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
+    TRY(const schema::Schema parsed, schema::Schema::parse(request.content));
+    saved.warnings = contract::to_warnings(schema::find_ignored_keywords(request.content));
+    return check_published(ctx, parsed, configs, directory->content_rules(), deadline, saved);
   }));
   log::Command command;
-  log::PutSchema& putting = *command.mutable_put_schema();
-  putting.set_pattern(pattern);
-  putting.set_content(std::move(wanted.content));
-  if (wanted.expected) put(*wanted.expected, *putting.mutable_expected());
-  CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
-  const state::Schema* const now = context.schemas->all.find(pattern);
-  saved.revision = now != nullptr ? now->revision : call.dry_run ? 0 : done.revision;
-  saved.created = done.created;
-  saved.repeated = done.repeated;
+  log::PutSchema& payload = *command.mutable_put_schema();
+  payload.set_pattern(pattern);
+  payload.set_content(std::move(request.content));
+  if (request.expected) to_proto(*request.expected, *payload.mutable_expected());
+  CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
+  const state::Schema* const stored = services.schemas->items.find(pattern);
+  saved.revision = stored != nullptr ? stored->revision : ctx.dry_run ? 0 : result.revision;
+  saved.created = result.created;
+  saved.replayed = result.replayed;
   co_return saved;
 }
 
-Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, const ConfigKey& pattern,
-                                         std::optional<Expected> expected) {
-  CO_TRYV(authorize_schema(context, call, AuditAction::schema_delete, pattern));
+Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& pattern,
+                                         std::optional<ExpectedRevision> expected) {
+  CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_delete, pattern));
   log::Command command;
   command.mutable_delete_schema()->set_pattern(pattern.to_string());
-  if (expected) put(*expected, *command.mutable_delete_schema()->mutable_expected());
-  co_return co_await propose_done(context, call, std::move(command));
+  if (expected) to_proto(*expected, *command.mutable_delete_schema()->mutable_expected());
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const PageRequest& page) {
-  TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::schema_list));
-  std::vector<SchemaInfo> all;
-  for (const state::Schema& each : context.schemas->all) {
-    if (!may_see_schema(*call.caller, each)) continue;
-    all.push_back({.pattern = each.pattern,
-                   .author = each.author,
-                   .revision = each.revision,
-                   .time = each.time,
-                   .size = each.content.size()});
+Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
+  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_list));
+  std::vector<SchemaInfo> items;
+  for (const state::Schema& entry : services.schemas->items) {
+    if (!can_see_schema(*ctx.caller, entry)) continue;
+    items.push_back({.pattern = entry.pattern,
+                   .author = entry.author,
+                   .revision = entry.revision,
+                   .time = entry.time,
+                   .size = entry.content.size()});
   }
-  return page_by_name(
-      all, page, [](const SchemaInfo& one) { return one.pattern; }, [](const SchemaInfo&) { return true; });
+  return paginate_by_name(
+      items, page, [](const SchemaInfo& info) { return info.pattern; }, [](const SchemaInfo&) { return true; });
 }
 
-Result<state::Schema> read_schema(Context& context, const Call& call, const ConfigKey& pattern) {
+Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& pattern) {
   const std::string text = pattern.to_string();
-  TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::schema_read, place_in(pattern.environment),
-                           place_in(pattern.application)));
-  const state::Schema* const found = context.schemas->all.find(text);
+  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_read, literal_scope_part(pattern.environment),
+                           literal_scope_part(pattern.application)));
+  const state::Schema* const found = services.schemas->items.find(text);
   if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});
   return *found;
 }
 
-Result<EffectiveSchema> read_effective_schema(Context& context, const Call& call, const ConfigKey& key) {
-  TRYV(authorize(context, call, Permission::read, AuditAction::schema_read, key));
-  const std::string text = key.to_string();
+Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
+  TRYV(authorize(services, ctx, Permission::read, AuditAction::schema_read, address));
+  const std::string text = address.to_string();
   std::vector<std::string_view> contents;
   std::vector<Revision> revisions;
-  for (const state::Schema& each : context.schemas->all) {
-    if (!matches_pattern(each.pattern, text)) continue;
-    contents.push_back(each.content);
-    revisions.push_back(each.revision);
+  for (const state::Schema& entry : services.schemas->items) {
+    if (!matches_address_pattern(entry.pattern, text)) continue;
+    contents.push_back(entry.content);
+    revisions.push_back(entry.revision);
   }
   return EffectiveSchema{.content = schema::combine(contents),
-                         .tag = revisions.empty() ? "0" : fmt::format("{}", fmt::join(revisions, "-"))};
+                         .etag = revisions.empty() ? "0" : fmt::format("{}", fmt::join(revisions, "-"))};
 }
 
-Task<Result<std::string>> generate_schema(Context& context, const Call& call, std::vector<std::string> patterns) {
-  std::vector<view::PackedPtr> configs;
+Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> patterns) {
+  std::vector<view::PackedReleasePtr> configs;
   for (const std::string& pattern : patterns) {
-    CO_TRY(const ConfigKey place, ConfigKey::parse(pattern));
-    CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::schema_propose,
-                                place_in(place.environment), place_in(place.application)));
-    const auto found = published_configs(context, call, pattern);
+    CO_TRY(const ConfigAddress scope, ConfigAddress::parse(pattern));
+    CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_propose,
+                                literal_scope_part(scope.environment), literal_scope_part(scope.application)));
+    const auto found = published_configs(services, ctx, pattern);
     if (found.empty()) {
       co_return fail(errors::SchemaSampleNotFound{.pattern = pattern});
     }
     configs.insert(configs.end(), found.begin(), found.end());
     if (configs.size() > kMaxSamples) break;
     // Each pattern may visit all configs of the caller: other requests run in between.
-    co_await asio::post(context.io, asio::use_awaitable);
+    co_await asio::post(services.io, asio::use_awaitable);
   }
   if (configs.size() > kMaxSamples) {
     co_return fail(errors::SchemaTooManySamples{.count = configs.size(), .limit = kMaxSamples});
   }
-  const auto directory = context.directory;  // the context is not for workers
-  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<std::string> {
+  const auto directory = services.user_directory;  // the context is not for workers
+  co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<std::string> {
     std::vector<ReleasePtr> releases;
     std::vector<schema::Sample> samples;
-    for (const view::PackedPtr& each : configs) {
-      const Release& release = *releases.emplace_back(each->unpack());
+    for (const view::PackedReleasePtr& entry : configs) {
+      const Release& release = *releases.emplace_back(entry->unpack());
       samples.push_back({.format = release.format,
-                         .content = open_content(call, release),
-                         .readers = readers_of(directory->content_rules(), release.key.application)});
+                         .content = reveal_content(ctx, release),
+                         .parsers = configured_parsers(directory->content_rules(), release.address.application)});
     }
-    return schema::propose(samples, until);
+    return schema::infer_schema(samples, deadline);
   });
 }
 

@@ -17,34 +17,34 @@
 
 namespace cc::service {
 
-struct NewSchema {
-  ConfigKey pattern;
+struct PutSchemaRequest {
+  ConfigAddress pattern;
   std::string content;
-  std::optional<Expected> expected;
+  std::optional<ExpectedRevision> expected;
 };
 
-using contract::SavedSchema;
+using contract::PutSchemaResponse;
 using contract::SchemaInfo;
 
 // Returns invalid_argument if the content is not a valid schema. Requires `manage_applications` for everything that the
-// pattern covers. With Call::dry_run it checks the published configs without saving the schema.
-Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSchema schema);
-Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, const ConfigKey& pattern,
-                                         std::optional<Expected> expected);
+// pattern covers. With RequestContext::dry_run it checks the published configs without saving the schema.
+Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx, PutSchemaRequest request);
+Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& pattern,
+                                         std::optional<ExpectedRevision> expected);
 
 // Lists the schemas of scopes in which the caller may read configs.
-Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const PageRequest& page);
-Result<state::Schema> read_schema(Context& context, const Call& call, const ConfigKey& pattern);
+Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
+Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& pattern);
 
 // One schema that combines all schemas of a config; {} if there are none.
 struct EffectiveSchema {
   std::string content;
-  std::string tag;  // changes when the schema changes
+  std::string etag;  // changes when the schema changes
 };
-Result<EffectiveSchema> read_effective_schema(Context& context, const Call& call, const ConfigKey& key);
+Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
 
 // Generates a schema that all published configs with matching keys satisfy. Returns not_found if a pattern matches no
 // config that the caller may read.
-Task<Result<std::string>> generate_schema(Context& context, const Call& call, std::vector<std::string> patterns);
+Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> patterns);
 
 }  // namespace cc::service

@@ -23,23 +23,23 @@ constexpr std::string_view kPortIsANumber = R"({"properties": {"port": {"type": 
 
 class Schemas : public testing::Test {
  protected:
-  static ConfigKey key(std::string_view text) { return ConfigKey::parse(text).value(); }
+  static ConfigAddress key(std::string_view text) { return ConfigAddress::parse(text).value(); }
 
-  Result<SavedSchema> put(std::string_view pattern, std::string_view schema, bool dry_run = false) {
-    return put(node.admin(), pattern, schema, dry_run);
+  Result<PutSchemaResponse> put(std::string_view pattern, std::string_view schema, bool dry_run = false) {
+    return put(node.admin_context(), pattern, schema, dry_run);
   }
-  Result<SavedSchema> put(Call call, std::string_view pattern, std::string_view schema, bool dry_run = false) {
-    call.dry_run = dry_run;
+  Result<PutSchemaResponse> put(RequestContext ctx, std::string_view pattern, std::string_view schema, bool dry_run = false) {
+    ctx.dry_run = dry_run;
     return node.run(
-        put_schema(node.context(), call, {.pattern = key(pattern), .content = std::string(schema), .expected = {}}));
+        put_schema(node.context(), ctx, {.pattern = key(pattern), .content = std::string(schema), .expected = {}}));
   }
-  Result<Change> publish(std::string content, std::optional<bool> secret = {}) {
-    return node.run(service::publish(node.context(), node.admin(),
-                                     {.key = kKey, .content = std::move(content), .format = {}, .secret = secret}));
+  Result<PublishResult> publish(std::string content, std::optional<bool> secret = {}) {
+    return node.run(service::publish(node.context(), node.admin_context(),
+                                     {.address = kAddress, .content = std::move(content), .format = {}, .secret = secret}));
   }
 
   TestNode node;
-  const ConfigKey kKey = key("dev/shop/default/application.yaml");
+  const ConfigAddress kAddress = key("dev/shop/default/application.yaml");
 };
 
 TEST_F(Schemas, RejectContentThatDoesNotMatch) {
@@ -64,8 +64,8 @@ TEST_F(Schemas, ApplyAllMatchingSchemas) {
 
 TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto refused = node.run(service::publish(node.context(), node.admin(),
-                                                 {.key = kKey, .content = "port: eighty\n", .format = Format::text}));
+  const auto refused = node.run(service::publish(node.context(), node.admin_context(),
+                                                 {.address = kAddress, .content = "port: eighty\n", .format = Format::text}));
   EXPECT_THAT(refused.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
@@ -73,24 +73,24 @@ TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
 TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   const auto publish_as = [&](std::string_view name, Format format, const std::string& content) {
     return node.run(
-        service::publish(node.context(), node.admin(), {.key = key(name), .content = content, .format = format}));
+        service::publish(node.context(), node.admin_context(), {.address = key(name), .content = content, .format = format}));
   };
   const std::string nested = "server:\n  port: eighty\n";
   ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, nested));
   ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, "a: [\n")) << "no rule applies yet";
   ASSERT_TRUE(publish_as("dev/shop/default/plain", Format::yaml, "server:\n  port: 80\n"));
   const auto saved = put("*/*/*/*", R"({"properties": {"server": {"properties": {"port": {"type": "integer"}}}}})");
-  EXPECT_EQ(saved.value().unsatisfied, 1u);
+  EXPECT_EQ(saved.value().violating_count, 1u);
 
   EXPECT_FALSE(publish_as("dev/shop/default/b.yaml", Format::properties, nested));
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "applications read it as YAML";
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, "server:\n  port: 81\n"))
       << "the next version would not be checked";
-  const ConfigKey plain = key("dev/shop/default/plain");
-  ASSERT_TRUE(node.run(delete_config(node.context(), node.admin(), plain, "", std::nullopt)));
+  const ConfigAddress plain = key("dev/shop/default/plain");
+  ASSERT_TRUE(node.run(delete_config(node.context(), node.admin_context(), plain, "", std::nullopt)));
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "a deletion does not end the schema";
   const auto again =
-      node.run(service::publish(node.context(), node.admin(), {.key = plain, .content = "server:\n  port: 80\n"}));
+      node.run(service::publish(node.context(), node.admin_context(), {.address = plain, .content = "server:\n  port: 80\n"}));
   EXPECT_EQ(again.value().published.at(0).format, "yaml") << "some protocols cannot give a format";
   const auto unreadable = publish_as("dev/shop/default/b.yaml", Format::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);
@@ -112,7 +112,7 @@ TEST_F(Schemas, ReportErrorsDespiteManyWarnings) {
 TEST_F(Schemas, ReturnAllProblemsToAnEditor) {
   ASSERT_TRUE(put("*/*/*/*", R"({"properties": {"a": {"type": "integer"}, "b": {"type": "integer"}}})"));
   const auto checked =
-      node.run(check_config(node.context(), node.admin(), {.key = kKey, .content = "a: x\nb: y\n", .format = {}}));
+      node.run(check_config(node.context(), node.admin_context(), {.address = kAddress, .content = "a: x\nb: y\n", .format = {}}));
   ASSERT_EQ(checked->problems.size(), 2);
   EXPECT_EQ(checked->problems[0].reason, "a must be an integer, not \"x\"");
   EXPECT_EQ(checked->problems[1].line, 2);
@@ -120,11 +120,11 @@ TEST_F(Schemas, ReturnAllProblemsToAnEditor) {
 
 TEST_F(Schemas, CheckADraftWhenItIsPublished) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto saved = node.run(save_draft(node.context(), node.admin(), {.key = kKey, .content = "port: eighty\n"}));
+  const auto saved = node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "port: eighty\n"}));
   ASSERT_TRUE(saved) << saved.error().message;
-  EXPECT_THAT(saved->problem->message,
+  EXPECT_THAT(saved->validation_error->message,
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
-  const auto published = node.run(publish_draft(node.context(), node.admin(), {.key = kKey, .comment = {}}));
+  const auto published = node.run(publish_draft(node.context(), node.admin_context(), {.address = kAddress, .comment = {}}));
   EXPECT_THAT(published.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
@@ -134,12 +134,12 @@ TEST_F(Schemas, KeepPublishedConfigsButCheckRollbacks) {
   ASSERT_TRUE(publish("port: ninety\n"));
   const auto saved = put("*/shop/*/application.yaml", kPortIsANumber);
   ASSERT_TRUE(saved) << saved.error().message;
-  EXPECT_EQ(saved->checked, 1);
-  EXPECT_EQ(saved->unsatisfied, 1);
+  EXPECT_EQ(saved->checked_count, 1);
+  EXPECT_EQ(saved->violating_count, 1);
   ASSERT_EQ(saved->configs.size(), 1);
   EXPECT_EQ(saved->configs[0].problems[0].message, "port must be an integer, not \"ninety\"");
-  EXPECT_EQ(node.view().find(kKey.to_string())->content.unguarded(), "port: ninety\n");
-  const auto back = node.run(roll_back(node.context(), node.admin(), kKey, 1, "", {}));
+  EXPECT_EQ(node.view().find(kAddress.to_string())->content.unchecked_bytes(), "port: ninety\n");
+  const auto back = node.run(roll_back_config(node.context(), node.admin_context(), kAddress, 1, "", {}));
   EXPECT_THAT(back.error().message,
               HasSubstr("release 1 of application.yaml: line 1, column 7: port must be an integer"));
 }
@@ -147,7 +147,7 @@ TEST_F(Schemas, KeepPublishedConfigsButCheckRollbacks) {
 TEST_F(Schemas, SaveNothingInADryRun) {
   ASSERT_TRUE(publish("port: eighty\n"));
   const auto would = put("*/*/*/*", kPortIsANumber, true);
-  EXPECT_EQ(would->unsatisfied, 1);
+  EXPECT_EQ(would->violating_count, 1);
   EXPECT_EQ(would->revision, 0);
   EXPECT_EQ(put("nowhere/*/*/*", kPortIsANumber, true).error().code, Code::not_found) << "as without a dry run";
   EXPECT_TRUE(publish("port: ninety\n"));
@@ -160,13 +160,13 @@ TEST_F(Schemas, KeepValuesOfSecretConfigsOutOfErrors) {
 }
 
 TEST_F(Schemas, RequirePermissionForTheWholePattern) {
-  node.user("shopkeeper", {{.role = Role::admin, .scope = {.application = "shop"}}});
-  node.user("publisher", {{.role = Role::publisher, .scope = {}}});
-  const Call shopkeeper = node.as(node.token("shopkeeper"));
+  node.create_user("shopkeeper", {{.role = Role::admin, .scope = {.application = "shop"}}});
+  node.create_user("publisher", {{.role = Role::publisher, .scope = {}}});
+  const RequestContext shopkeeper = node.make_context(node.make_bearer_token("shopkeeper"));
   EXPECT_TRUE(put(shopkeeper, "*/shop/*/application.yaml", "{}"));
   EXPECT_EQ(put(shopkeeper, "*/*/*/application.yaml", "{}").error().code, Code::permission_denied);
   EXPECT_EQ(put(shopkeeper, "*/shop*/*/application.yaml", "{}").error().code, Code::permission_denied);
-  EXPECT_EQ(put(node.as(node.token("publisher")), "*/shop/*/a.yaml", "{}").error().code, Code::permission_denied);
+  EXPECT_EQ(put(node.make_context(node.make_bearer_token("publisher")), "*/shop/*/a.yaml", "{}").error().code, Code::permission_denied);
 }
 
 // Applying refuses content that was checked before the schema was saved. The service then checks it again and returns
@@ -176,14 +176,14 @@ TEST_F(Schemas, ApplyAlsoIfSavedBetweenCheckAndCommit) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
   const auto after = std::exchange(node.context().schemas, before);  // this thread does not have the schema yet
   log::Command command;
-  auto& one = *command.mutable_publish_configs()->add_configs();
-  one.mutable_key()->set_environment("dev");
-  one.mutable_key()->set_application("shop");
-  one.mutable_key()->set_cluster("default");
-  one.mutable_key()->set_name("application.yaml");
-  one.set_format("yaml");
-  one.set_content("port: eighty\n");
-  const auto outcome = node.run(propose(node.context(), node.system(), std::move(command)));
+  auto& item = *command.mutable_publish_configs()->add_configs();
+  item.mutable_address()->set_environment("dev");
+  item.mutable_address()->set_application("shop");
+  item.mutable_address()->set_cluster("default");
+  item.mutable_address()->set_name("application.yaml");
+  item.set_format("yaml");
+  item.set_content("port: eighty\n");
+  const auto outcome = node.run(propose(node.context(), node.system_context(), std::move(command)));
   EXPECT_EQ(outcome.error().code, Code::conflict);
   node.context().schemas = after;
   EXPECT_THAT(publish("port: eighty\n").error(),
@@ -191,21 +191,21 @@ TEST_F(Schemas, ApplyAlsoIfSavedBetweenCheckAndCommit) {
 }
 
 TEST_F(Schemas, ReturnTheCombinedSchemaOfAConfigToAnEditor) {
-  const auto effective = [&] { return read_effective_schema(node.context(), node.admin(), kKey).value(); };
+  const auto effective = [&] { return read_effective_schema(node.context(), node.admin_context(), kAddress).value(); };
   EXPECT_EQ(effective().content, "{}");
   ASSERT_TRUE(put("*/shop/*/application.yaml", kPortIsANumber));
-  const EffectiveSchema one = effective();
-  EXPECT_EQ(one.content, kPortIsANumber);
+  const EffectiveSchema single = effective();
+  EXPECT_EQ(single.content, kPortIsANumber);
   ASSERT_TRUE(put("*/*/*/*", R"({"required": ["host"]})"));
-  EXPECT_NE(effective().tag, one.tag);
+  EXPECT_NE(effective().etag, single.etag);
   EXPECT_THAT(effective().content, HasSubstr("allOf"));
 }
 
 TEST_F(Schemas, CanBeProposedFromPublishedConfigs) {
   ASSERT_TRUE(publish("port: 80\nhost: a\n"));
-  const auto proposed = node.run(generate_schema(node.context(), node.admin(), {"*/shop/*/application.yaml"}));
+  const auto proposed = node.run(generate_schema(node.context(), node.admin_context(), {"*/shop/*/application.yaml"}));
   EXPECT_THAT(proposed.value(), HasSubstr(R"("required":["port","host"])"));
-  EXPECT_EQ(node.run(generate_schema(node.context(), node.admin(), {"*/none/*/*"})).error().code, Code::not_found);
+  EXPECT_EQ(node.run(generate_schema(node.context(), node.admin_context(), {"*/none/*/*"})).error().code, Code::not_found);
 }
 
 }  // namespace

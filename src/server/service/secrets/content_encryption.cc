@@ -7,156 +7,156 @@
 
 namespace cc::service {
 
-void put_warnings(bool secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::One& into) {
-  if (!secret && !warnings.empty()) into.set_warnings(warnings_text(warnings));
+void set_command_warnings(bool secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::Item& out) {
+  if (!secret && !warnings.empty()) out.set_warnings(serialize_warnings(warnings));
 }
 
-void put_content(const sealing::Keyring* keyring, const ConfigKey& key, bool secret, std::string content,
-                 CheckedContent sums, log::PublishConfigs::One& into) {
+void set_command_content(const sealing::Keyring* keyring, const ConfigAddress& address, bool secret, std::string content,
+                 ContentCheckResult check_result, log::PublishConfigs::Item& out) {
   std::optional<std::string> stored;
   if (keyring != nullptr && (secret || keyring->size() > 1)) {  // during a rotation, values get the newest key
-    stored = secret ? keyring->seal(key.to_string(), content)
-                    : sealing::renew_values(*keyring, key.environment + "/" + key.application, content);
+    stored = secret ? keyring->encrypt(address.to_string(), content)
+                    : sealing::reencrypt_values(*keyring, address.environment + "/" + address.application, content);
   }
   if (stored) {
     content = *std::move(stored);
-    sums.md5 = md5_hex(content);
-    sums.sha256 = sha256_hex(content);
+    check_result.md5 = md5_hex(content);
+    check_result.sha256 = sha256_hex(content);
   }
-  into.set_content(std::move(content));
-  into.set_md5(std::move(sums.md5));
-  into.set_sha256(std::move(sums.sha256));
-  if (sums.compared_with) into.set_compared_with(*sums.compared_with);
-  if (sums.schemas != 0) into.set_schemas(sums.schemas);
+  out.set_content(std::move(content));
+  out.set_md5(std::move(check_result.md5));
+  out.set_sha256(std::move(check_result.sha256));
+  if (check_result.base_revision) out.set_compared_revision(*check_result.base_revision);
+  if (check_result.schema_revision != 0) out.set_schema_revision(check_result.schema_revision);
 }
 
-void skip_unchanged(const Context& context, const Call& call, log::PublishConfigs& publishing) {
-  for (log::PublishConfigs::One& one : *publishing.mutable_configs()) {
-    const log::Key& key = one.key();
-    const ConfigKey config{key.environment(), key.application(), key.cluster(), key.name()};
-    if (!may_skip_unchanged(context, call, config)) {
-      one.set_always(true);
-    } else if (one.same_as() != 0 && is_secret(context, config)) {  // the answer confirms a guess
+void enable_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, log::PublishConfigs& command) {
+  for (log::PublishConfigs::Item& item : *command.mutable_configs()) {
+    const log::ConfigAddress& key = item.address();
+    const ConfigAddress config{key.environment(), key.application(), key.cluster(), key.name()};
+    if (!can_skip_unchanged(services, ctx, config)) {
+      item.set_force_release(true);
+    } else if (item.same_content_revision() != 0 && is_secret(services, config)) {  // the answer confirms a guess
       const std::string text = config.to_string();
-      try_open(call, text, context.view.look_up(text)->version());
+      try_reveal(ctx, text, services.view.find_packed(text)->number());
     }
   }
-  publishing.set_skip_unchanged(true);
+  command.set_skip_unchanged(true);
 }
 
-void mark_same_as_published(const ReleasePtr& published, const CheckedContent& sums, log::PublishConfigs::One& into) {
-  if (published && published->secret && !published->deleted && published->sha256 == sums.sha256)
-    into.set_same_as(published->revision);
+void mark_same_as_published(const ReleasePtr& published, const ContentCheckResult& check_result, log::PublishConfigs::Item& out) {
+  if (published && published->secret && !published->deleted && published->sha256 == check_result.sha256)
+    out.set_same_content_revision(published->revision);
 }
 
-void put_content(const sealing::Keyring* keyring, const ConfigKey& key, std::string content, std::string md5,
-                 log::SaveDraft& into) {
+void set_command_content(const sealing::Keyring* keyring, const ConfigAddress& address, std::string content, std::string md5,
+                 log::SaveDraft& out) {
   if (keyring != nullptr) {
-    content = keyring->seal(key.to_string(), content);
+    content = keyring->encrypt(address.to_string(), content);
     md5 = md5_hex(content);
   }
-  into.set_content(std::move(content));
-  into.set_md5(std::move(md5));
+  out.set_content(std::move(content));
+  out.set_md5(std::move(md5));
 }
 
-Result<std::string> seal_values_of(const sealing::Keyring& keyring, const Call& call, const Release& before,
-                                   Format format, std::string content, sealing::PlaintextPolicy in_clear,
-                                   const Deadline& until) {
-  if (!before.with_values) return content;
-  const sealing::Document old{.format = before.format, .content = before.content.unguarded()};
-  const sealing::Document now{.format = format, .content = content};
-  if (try_open(call, before.key_text, before.version))
-    return sealing::reseal_values(keyring, before.key, old, now, in_clear, until);
+Result<std::string> reencrypt_known_values(const sealing::Keyring& keyring, const RequestContext& ctx, const Release& before,
+                                   Format format, std::string content, sealing::PlaintextPolicy plaintext_policy,
+                                   const Deadline& deadline) {
+  if (!before.revealed_copy) return content;
+  const sealing::Document old{.format = before.format, .content = before.content.unchecked_bytes()};
+  const sealing::Document updated{.format = format, .content = content};
+  if (try_reveal(ctx, before.address_text, before.number))
+    return sealing::restore_encrypted_values(keyring, before.address, old, updated, plaintext_policy, deadline);
   // The caller sees no key of a secret config, and the error would name one.
-  if (in_clear == sealing::PlaintextPolicy::refused && !before.secret)
-    TRYV(sealing::check_still_sealed(before.key, old, now, until));
+  if (plaintext_policy == sealing::PlaintextPolicy::reject && !before.secret)
+    TRYV(sealing::check_no_plaintext_downgrade(before.address, old, updated, deadline));
   return content;
 }
 
-Result<std::string> keep_values_sealed(const sealing::Keyring* keyring, const Call& call, const ReleasePtr& published,
-                                       const ConfigKey& key, Format format, std::string content,
-                                       sealing::PlaintextPolicy in_clear, const Deadline& until) {
+Result<std::string> preserve_encrypted_values(const sealing::Keyring* keyring, const RequestContext& ctx, const ReleasePtr& published,
+                                       const ConfigAddress& address, Format format, std::string content,
+                                       sealing::PlaintextPolicy plaintext_policy, const Deadline& deadline) {
   if (keyring == nullptr) return content;
   if (published) {
-    TRY(content, seal_values_of(*keyring, call, *published, format, std::move(content), in_clear, until));
-    TRYV(check_in_time(until));
+    TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, std::move(content), plaintext_policy, deadline));
+    TRYV(check_deadline(deadline));
   }
-  if (sealing::has_sealed_values(content)) TRYV(sealing::check_values(*keyring, key, format, content));
+  if (sealing::has_encrypted_values(content)) TRYV(sealing::validate_encrypted_values(*keyring, address, format, content));
   return content;
 }
 
-Task<Result<CheckedContent>> check_and_seal(Context& context, const Call& call, const ContentPolicy& policy,
+Task<Result<ContentCheckResult>> check_and_encrypt(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
                                             std::string_view name, Format format, std::string& content,
-                                            sealing::PlaintextPolicy in_clear) {
-  const ConfigKey& key = policy.key;
-  CO_TRY(CheckedContent sums, co_await check_content_async(context, call, policy, format, content, name));
-  const view::PackedRelease* const newest = context.view.look_up(key.to_string());
-  if (context.keyring) sums.compared_with = newest != nullptr ? newest->revision() : 0;
-  if (!context.keyring || !((newest != nullptr && newest->has_values()) || sealing::has_sealed_values(content)))
-    co_return sums;
-  const ReleasePtr published = context.view.find(key.to_string());
-  const auto seal = [&, keyring = context.keyring](const Deadline& until) {
-    return keep_values_sealed(keyring.get(), call, published, key, format, content, in_clear, until);
+                                            sealing::PlaintextPolicy plaintext_policy) {
+  const ConfigAddress& address = policy.address;
+  CO_TRY(ContentCheckResult check_result, co_await check_content_async(services, ctx, policy, format, content, name));
+  const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
+  if (services.keyring) check_result.base_revision = latest != nullptr ? latest->revision() : 0;
+  if (!services.keyring || !((latest != nullptr && latest->has_encrypted_values()) || sealing::has_encrypted_values(content)))
+    co_return check_result;
+  const ReleasePtr published = services.view.find(address.to_string());
+  const auto encrypt = [&, keyring = services.keyring](const Deadline& deadline) {
+    return preserve_encrypted_values(keyring.get(), ctx, published, address, format, content, plaintext_policy, deadline);
   };
   // Both contents are parsed, and several times.
-  const bool is_slow = is_large(content) || (published && is_large(published->content.unguarded()));
-  Result<std::string> sealed = co_await on_worker(context, call, is_slow ? Work::parse : Work::check, seal);
-  if (!sealed) co_return fail(std::move(sealed).error().with_context(name));
-  sums.md5 = md5_hex(*sealed);
-  sums.sha256 = sha256_hex(*sealed);
-  content = *std::move(sealed);
-  co_return sums;
+  const bool is_slow = needs_worker_thread(content) || (published && needs_worker_thread(published->content.unchecked_bytes()));
+  Result<std::string> encrypted = co_await run_on_worker(services, ctx, is_slow ? WorkKind::parse : WorkKind::validate, encrypt);
+  if (!encrypted) co_return fail(std::move(encrypted).error().with_context(name));
+  check_result.md5 = md5_hex(*encrypted);
+  check_result.sha256 = sha256_hex(*encrypted);
+  content = *std::move(encrypted);
+  co_return check_result;
 }
 
-Result<Draft> open_draft(const sealing::Keyring* keyring, const Call& call, Draft stored, bool is_config_secret) {
+Result<Draft> reveal_draft(const sealing::Keyring* keyring, const RequestContext& ctx, Draft stored, bool is_config_secret) {
   stored.secret = stored.secret || is_config_secret;
-  if (stored.secret) note_private(call);
-  if (!stored.secret || call.caller->is(stored.author) || try_open(call, stored.key, 0))
-    return sealing::open_draft(keyring, std::move(stored));
-  mask(stored);
+  if (stored.secret) mark_response_private(ctx);
+  if (!stored.secret || ctx.caller->matches_actor(stored.author) || try_reveal(ctx, stored.address, 0))
+    return sealing::decrypt_draft(keyring, std::move(stored));
+  mask_draft(stored);
   return stored;
 }
 
-Result<Draft> open_draft_for_check(const sealing::Keyring* keyring, const Call& call, Draft stored,
+Result<Draft> decrypt_draft_for_validation(const sealing::Keyring* keyring, const RequestContext& ctx, Draft stored,
                                    bool is_config_secret) {
-  if ((stored.secret || is_config_secret) && !call.caller->is(stored.author)) begin_check(call, stored.key, 0);
-  return sealing::open_draft(keyring, std::move(stored));
+  if ((stored.secret || is_config_secret) && !ctx.caller->matches_actor(stored.author)) begin_secret_validation(ctx, stored.address, 0);
+  return sealing::decrypt_draft(keyring, std::move(stored));
 }
 
-std::optional<std::string> open_text(const sealing::Keyring* keyring, const Call& call, const StoredText& stored) {
+std::optional<std::string> reveal_text(const sealing::Keyring* keyring, const RequestContext& ctx, const StoredText& stored) {
   if (stored.is_secret) {
-    if (!call.caller->is(stored.author) && !try_open(call, stored.config, stored.version)) return std::nullopt;
-    note_private(call);
+    if (!ctx.caller->matches_actor(stored.author) && !try_reveal(ctx, stored.address, stored.release_number)) return std::nullopt;
+    mark_response_private(ctx);
   }
-  if (!is_sealed(stored.content)) return std::string(stored.content);
-  auto opened = keyring != nullptr ? keyring->open(stored.config, stored.content)
-                                   : sealing::Keyring().open(stored.config, stored.content);
-  if (opened) return std::move(opened->content);
-  note_not_decrypted(call, std::move(opened).error());
+  if (!is_encrypted(stored.content)) return std::string(stored.content);
+  auto decrypted = keyring != nullptr ? keyring->decrypt(stored.address, stored.content)
+                                   : sealing::Keyring().decrypt(stored.address, stored.content);
+  if (decrypted) return std::move(decrypted->content);
+  set_decryption_error(ctx, std::move(decrypted).error());
   return std::nullopt;
 }
 
-bool can_decrypt(const sealing::Keyring* keyring, std::string_view config) {
-  return keyring == nullptr || keyring->serves(parts_of(config).environment);
+bool can_decrypt(const sealing::Keyring* keyring, std::string_view address) {
+  return keyring == nullptr || keyring->has_data_key(split_address(address).environment);
 }
 
-std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view config,
+std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view address,
                                              std::string_view content) {
-  if (!is_sealed(content)) return std::string(content);
+  if (!is_encrypted(content)) return std::string(content);
   if (keyring == nullptr) return std::nullopt;
-  auto opened = keyring->open(config, content);
-  return opened ? std::optional(std::move(opened->content)) : std::nullopt;
+  auto decrypted = keyring->decrypt(address, content);
+  return decrypted ? std::optional(std::move(decrypted->content)) : std::nullopt;
 }
 
-void open_credentials(const sealing::Keyring& keyring, state::Identity& identity) {
-  const auto open = [&](const std::string& place, std::string& bytes) {
-    const bool can_open = !bytes.empty() && keyring.serves(place.substr(0, place.find('/')));
-    bytes = can_open ? keyring.open(place, bytes).value_or(sealing::Opened{}).content : "";
+void decrypt_credentials(const sealing::Keyring& keyring, state::IdentityData& identity) {
+  const auto decrypt = [&](const std::string& scope, std::string& bytes) {
+    const bool has_key = !bytes.empty() && keyring.has_data_key(scope.substr(0, scope.find('/')));
+    bytes = has_key ? keyring.decrypt(scope, bytes).value_or(sealing::DecryptedContent{}).content : "";
   };
   for (User& user : identity.users)
-    open(place_of_password(user.name), user.password_hash);
-  for (AccessKey& key : identity.keys)
-    open(place_of_access_key(key.id, key.environment, key.role == Role::viewer), key.text);
+    decrypt(password_encryption_context(user.name), user.password_hash);
+  for (AccessKey& key : identity.access_keys)
+    decrypt(access_key_encryption_context(key.id, key.environment, key.role == Role::viewer), key.token);
 }
 
 }  // namespace cc::service

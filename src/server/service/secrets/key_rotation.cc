@@ -17,124 +17,124 @@
 namespace cc::service {
 namespace {
 
-std::vector<contract::ObserverKeys> keys_of_observers(const Context& context, const sealing::Keyring& keyring) {
-  const std::string of_voters = sealing::public_key_of(context.encryption_key);
-  std::vector<contract::ObserverKeys> all;
-  for (const consensus::Status::Server& server : context.group->status().servers) {
+std::vector<contract::ObserverKeys> list_observer_keys(const ServiceContext& services, const sealing::Keyring& keyring) {
+  const std::string voter_key = sealing::derive_public_key(services.encryption_key);
+  std::vector<contract::ObserverKeys> result;
+  for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
     if (server.membership != consensus::Membership::observer) continue;
-    contract::ObserverKeys& one = all.emplace_back();
-    one.node = server.id;
-    one.has_key_of_voters = server.settings_id == of_voters;
-    const auto known = std::ranges::find(keyring.observers(), server.id.text(), &sealing::Observer::node);
-    if (known != keyring.observers().end()) one.environments = known->environments;
+    contract::ObserverKeys& entry = result.emplace_back();
+    entry.node = server.id;
+    entry.has_voter_key = server.encryption_public_key == voter_key;
+    const auto observer = std::ranges::find(keyring.observers(), server.id.text(), &sealing::ObserverGrant::node);
+    if (observer != keyring.observers().end()) entry.environments = observer->environments;
   }
-  return all;
+  return result;
 }
 
 // Blocks.
-Result<contract::EncryptionStatus> count_uses(const Context& context, const sealing::Keyring& keyring,
-                                              const Deadline& until) {
-  const state::Queries queries = context.queries.until(until);
-  TRY(const state::Sealing stored, queries.sealing());
+Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& services, const sealing::Keyring& keyring,
+                                              const Deadline& deadline) {
+  const state::Queries queries = services.queries.with_deadline(deadline);
+  TRY(const state::StoredKeyring stored, queries.get_keyring());
   // A key that is not in the keyring is listed, too: what needs it is lost.
-  const std::string_view ids = key_ids_in(stored.wrapped);
+  const std::string_view ids = keyring_key_ids(stored.wrapped);
   contract::EncryptionStatus status;
-  const auto use_of = [&](std::string_view id) -> contract::KeyUse& {
+  const auto find_or_add_usage = [&](std::string_view id) -> contract::EncryptionKeyUsage& {
     const std::string hex = to_hex(id);
-    const auto found = std::ranges::find(status.uses, hex, &contract::KeyUse::id);
-    if (found != status.uses.end()) return *found;
+    const auto found = std::ranges::find(status.key_usage, hex, &contract::EncryptionKeyUsage::id);
+    if (found != status.key_usage.end()) return *found;
     const char* const state = ids.ends_with(id) ? "current" : has_key_id(ids, id) ? "old" : "missing";
-    return status.uses.emplace_back(contract::KeyUse{.id = hex, .state = state});
+    return status.key_usage.emplace_back(contract::EncryptionKeyUsage{.id = hex, .state = state});
   };
-  for (std::size_t at = ids.size(); at > 0; at -= kKeyIdSize)
-    use_of(ids.substr(at - kKeyIdSize, kKeyIdSize));
-  TRYV(queries.encrypted_items([&](const EncryptedItem& item) {
+  for (std::size_t offset = ids.size(); offset > 0; offset -= kKeyIdSize)
+    find_or_add_usage(ids.substr(offset - kKeyIdSize, kKeyIdSize));
+  TRYV(queries.for_each_encrypted_item([&](const EncryptedItem& item) {
     const bool is_content = item.kind <= EncryptedItem::Kind::quote;
-    for (const std::string& id : keyring.ids_needed_by(item)) {
-      contract::KeyUse& use = use_of(id);
-      ++(!is_sealed(item.bytes) ? use.values : is_content ? use.contents : use.credentials);
+    for (const std::string& id : keyring.required_key_ids(item)) {
+      contract::EncryptionKeyUsage& use = find_or_add_usage(id);
+      ++(!is_encrypted(item.bytes) ? use.value_count : is_content ? use.content_count : use.credential_count);
     }
     return Result<>();
   }));
-  if (context.archive != nullptr) {
+  if (services.archive != nullptr) {
     const auto count = [&](const EncryptedItem& item) {
-      for (const std::string& id : keyring.ids_needed_by(item))
-        ++use_of(id).archived;
+      for (const std::string& id : keyring.required_key_ids(item))
+        ++find_or_add_usage(id).archived_count;
       return Result<>();
     };
-    if (const auto counted = context.archive->encrypted_items(count, false, until); !counted)
+    if (const auto counted = services.archive->for_each_encrypted_item(count, false, deadline); !counted)
       status.archive_error = counted.error().message;
   }
-  status.keys = ids.size() / kKeyIdSize;
-  status.current = sealing::is_wrapped_only_by(stored.wrapped, context.encryption_key);
-  status.retired = status.keys == 1 && keyring.size() == 1 && !(context.has_retired_keys && context.has_retired_keys());
+  status.key_count = ids.size() / kKeyIdSize;
+  status.uses_current_key = sealing::is_wrapped_only_by(stored.wrapped, services.encryption_key);
+  status.old_keys_retired = status.key_count == 1 && keyring.size() == 1 && !(services.has_retired_keys && services.has_retired_keys());
   return status;
 }
 
-Task<Result<contract::EncryptionStatus>> status_of_encryption(Context& context, const Call& call) {
-  const sealing::KeyringPtr keyring = context.keyring;
+Task<Result<contract::EncryptionStatus>> compute_encryption_status(ServiceContext& services, const RequestContext& ctx) {
+  const sealing::KeyringPtr keyring = services.keyring;
   if (!keyring) co_return contract::EncryptionStatus{};
-  if (!keyring->is_complete()) co_return fail(errors::EncryptionStatusAtObserver{});
+  if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
   // The rest of the time is for the answer, if the archive is too large to be counted.
-  const Mono end = call.deadline - (call.deadline - context.clock.now()) / 4;
-  CO_TRY(contract::EncryptionStatus status, co_await on_worker(context, call, Work::scan, [&](const Deadline&) {
-           return count_uses(context, *keyring, Deadline(context.clock, end));
+  const SteadyTime end = ctx.deadline - (ctx.deadline - services.clock.now()) / 4;
+  CO_TRY(contract::EncryptionStatus status, co_await run_on_worker(services, ctx, WorkKind::scan, [&](const Deadline&) {
+           return count_key_usage(services, *keyring, Deadline(services.clock, end));
          }));
-  status.observers = keys_of_observers(context, *keyring);
+  status.observers = list_observer_keys(services, *keyring);
   co_return status;
 }
 
 // Those that could not decrypt a keyring that only this node's encryption key wraps.
-std::vector<std::string> nodes_with_other_key(const Context& context, const sealing::Keyring& keyring) {
-  const std::string own = sealing::public_key_of(context.encryption_key);
+std::vector<std::string> nodes_with_other_key(const ServiceContext& services, const sealing::Keyring& keyring) {
+  const std::string local_key = sealing::derive_public_key(services.encryption_key);
   std::vector<std::string> nodes;
-  for (const consensus::Status::Server& server : context.group->status().servers) {
+  for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
     const bool has_part = server.membership == consensus::Membership::observer &&
-                          std::ranges::count(keyring.observers(), server.id.text(), &sealing::Observer::node) != 0;
-    if (!has_part && server.settings_id != own) nodes.push_back(server.id.text());
+                          std::ranges::count(keyring.observers(), server.id.text(), &sealing::ObserverGrant::node) != 0;
+    if (!has_part && server.encryption_public_key != local_key) nodes.push_back(server.id.text());
   }
   return nodes;
 }
 
 }  // namespace
 
-Error no_encryption_yet() {
+Error encryption_not_ready_error() {
   return errors::EncryptionNotReady{};
 }
 
-Task<Result<contract::EncryptionStatus>> encryption_status(Context& context, const Call& call) {
-  CO_TRYV(authorize(context, call, Permission::operate, AuditAction::encryption_status, ""));
-  co_return co_await status_of_encryption(context, call);
+Task<Result<contract::EncryptionStatus>> encryption_status(ServiceContext& services, const RequestContext& ctx) {
+  CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::encryption_status, ""));
+  co_return co_await compute_encryption_status(services, ctx);
 }
 
-Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& context, const Call& call) {
-  CO_TRYV(authorize(context, call, Permission::operate, AuditAction::encryption_rotate, ""));
-  CO_TRY(const state::Sealing stored,
-         co_await query_state(context, call, Work::query,
-                              [](const state::Queries& queries) { return queries.sealing(); }));
-  const sealing::KeyringPtr keyring = context.keyring;
-  if (!keyring) co_return fail(no_encryption_yet());
-  if (!keyring->is_complete()) co_return fail(errors::EncryptionStatusAtObserver{});
+Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services, const RequestContext& ctx) {
+  CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::encryption_rotate, ""));
+  CO_TRY(const state::StoredKeyring stored,
+         co_await query_state(services, ctx, WorkKind::query,
+                              [](const state::Queries& queries) { return queries.get_keyring(); }));
+  const sealing::KeyringPtr keyring = services.keyring;
+  if (!keyring) co_return fail(encryption_not_ready_error());
+  if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
   // An older keyring than the stored one would lose a key. For a newer one, the log refuses the command.
-  if (!key_ids_in(stored.wrapped).ends_with(keyring->newest_id())) co_return fail(errors::KeyringChangedMeanwhile{});
+  if (!keyring_key_ids(stored.wrapped).ends_with(keyring->latest_key_id())) co_return fail(errors::KeyringChangedMeanwhile{});
   if (keyring->size() >= sealing::Keyring::kMaxKeys) co_return fail(errors::TooManyOldKeys{.count = keyring->size()});
-  if (const auto others = nodes_with_other_key(context, *keyring); !others.empty())
+  if (const auto others = nodes_with_other_key(services, *keyring); !others.empty())
     co_return fail(errors::RotationNodesNotReady{.nodes = others});
   log::Command command;
-  log::PutKeyring& what = *command.mutable_put_keyring();
-  what.set_wrapped(keyring->with_new_key().wrap(std::vector{context.encryption_key}));
-  what.set_after(stored.number);
-  what.set_action(std::string(to_string(AuditAction::encryption_rotate)));
-  CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
+  log::PutKeyring& payload = *command.mutable_put_keyring();
+  payload.set_wrapped_keyring(keyring->with_new_key().wrap(std::vector{services.encryption_key}));
+  payload.set_expected_generation(stored.generation);
+  payload.set_action(std::string(to_string(AuditAction::encryption_rotate)));
+  CO_TRY(const log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
   // The rotation has happened, also if the state is too large to be counted now.
-  auto status = co_await status_of_encryption(context, call);
+  auto status = co_await compute_encryption_status(services, ctx);
   co_return PutResult<contract::EncryptionStatus>{
-      .item = std::move(status).value_or(contract::EncryptionStatus{.keys = keyring->size() + 1, .current = true}),
-      .repeated = outcome.repeated_request()};
+      .item = std::move(status).value_or(contract::EncryptionStatus{.key_count = keyring->size() + 1, .uses_current_key = true}),
+      .replayed = outcome.is_duplicate()};
 }
 
-std::string seal_credential(const Context& context, std::string_view place, std::string_view text) {
-  return context.keyring ? context.keyring->seal(place, text) : std::string(text);
+std::string encrypt_credential(const ServiceContext& services, std::string_view scope, std::string_view plaintext) {
+  return services.keyring ? services.keyring->encrypt(scope, plaintext) : std::string(plaintext);
 }
 
 }  // namespace cc::service

@@ -19,13 +19,13 @@
 namespace cc::service {
 namespace {
 
-struct SecretNote {
+struct SecretAccessLog {
   identity::CallerPtr caller{};
-  std::set<Reveal> opened{};         // by a user; for other callers no records are written
-  std::vector<Reveal> unrecorded{};  // those of `opened` that are not on a disk yet
-  std::string checked{};             // the hidden config that is being checked; "": none
-  std::string refused{};             // a hidden config that was opened; "": none
-  std::optional<Error> not_decrypted{};
+  std::set<Reveal> revealed{};         // by a user; for other callers no records are written
+  std::vector<Reveal> unrecorded{};  // those of `revealed` that are not on a disk yet
+  std::string validating{};             // the hidden config that is being checked; "": none
+  std::string denied{};             // a hidden config that was opened; "": none
+  std::optional<Error> decryption_error{};
   bool is_closed = false;
 };
 
@@ -35,165 +35,165 @@ const std::string& mask_text() {
 }
 
 // Null if nothing is noted.
-SecretNote* existing_note(const Call& call) {
-  return std::any_cast<SecretNote>(call.note);
+SecretAccessLog* find_access_log(const RequestContext& ctx) {
+  return std::any_cast<SecretAccessLog>(ctx.secret_accesses);
 }
 
 // Null for a job.
-SecretNote* note_of(const Call& call) {
-  if (call.note != nullptr && !call.note->has_value()) *call.note = SecretNote{};
-  SecretNote* const note = existing_note(call);
-  if (note != nullptr) note->caller = call.caller;
-  return note;
+SecretAccessLog* get_or_create_access_log(const RequestContext& ctx) {
+  if (ctx.secret_accesses != nullptr && !ctx.secret_accesses->has_value()) *ctx.secret_accesses = SecretAccessLog{};
+  SecretAccessLog* const access_log = find_access_log(ctx);
+  if (access_log != nullptr) access_log->caller = ctx.caller;
+  return access_log;
 }
 
-bool has_records(const identity::Caller& caller) {
+bool is_audited_caller(const identity::Caller& caller) {
   return caller.kind == identity::Caller::Kind::user;
 }
 
-bool open_in(const Call& call, const KeyParts& place, std::string_view target, Version version) {
-  if (!call.caller->may(Permission::reveal, place.environment, place.application)) return false;
-  SecretNote* const note = note_of(call);
-  if (note == nullptr || !has_records(*call.caller)) return true;
-  Reveal reveal{.target = std::string(target), .version = version};
-  if (note->is_closed) return note->opened.contains(reveal);
-  if (note->opened.insert(reveal).second) note->unrecorded.push_back(std::move(reveal));
+bool try_reveal_in_scope(const RequestContext& ctx, const AddressParts& scope, std::string_view target, ReleaseNumber release_number) {
+  if (!ctx.caller->has_permission(Permission::reveal, scope.environment, scope.application)) return false;
+  SecretAccessLog* const access_log = get_or_create_access_log(ctx);
+  if (access_log == nullptr || !is_audited_caller(*ctx.caller)) return true;
+  Reveal reveal{.target = std::string(target), .release_number = release_number};
+  if (access_log->is_closed) return access_log->revealed.contains(reveal);
+  if (access_log->revealed.insert(reveal).second) access_log->unrecorded.push_back(std::move(reveal));
   return true;
 }
 
-bool needs_opening(const Release& release) {
-  return release.is_guarded() && !is_masked(release);
+bool needs_reveal(const Release& release) {
+  return release.requires_reveal() && !is_masked(release);
 }
 
-bool note_not_served(const Call& call, const Release& release) {
-  if (!is_sealed(release.content.unguarded())) return false;
-  note_not_decrypted(call, sealing::not_served(release.key_text));
+bool fail_if_undecryptable(const RequestContext& ctx, const Release& release) {
+  if (!is_encrypted(release.content.unchecked_bytes())) return false;
+  set_decryption_error(ctx, sealing::secret_not_served_error(release.address_text));
   return true;
 }
 
-bool was_opened(const std::any* any, const Release& release) {
-  if (!needs_opening(release)) return true;
-  if (is_sealed(release.content.unguarded())) return false;
-  const auto* const note = std::any_cast<SecretNote>(any);
-  return note != nullptr && note->caller->may(Permission::reveal, release.key.environment, release.key.application) &&
-         (!has_records(*note->caller) || note->opened.contains(Reveal{release.key_text, release.version}));
+bool was_revealed(const std::any* any, const Release& release) {
+  if (!needs_reveal(release)) return true;
+  if (is_encrypted(release.content.unchecked_bytes())) return false;
+  const auto* const access_log = std::any_cast<SecretAccessLog>(any);
+  return access_log != nullptr && access_log->caller->has_permission(Permission::reveal, release.address.environment, release.address.application) &&
+         (!is_audited_caller(*access_log->caller) || access_log->revealed.contains(Reveal{release.address_text, release.number}));
 }
 
 }  // namespace
 
 bool is_masked(const Release& release) {
-  return release.secret && !release.deleted && release.sha256.empty() && release.content.unguarded() == kMask;
+  return release.secret && !release.deleted && release.sha256.empty() && release.content.unchecked_bytes() == kMask;
 }
 
-Result<> check_served(const Release& release) {
-  if (!is_sealed(release.content.unguarded())) return {};
-  return fail(sealing::not_served(release.key_text));
+Result<> check_decryptable(const Release& release) {
+  if (!is_encrypted(release.content.unchecked_bytes())) return {};
+  return fail(sealing::secret_not_served_error(release.address_text));
 }
 
-bool hides(const Call& call, const Release& release) {
-  return release.is_guarded() &&
-         !call.caller->may(Permission::reveal, release.key.environment, release.key.application);
+bool is_hidden_from_caller(const RequestContext& ctx, const Release& release) {
+  return release.requires_reveal() &&
+         !ctx.caller->has_permission(Permission::reveal, release.address.environment, release.address.application);
 }
 
-const std::string& open_content(const Call& call, const Release& release) {
-  if (!needs_opening(release)) return release.content.unguarded();
-  if (note_not_served(call, release)) return mask_text();
-  const bool can_record = call.note != nullptr || !has_records(*call.caller);
-  if (can_record && try_open(call, release.key_text, release.version)) return release.content.unguarded();
-  if (SecretNote* const note = note_of(call)) note->refused = release.key_text;
+const std::string& reveal_content(const RequestContext& ctx, const Release& release) {
+  if (!needs_reveal(release)) return release.content.unchecked_bytes();
+  if (fail_if_undecryptable(ctx, release)) return mask_text();
+  const bool can_record = ctx.secret_accesses != nullptr || !is_audited_caller(*ctx.caller);
+  if (can_record && try_reveal(ctx, release.address_text, release.number)) return release.content.unchecked_bytes();
+  if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->denied = release.address_text;
   return mask_text();
 }
 
-const std::string& opened_content(const std::any& note, const Release& release) {
-  return was_opened(&note, release) ? release.content.unguarded() : mask_text();
+const std::string& content_if_revealed(const std::any& secret_accesses, const Release& release) {
+  return was_revealed(&secret_accesses, release) ? release.content.unchecked_bytes() : mask_text();
 }
 
-const std::string& public_content(const Release& release) {
-  return release.is_guarded() ? mask_text() : release.content.unguarded();
+const std::string& content_if_public(const Release& release) {
+  return release.requires_reveal() ? mask_text() : release.content.unchecked_bytes();
 }
 
 bool has_blank_content(const Release& release) {
-  return is_blank_text(release.content.unguarded());
+  return is_blank_text(release.content.unchecked_bytes());
 }
 
-const std::string& open_for_check(const Call& call, const Release& release) {
-  if (note_not_served(call, release)) return mask_text();
-  if (needs_opening(release)) begin_check(call, release.key_text, release.version);
-  return release.content.unguarded();
+const std::string& read_for_validation(const RequestContext& ctx, const Release& release) {
+  if (fail_if_undecryptable(ctx, release)) return mask_text();
+  if (needs_reveal(release)) begin_secret_validation(ctx, release.address_text, release.number);
+  return release.content.unchecked_bytes();
 }
 
-const std::string& open_for_check(const Call& call, const Release& release, ContentPolicy& policy) {
-  if (note_not_served(call, release)) return mask_text();
-  if (needs_opening(release)) {
+const std::string& read_for_validation(const RequestContext& ctx, const Release& release, ContentPolicy& policy) {
+  if (fail_if_undecryptable(ctx, release)) return mask_text();
+  if (needs_reveal(release)) {
     policy.secret = true;
-    if (!try_open(call, release.key_text, release.version)) policy.hidden = true;
+    if (!try_reveal(ctx, release.address_text, release.number)) policy.redact_errors = true;
   }
-  return release.content.unguarded();
+  return release.content.unchecked_bytes();
 }
 
-void begin_check(const Call& call, std::string_view config, Version version) {
-  if (try_open(call, config, version)) return;
-  if (SecretNote* const note = note_of(call)) note->checked = config;
+void begin_secret_validation(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number) {
+  if (try_reveal(ctx, address, release_number)) return;
+  if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->validating = address;
 }
 
-void end_check(const Call& call) {
-  if (SecretNote* const note = existing_note(call)) note->checked.clear();
+void end_secret_validation(const RequestContext& ctx) {
+  if (SecretAccessLog* const access_log = find_access_log(ctx)) access_log->validating.clear();
 }
 
-bool checks_hidden_content(const Call& call) {
-  const SecretNote* const note = existing_note(call);
-  return note != nullptr && !note->checked.empty();
+bool is_validating_hidden_content(const RequestContext& ctx) {
+  const SecretAccessLog* const access_log = find_access_log(ctx);
+  return access_log != nullptr && !access_log->validating.empty();
 }
 
-bool try_open(const Call& call, std::string_view config, Version version) {
-  return open_in(call, parts_of(config), config, version);
+bool try_reveal(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number) {
+  return try_reveal_in_scope(ctx, split_address(address), address, release_number);
 }
 
-bool try_open_values(const Call& call, std::string_view environment, std::string_view application) {
-  return open_in(call, {.environment = environment, .application = application, .cluster = {}, .name = {}},
+bool try_reveal_values(const RequestContext& ctx, std::string_view environment, std::string_view application) {
+  return try_reveal_in_scope(ctx, {.environment = environment, .application = application, .cluster = {}, .name = {}},
                  fmt::format("{}/{}", environment, application), 0);
 }
 
-void note_private(const Call& call) {
-  note_of(call);
+void mark_response_private(const RequestContext& ctx) {
+  get_or_create_access_log(ctx);
 }
 
-void note_not_decrypted(const Call& call, Error error) {
-  if (SecretNote* const note = note_of(call)) note->not_decrypted = std::move(error);
+void set_decryption_error(const RequestContext& ctx, Error error) {
+  if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->decryption_error = std::move(error);
 }
 
-std::vector<std::string> opened_unpublished(const Call& call) {
+std::vector<std::string> list_unpublished_reveals(const RequestContext& ctx) {
   std::vector<std::string> configs;
-  if (const SecretNote* const note = existing_note(call)) {
-    for (const Reveal& each : note->opened) {
-      if (each.version == 0) configs.push_back(each.target);
+  if (const SecretAccessLog* const access_log = find_access_log(ctx)) {
+    for (const Reveal& entry : access_log->revealed) {
+      if (entry.release_number == 0) configs.push_back(entry.target);
     }
   }
   return configs;
 }
 
-Task<Result<>> record_note(Context& context, const Call& call) {
-  SecretNote* const note = existing_note(call);
-  if (note == nullptr) co_return Result<>{};
-  if (note->not_decrypted) co_return fail(Error(*note->not_decrypted));
-  if (!note->refused.empty()) co_return fail(errors::SecretNotOpened{.key = note->refused});
-  if (note->unrecorded.empty()) co_return Result<>{};
+Task<Result<>> flush_secret_audit(ServiceContext& services, const RequestContext& ctx) {
+  SecretAccessLog* const access_log = find_access_log(ctx);
+  if (access_log == nullptr) co_return Result<>{};
+  if (access_log->decryption_error) co_return fail(Error(*access_log->decryption_error));
+  if (!access_log->denied.empty()) co_return fail(errors::SecretNotOpened{.key = access_log->denied});
+  if (access_log->unrecorded.empty()) co_return Result<>{};
   // They stay after a failure: a handler could ignore it.
-  CO_TRYV(co_await record_reveals(context, call, note->unrecorded));
-  note->unrecorded.clear();
+  CO_TRYV(co_await record_reveals(services, ctx, access_log->unrecorded));
+  access_log->unrecorded.clear();
   co_return Result<>{};
 }
 
-Task<Result<>> close_note(Context& context, Call call, const Release* sent, bool is_invalid) {
-  if (sent != nullptr) CO_TRYV(check_served(*sent));
-  if (sent != nullptr && !was_opened(call.note, *sent)) co_return fail(errors::SecretNotOpened{.key = sent->key_text});
-  SecretNote* const note = existing_note(call);
-  if (note == nullptr) co_return Result<>{};
-  note->is_closed = true;
-  call.caller = note->caller;
-  CO_TRYV(co_await record_note(context, call));
-  if (is_invalid && !note->checked.empty())
-    co_return fail(Error(errors::HiddenContentRefused{}).with_context(note->checked));
+Task<Result<>> finish_secret_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release, bool is_validation_error) {
+  if (sent_release != nullptr) CO_TRYV(check_decryptable(*sent_release));
+  if (sent_release != nullptr && !was_revealed(ctx.secret_accesses, *sent_release)) co_return fail(errors::SecretNotOpened{.key = sent_release->address_text});
+  SecretAccessLog* const access_log = find_access_log(ctx);
+  if (access_log == nullptr) co_return Result<>{};
+  access_log->is_closed = true;
+  ctx.caller = access_log->caller;
+  CO_TRYV(co_await flush_secret_audit(services, ctx));
+  if (is_validation_error && !access_log->validating.empty())
+    co_return fail(Error(errors::HiddenContentRefused{}).with_context(access_log->validating));
   co_return Result<>{};
 }
 

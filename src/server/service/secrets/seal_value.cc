@@ -15,49 +15,49 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kLongestValue = 16u << 10;
+constexpr std::size_t kMaxValueBytes = 16u << 10;
 
 }  // namespace
 
-Result<std::string> seal_value(Context& context, const Call& call, const std::string& environment,
+Result<std::string> encrypt_value(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                const std::string& application, std::string_view value) {
-  const std::string place = environment + "/" + application;
-  TRYV(check_name(environment, "environment", context.limits.name));
-  TRYV(check_name(application, "application", context.limits.name));
-  if (!call.caller->may_somewhere(Permission::edit_draft, environment, application))  // also for one shared config
-    TRYV(authorize(context, call, Permission::edit_draft, AuditAction::value_seal, place, environment, application));
+  const std::string target = environment + "/" + application;
+  TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
+  TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  if (!ctx.caller->has_permission_anywhere(Permission::edit_draft, environment, application))  // also for one shared config
+    TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::value_encrypt, target, environment, application));
   if (value.empty()) return fail(errors::SealValueEmpty{});
-  if (value.size() > kLongestValue) {
-    return fail(errors::SealValueTooLarge{.limit = format_size(kLongestValue)},
-                boost::json::serialize(boost::json::object{{"limit_bytes", kLongestValue}}));
+  if (value.size() > kMaxValueBytes) {
+    return fail(errors::SealValueTooLarge{.limit = format_size(kMaxValueBytes)},
+                boost::json::serialize(boost::json::object{{"limit_bytes", kMaxValueBytes}}));
   }
   const auto is_control = [](char c) {
     return static_cast<unsigned char>(c) < 0x20 && c != '\t' && c != '\n' && c != '\r';
   };
   if (find_invalid_utf8(value) != std::string_view::npos || std::ranges::any_of(value, is_control))
     return fail(errors::SealValueForbiddenCharacters{});
-  if (!context.keyring) return fail(no_encryption_yet());
-  if (!context.keyring->serves(environment)) return fail(sealing::not_served(place));
-  return sealing::seal_value(*context.keyring, {.environment = environment, .application = application}, value);
+  if (!services.keyring) return fail(encryption_not_ready_error());
+  if (!services.keyring->has_data_key(environment)) return fail(sealing::secret_not_served_error(target));
+  return sealing::encrypt_value(*services.keyring, {.environment = environment, .application = application}, value);
 }
 
-Result<std::string> unseal_value(Context& context, const Call& call, const std::string& environment,
-                                 const std::string& application, std::string_view sealed) {
-  const std::string place = environment + "/" + application;
-  TRYV(check_name(environment, "environment", context.limits.name));
-  TRYV(check_name(application, "application", context.limits.name));
-  TRYV(authorize(context, call, Permission::reveal, AuditAction::config_reveal, place, environment, application));
-  if (!context.keyring) return fail(no_encryption_yet());
-  if (!context.keyring->serves(environment)) return fail(sealing::not_served(place));
-  const ConfigKey scope{.environment = environment, .application = application, .cluster = {}, .name = {}};
-  const bool is_too_long = sealed.size() > 2 * kLongestValue;
-  std::string value = is_too_long ? "" : sealing::open_values(*context.keyring, scope, Format::text, sealed);
-  if (value.empty() || value == sealed || find_invalid_utf8(value) != std::string_view::npos)
-    return fail(errors::UnsealValueForeign{.place = place});
-  if (!try_open_values(call, environment, application)) return fail(errors::SecretNotOpened{.key = place});
+Result<std::string> decrypt_value(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
+                                 const std::string& application, std::string_view ciphertext) {
+  const std::string target = environment + "/" + application;
+  TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
+  TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, target, environment, application));
+  if (!services.keyring) return fail(encryption_not_ready_error());
+  if (!services.keyring->has_data_key(environment)) return fail(sealing::secret_not_served_error(target));
+  const ConfigAddress scope{.environment = environment, .application = application, .cluster = {}, .name = {}};
+  const bool is_too_long = ciphertext.size() > 2 * kMaxValueBytes;
+  std::string value = is_too_long ? "" : sealing::decrypt_values(*services.keyring, scope, Format::text, ciphertext);
+  if (value.empty() || value == ciphertext || find_invalid_utf8(value) != std::string_view::npos)
+    return fail(errors::UnsealValueForeign{.place = target});
+  if (!try_reveal_values(ctx, environment, application)) return fail(errors::SecretNotOpened{.key = target});
   // No application reads its configs in this way, so access keys get a record, too.
-  if (call.caller->kind != identity::Caller::Kind::user)
-    record_audit(context, call, call.caller->name, AuditAction::config_reveal, place);
+  if (ctx.caller->kind != identity::Caller::Kind::user)
+    record_audit(services, ctx, ctx.caller->name, AuditAction::config_reveal, target);
   return value;
 }
 

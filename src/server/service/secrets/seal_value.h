@@ -11,10 +11,10 @@ namespace cc::service {
 
 // Encrypts a value for use in configs of one application and environment (store/sealing/sealed_values_in_text.h).
 // Requires the permission to edit drafts there.
-Result<std::string> seal_value(Context& context, const Call& call, const std::string& environment,
+Result<std::string> encrypt_value(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                const std::string& application, std::string_view value);
-// Decrypts the result of seal_value(). Requires the permission `reveal` there. Audited.
-Result<std::string> unseal_value(Context& context, const Call& call, const std::string& environment,
-                                 const std::string& application, std::string_view sealed);
+// Decrypts the result of encrypt_value(). Requires the permission `reveal` there. Audited.
+Result<std::string> decrypt_value(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
+                                 const std::string& application, std::string_view ciphertext);
 
 }  // namespace cc::service

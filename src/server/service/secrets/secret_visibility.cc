@@ -24,120 +24,120 @@ ReleasePtr masked_copy(ReleasePtr release) {
   masked->sha256.clear();
   masked->warnings.clear();
   masked->encrypted_data_key.clear();
-  masked->key = release->key;
+  masked->address = release->address;
   masked->content = kMask;
-  masked->etag = fmt::format("\"{}{}\"", release->revision, kMaskedTag);
-  masked->created = release->created;
+  masked->etag = fmt::format("\"{}{}\"", release->revision, kMaskedEtagSuffix);
+  masked->create_revision = release->create_revision;
   masked->flags = release->flags;
   masked->gray_name = release->gray_name;
   return masked;
 }
 
-bool gets_checksums(const identity::Caller& caller, const ConfigKey& key) {
-  return caller.kind != identity::Caller::Kind::user && may_reveal(caller, key);
+bool can_see_checksums(const identity::Caller& caller, const ConfigAddress& address) {
+  return caller.kind != identity::Caller::Kind::user && can_reveal(caller, address);
 }
 
 }  // namespace
 
-bool may_reveal(const identity::Caller& caller, const ConfigKey& key) {
-  return caller.may(Permission::reveal, key.environment, key.application);
+bool can_reveal(const identity::Caller& caller, const ConfigAddress& address) {
+  return caller.has_permission(Permission::reveal, address.environment, address.application);
 }
 
-bool lists_secrets_for(const Call& call, const ConfigKey& key) {
-  if (!gets_checksums(*call.caller, key)) return false;
-  note_private(call);
+bool try_reveal_metadata(const RequestContext& ctx, const ConfigAddress& address) {
+  if (!can_see_checksums(*ctx.caller, address)) return false;
+  mark_response_private(ctx);
   return true;
 }
 
-ReleasePtr listed_for(const identity::Caller& caller, ReleasePtr release) {
-  if (!release->secret && !release->with_values) return release;
-  if (!gets_checksums(caller, release->key)) return masked_copy(std::move(release));
-  return with_values_for(caller, std::move(release));
+ReleasePtr redact_for_listing(const identity::Caller& caller, ReleasePtr release) {
+  if (!release->secret && !release->revealed_copy) return release;
+  if (!can_see_checksums(caller, release->address)) return masked_copy(std::move(release));
+  return decrypt_values_if_permitted(caller, std::move(release));
 }
 
-bool tells_secret(const ReleasePtr& listed) {
-  return listed->is_guarded() && !is_masked(*listed);
+bool exposes_secret(const ReleasePtr& release) {
+  return release->requires_reveal() && !is_masked(*release);
 }
 
-ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release) {
-  if (!release || !release->secret || may_reveal(caller, release->key)) return release;
+ReleasePtr mask_unless_permitted(const identity::Caller& caller, ReleasePtr release) {
+  if (!release || !release->secret || can_reveal(caller, release->address)) return release;
   return masked_copy(std::move(release));
 }
 
-ReleasePtr with_values_for(const identity::Caller& caller, ReleasePtr release) {
-  return release && release->with_values && may_reveal(caller, release->key) ? release->with_values : release;
+ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePtr release) {
+  return release && release->revealed_copy && can_reveal(caller, release->address) ? release->revealed_copy : release;
 }
 
-ReleasePtr with_sealed_values(ReleasePtr release) {
-  if (!release || !release->with_values) return release;
-  auto sealed = std::make_shared<Release>(*release);
-  sealed->with_values = nullptr;
-  return sealed;
+ReleasePtr with_encrypted_values(ReleasePtr release) {
+  if (!release || !release->revealed_copy) return release;
+  auto encrypted = std::make_shared<Release>(*release);
+  encrypted->revealed_copy = nullptr;
+  return encrypted;
 }
 
-ReleasePtr as_secret_as_now(const Context& context, ReleasePtr release) {
-  if (!release || release->deleted || release->secret || !is_secret(context, release->key)) return release;
+ReleasePtr apply_current_secrecy(const ServiceContext& services, ReleasePtr release) {
+  if (!release || release->deleted || release->secret || !is_secret(services, release->address)) return release;
   auto secret = std::make_shared<Release>(*release);
   secret->secret = true;
   return secret;
 }
 
-Result<ReleasePtr> show(Context& context, const Call& call, ReleasePtr release) {
-  release = as_secret_as_now(context, std::move(release));
-  if (!release || !(release->secret || release->with_values) || release->deleted) return release;
-  if (release->secret && call.caller->kind == identity::Caller::Kind::anonymous)
-    return reveal(context, call, std::move(release));
-  if (may_reveal(*call.caller, release->key)) TRYV(check_served(*with_values_for(*call.caller, release)));
-  if (!try_open(call, release->key_text, release->version)) return masked_copy(std::move(release));
-  return release->with_values ? release->with_values : release;
+Result<ReleasePtr> reveal_or_mask(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
+  release = apply_current_secrecy(services, std::move(release));
+  if (!release || !(release->secret || release->revealed_copy) || release->deleted) return release;
+  if (release->secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
+    return reveal_or_deny(services, ctx, std::move(release));
+  if (can_reveal(*ctx.caller, release->address)) TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
+  if (!try_reveal(ctx, release->address_text, release->number)) return masked_copy(std::move(release));
+  return release->revealed_copy ? release->revealed_copy : release;
 }
 
-Result<ReleasePtr> reveal(Context& context, const Call& call, ReleasePtr release) {
-  if (!release || !(release->secret || release->with_values) || release->deleted) return release;
-  if (release->secret) TRYV(authorize(context, call, Permission::reveal, AuditAction::config_reveal, release->key));
-  TRYV(check_served(*with_values_for(*call.caller, release)));
-  return try_open(call, release->key_text, release->version) && release->with_values ? release->with_values : release;
+Result<ReleasePtr> reveal_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
+  if (!release || !(release->secret || release->revealed_copy) || release->deleted) return release;
+  if (release->secret) TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
+  TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
+  return try_reveal(ctx, release->address_text, release->number) && release->revealed_copy ? release->revealed_copy : release;
 }
 
-bool is_secret(const Context& context, const ConfigKey& key) {
-  const view::PackedRelease* const newest = context.view.look_up(key.to_string());
-  return newest != nullptr && newest->secret();
+bool is_secret(const ServiceContext& services, const ConfigAddress& address) {
+  const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
+  return latest != nullptr && latest->secret();
 }
 
-Result<> authorize_secrecy(Context& context, const Call& call, const ConfigKey& key, std::optional<bool> secret) {
-  if (secret.value_or(true) || !is_secret(context, key)) return {};
-  return authorize(context, call, Permission::reveal, AuditAction::config_publish, key);
+Result<> authorize_secrecy_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::optional<bool> secret) {
+  if (secret.value_or(true) || !is_secret(services, address)) return {};
+  return authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address);
 }
 
-bool may_skip_unchanged(const Context& context, const Call& call, const ConfigKey& key) {
-  return !is_secret(context, key) || may_reveal(*call.caller, key);
+bool can_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
+  return !is_secret(services, address) || can_reveal(*ctx.caller, address);
 }
 
-bool is_secret(const Context& context, const ConfigKey& key, const Draft& draft) {
-  return draft.secret || is_secret(context, key);
+bool is_secret(const ServiceContext& services, const ConfigAddress& address, const Draft& draft) {
+  return draft.secret || is_secret(services, address);
 }
 
-bool hides_draft(const Context& context, const Call& call, const ConfigKey& key, const Draft& draft) {
-  return !call.caller->is(draft.author) && is_secret(context, key, draft) && !may_reveal(*call.caller, key);
+bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, const Draft& draft) {
+  return !ctx.caller->matches_actor(draft.author) && is_secret(services, address, draft) && !can_reveal(*ctx.caller, address);
 }
 
-void mask(Draft& draft) {
+void mask_draft(Draft& draft) {
   draft.content = kMask;
   draft.size = 0;
   draft.md5.clear();
 }
 
-void hide_checksums(const Context& context, const Call& call, ReleaseInfo& info) {
-  const view::PackedRelease* const newest = context.view.look_up(info.key_text);
-  if (newest != nullptr && newest->secret()) info.secret = true;
+void hide_checksums(const ServiceContext& services, const RequestContext& ctx, ReleaseInfo& info) {
+  const view::PackedRelease* const latest = services.view.find_packed(info.address_text);
+  if (latest != nullptr && latest->secret()) info.secret = true;
   if (!info.secret || info.deleted) return;
   info.warnings.clear();
-  const ReleasePtr published = context.view.find(info.key_text);
-  const bool shown = published && published->revision == info.revision && published->version == info.version &&
-                     lists_secrets_for(call, published->key);
-  info.size = shown ? published->content.size() : 0;
-  info.md5 = shown ? published->md5 : "";
-  info.sha256 = shown ? published->sha256 : "";
+  const ReleasePtr published = services.view.find(info.address_text);
+  const bool is_visible = published && published->revision == info.revision && published->number == info.number &&
+                     try_reveal_metadata(ctx, published->address);
+  info.size = is_visible ? published->content.size() : 0;
+  info.md5 = is_visible ? published->md5 : "";
+  info.sha256 = is_visible ? published->sha256 : "";
 }
 
 Result<> check_not_masked(std::string_view content, std::string_view name) {

@@ -20,249 +20,249 @@
 namespace cc::service {
 namespace {
 
-Scope scope_of(const Subscription& subscription) {
+Scope subscription_scope(const Subscription& subscription) {
   return {.environment = subscription.environment, .application = subscription.application, .team = {}};
 }
 
-bool may_manage(const identity::Caller& caller, const Subscription& subscription) {
-  return caller.may_throughout(Permission::manage_applications, scope_of(subscription));
+bool can_manage_subscription(const identity::Caller& caller, const Subscription& subscription) {
+  return caller.has_permission_in_entire_scope(Permission::manage_applications, subscription_scope(subscription));
 }
 
 // The messages contain all changes in the scope, so the permission is required for the whole scope.
-Result<> authorize_subscription(Context& context, const Call& call, const Subscription& subscription,
+Result<> authorize_subscription(ServiceContext& services, const RequestContext& ctx, const Subscription& subscription,
                                 AuditAction action) {
-  if (may_manage(*call.caller, subscription)) return {};
-  TRYV(authorize(context, call, Permission::manage_applications, action, subscription.name, subscription.environment,
+  if (can_manage_subscription(*ctx.caller, subscription)) return {};
+  TRYV(authorize(services, ctx, Permission::manage_applications, action, subscription.name, subscription.environment,
                  subscription.application));
-  return fail(errors::SubscriptionScopeNotManaged{.scope = scope_of(subscription).to_string()});
+  return fail(errors::SubscriptionScopeNotManaged{.scope = subscription_scope(subscription).to_string()});
 }
 
-contract::ShownSubscription shown(const sealing::Keyring* keyring, const Subscription& it) {
-  const auto receiver = notifications::open_receiver(keyring, it);
-  return {.name = it.name,
-          .environment = it.environment,
-          .application = it.application,
-          .events = it.events,
-          .form = std::string(to_string(it.form)),
-          .language = std::string(to_string(it.language)),
-          .shows_values = it.shows_values,
-          .address = receiver ? notifications::shown_address(receiver->form, receiver->address) : std::string(),
-          .is_signed = !it.secret.empty(),
-          .created_by = it.created_by,
-          .created = it.created,
-          .paused = it.paused,
-          .failing = it.failure.attempts != 0 ? std::optional(it.failure) : std::nullopt};
+contract::SubscriptionResponse describe_subscription(const sealing::Keyring* keyring, const Subscription& subscription) {
+  const auto receiver = notifications::decrypt_receiver(keyring, subscription);
+  return {.name = subscription.name,
+          .environment = subscription.environment,
+          .application = subscription.application,
+          .events = subscription.events,
+          .receiver_type = std::string(to_string(subscription.receiver_type)),
+          .language = std::string(to_string(subscription.language)),
+          .include_values = subscription.include_values,
+          .address = receiver ? notifications::redact_address(receiver->receiver_type, receiver->address) : std::string(),
+          .is_signed = !subscription.secret.empty(),
+          .created_by = subscription.created_by,
+          .created_at = subscription.created_at,
+          .paused = subscription.paused,
+          .failure = subscription.failure.attempts != 0 ? std::optional(subscription.failure) : std::nullopt};
 }
 
-Task<Result<std::optional<Subscription>>> find_subscription(Context& context, const Call& call,
+Task<Result<std::optional<Subscription>>> find_subscription(ServiceContext& services, const RequestContext& ctx,
                                                             const std::string& name) {
-  CO_TRY(auto all, co_await query_state(context, call, Work::query,
-                                        [](const state::Queries& queries) { return queries.subscriptions(); }));
-  const auto found = std::ranges::find(all, name, &Subscription::name);
-  if (found == all.end()) co_return std::nullopt;
+  CO_TRY(auto subscriptions, co_await query_state(services, ctx, WorkKind::query,
+                                        [](const state::Queries& queries) { return queries.list_subscriptions(); }));
+  const auto found = std::ranges::find(subscriptions, name, &Subscription::name);
+  if (found == subscriptions.end()) co_return std::nullopt;
   co_return std::move(*found);
 }
 
 // A subscription that the caller may manage. The error does not show whether another one exists.
-Task<Result<Subscription>> require_subscription(Context& context, const Call& call, const std::string& name,
+Task<Result<Subscription>> require_subscription(ServiceContext& services, const RequestContext& ctx, const std::string& name,
                                                 AuditAction action) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, action));
-  CO_TRY(auto found, co_await find_subscription(context, call, name));
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, action));
+  CO_TRY(auto found, co_await find_subscription(services, ctx, name));
   if (!found) co_return fail(errors::UnknownSubscription{.name = name});
   CO_TRYV(
-      hide_refusal(authorize_subscription(context, call, *found, action), errors::UnknownSubscription{.name = name}));
+      mask_denial(authorize_subscription(services, ctx, *found, action), errors::UnknownSubscription{.name = name}));
   co_return *std::move(found);
 }
 
-const notifications::Options& options_of(const Context& context) {
-  static const notifications::Options kUsual{};
-  return context.notifications == nullptr ? kUsual : *context.notifications;
+const notifications::Options& notification_options(const ServiceContext& services) {
+  static const notifications::Options kDefaults{};
+  return services.notifications == nullptr ? kDefaults : *services.notifications;
 }
 
-Result<> check_place_of(const Context& context, const Subscription& subscription) {
-  TRYV(check_new_name(subscription.name, "subscription", context.limits.name));
-  if (!subscription.environment.empty()) TRYV(check_name(subscription.environment, "environment", context.limits.name));
-  if (!subscription.application.empty()) TRYV(check_name(subscription.application, "application", context.limits.name));
-  return notifications::check_events(subscription.events);
+Result<> validate_subscription(const ServiceContext& services, const Subscription& subscription) {
+  TRYV(validate_new_name(subscription.name, "subscription", services.limits.max_name_bytes));
+  if (!subscription.environment.empty()) TRYV(validate_name(subscription.environment, "environment", services.limits.max_name_bytes));
+  if (!subscription.application.empty()) TRYV(validate_name(subscription.application, "application", services.limits.max_name_bytes));
+  return notifications::validate_events(subscription.events);
 }
 
 // The new subscription, with the decrypted receiver. `before`: the existing one, if any.
-struct Planned {
+struct SubscriptionPlan {
   Subscription subscription;
   notifications::Receiver receiver;
   std::string new_secret;
 };
-Result<Planned> plan_subscription(const Context& context, const contract::SubscriptionChange& change,
+Result<SubscriptionPlan> plan_subscription(const ServiceContext& services, const contract::PutSubscriptionRequest& change,
                                   const std::optional<Subscription>& before) {
-  Planned planned{.subscription = before.value_or(Subscription{.name = change.name}), .receiver = {}, .new_secret = {}};
-  Subscription& it = planned.subscription;
-  it.environment = change.environment.value_or(it.environment);
-  it.application = change.application.value_or(it.application);
-  it.events = change.events.value_or(before ? it.events : notifications::usual_events());
-  it.form = change.form.value_or(it.form);
-  it.language = change.language.value_or(it.language);
-  it.shows_values = change.shows_values.value_or(it.shows_values);
-  TRYV(check_place_of(context, it));
+  SubscriptionPlan plan{.subscription = before.value_or(Subscription{.name = change.name}), .receiver = {}, .new_secret = {}};
+  Subscription& subscription = plan.subscription;
+  subscription.environment = change.environment.value_or(subscription.environment);
+  subscription.application = change.application.value_or(subscription.application);
+  subscription.events = change.events.value_or(before ? subscription.events : notifications::default_events());
+  subscription.receiver_type = change.receiver_type.value_or(subscription.receiver_type);
+  subscription.language = change.language.value_or(subscription.language);
+  subscription.include_values = change.include_values.value_or(subscription.include_values);
+  TRYV(validate_subscription(services, subscription));
   if (before) {
-    TRY(planned.receiver, notifications::open_receiver(context.keyring.get(), *before));
+    TRY(plan.receiver, notifications::decrypt_receiver(services.keyring.get(), *before));
   }
-  const bool other_form = before && before->form != it.form;
+  const bool other_form = before && before->receiver_type != subscription.receiver_type;
   if (!change.address && (!before || other_form)) return fail(errors::SubscriptionAddressMissing{});
-  if (other_form) planned.receiver.secret.clear();
-  planned.receiver.form = it.form;
-  planned.receiver.language = it.language;
-  planned.receiver.address = change.address.value_or(planned.receiver.address);
-  planned.receiver.secret = change.secret.value_or(planned.receiver.secret);
-  if (it.form == MessageForm::webhook && planned.receiver.secret.empty()) {
-    planned.receiver.secret = notifications::make_webhook_secret();
-    planned.new_secret = planned.receiver.secret;
+  if (other_form) plan.receiver.secret.clear();
+  plan.receiver.receiver_type = subscription.receiver_type;
+  plan.receiver.language = subscription.language;
+  plan.receiver.address = change.address.value_or(plan.receiver.address);
+  plan.receiver.secret = change.secret.value_or(plan.receiver.secret);
+  if (subscription.receiver_type == ReceiverType::webhook && plan.receiver.secret.empty()) {
+    plan.receiver.secret = notifications::make_webhook_secret();
+    plan.new_secret = plan.receiver.secret;
   }
-  TRYV(notifications::check_receiver(options_of(context), planned.receiver));
-  return planned;
+  TRYV(notifications::validate_receiver(notification_options(services), plan.receiver));
+  return plan;
 }
 
-log::Command put_command(const sealing::Keyring& keyring, const Planned& planned) {
-  const Subscription& it = planned.subscription;
+log::Command make_subscription_command(const sealing::Keyring& keyring, const SubscriptionPlan& plan) {
+  const Subscription& subscription = plan.subscription;
   log::Command command;
-  auto& what = *command.mutable_put_subscription();
-  what.set_name(it.name);
-  what.set_environment(it.environment);
-  what.set_application(it.application);
-  what.set_events(fmt::format("{}", fmt::join(it.events, ",")));
-  what.set_form(std::string(to_string(it.form)));
-  what.set_language(std::string(to_string(it.language)));
-  what.set_shows_values(it.shows_values);
-  what.set_address(notifications::seal_address(keyring, it.name, planned.receiver.address));
-  if (!planned.receiver.secret.empty())
-    what.set_secret(notifications::seal_secret(keyring, it.name, planned.receiver.secret));
-  what.set_after(it.revision);
+  auto& payload = *command.mutable_put_subscription();
+  payload.set_name(subscription.name);
+  payload.set_environment(subscription.environment);
+  payload.set_application(subscription.application);
+  payload.set_events(fmt::format("{}", fmt::join(subscription.events, ",")));
+  payload.set_receiver_type(std::string(to_string(subscription.receiver_type)));
+  payload.set_language(std::string(to_string(subscription.language)));
+  payload.set_include_values(subscription.include_values);
+  payload.set_url(notifications::encrypt_address(keyring, subscription.name, plan.receiver.address));
+  if (!plan.receiver.secret.empty())
+    payload.set_secret(notifications::encrypt_secret(keyring, subscription.name, plan.receiver.secret));
+  payload.set_expected_revision(subscription.revision);
   return command;
 }
 
 // After the receiver has accepted a test, the leader sends the message that is failing now, and does not wait for the
 // next attempt.
-Task<> repeat_failing(Context& context, Call call, const Subscription& subscription) {
+Task<> retry_failing_delivery(ServiceContext& services, RequestContext ctx, const Subscription& subscription) {
   if (subscription.failure.attempts == 0) co_return;
-  const auto waiting = co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-    return queries.deliveries(subscription.name, Delivery::State::waiting, {.limit = 1, .cursor = {}});
+  const auto waiting = co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+    return queries.list_deliveries(subscription.name, Delivery::State::waiting, {.limit = 1, .cursor = {}});
   });
-  if (!waiting || waiting->items.empty() || waiting->items.front().first <= subscription.position) co_return;
-  call.idempotency_key.clear();  // that of the test
+  if (!waiting || waiting->items.empty() || waiting->items.front().first_audit_id <= subscription.audit_position) co_return;
+  ctx.idempotency_key.clear();  // that of the test
   // If this fails, the message is sent later.
-  static_cast<void>(co_await repeat_deliveries(context, call, subscription.name, {waiting->items.front().first}));
+  static_cast<void>(co_await retry_deliveries(services, ctx, subscription.name, {waiting->items.front().first_audit_id}));
 }
 
 }  // namespace
 
-Task<Result<Page<contract::ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
+Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services, const RequestContext& ctx,
                                                                    PageRequest page) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, AuditAction::subscription_list));
-  CO_TRY(const auto all, co_await query_state(context, call, Work::query,
-                                              [](const state::Queries& queries) { return queries.subscriptions(); }));
-  CO_TRY(auto found, page_by_name(
-                         all, page, [](const Subscription& one) -> const std::string& { return one.name; },
-                         [&](const Subscription& one) { return may_manage(*call.caller, one); }));
-  Page<contract::ShownSubscription> out{.items = {}, .next = std::move(found.next)};
-  for (const Subscription& each : found.items)
-    out.items.push_back(shown(context.keyring.get(), each));
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_list));
+  CO_TRY(const auto subscriptions, co_await query_state(services, ctx, WorkKind::query,
+                                              [](const state::Queries& queries) { return queries.list_subscriptions(); }));
+  CO_TRY(auto found, paginate_by_name(
+                         subscriptions, page, [](const Subscription& subscription) -> const std::string& { return subscription.name; },
+                         [&](const Subscription& subscription) { return can_manage_subscription(*ctx.caller, subscription); }));
+  Page<contract::SubscriptionResponse> out{.items = {}, .next = std::move(found.next)};
+  for (const Subscription& subscription : found.items)
+    out.items.push_back(describe_subscription(services.keyring.get(), subscription));
   co_return out;
 }
 
-Task<Result<contract::ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name) {
-  CO_TRY(const auto found, co_await require_subscription(context, call, name, AuditAction::subscription_read));
-  co_return shown(context.keyring.get(), found);
+Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  CO_TRY(const auto found, co_await require_subscription(services, ctx, name, AuditAction::subscription_read));
+  co_return describe_subscription(services.keyring.get(), found);
 }
 
-Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context& context, const Call& call,
-                                                                        contract::SubscriptionChange change) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, AuditAction::subscription_put));
-  if (!context.keyring) co_return fail(no_encryption_yet());
+Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                                        contract::PutSubscriptionRequest change) {
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_put));
+  if (!services.keyring) co_return fail(encryption_not_ready_error());
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   do {
-    CO_TRY(const auto before, co_await find_subscription(context, call, change.name));
+    CO_TRY(const auto before, co_await find_subscription(services, ctx, change.name));
     // Only a request that could create a subscription shows that the name is taken.
-    const bool is_hidden = before && !may_manage(*call.caller, *before);
-    CO_TRY(const Planned planned,
-           plan_subscription(context, change, is_hidden ? std::optional<Subscription>() : before));
-    CO_TRYV(authorize_subscription(context, call, planned.subscription, AuditAction::subscription_put));
-    if (is_hidden && !authorize_subscription(context, call, *before, AuditAction::subscription_put)) {
+    const bool is_hidden = before && !can_manage_subscription(*ctx.caller, *before);
+    CO_TRY(const SubscriptionPlan plan,
+           plan_subscription(services, change, is_hidden ? std::optional<Subscription>() : before));
+    CO_TRYV(authorize_subscription(services, ctx, plan.subscription, AuditAction::subscription_put));
+    if (is_hidden && !authorize_subscription(services, ctx, *before, AuditAction::subscription_put)) {
       co_return fail(errors::SubscriptionNameTaken{.name = change.name});
     }
-    outcome = co_await propose(context, call, put_command(*context.keyring, planned));
-  } while (co_await retry.must_retry(context, call, outcome));
+    outcome = co_await propose(services, ctx, make_subscription_command(*services.keyring, plan));
+  } while (co_await retry.should_retry(services, ctx, outcome));
   if (!outcome) co_return fail(std::move(outcome).error());
-  if (call.dry_run) co_return PutResult<contract::ChangedSubscription>{};
+  if (ctx.dry_run) co_return PutResult<contract::PutSubscriptionResponse>{};
   // Read again, because its secret can be that of an earlier request with the same idempotency key.
-  CO_TRY(const auto now, co_await find_subscription(context, call, change.name));
-  if (!now) co_return fail(errors::SubscriptionDeletedMeanwhile{});
-  PutResult<contract::ChangedSubscription> out{.item = {shown(context.keyring.get(), *now), {}},
+  CO_TRY(const auto stored, co_await find_subscription(services, ctx, change.name));
+  if (!stored) co_return fail(errors::SubscriptionDeletedMeanwhile{});
+  PutResult<contract::PutSubscriptionResponse> out{.item = {describe_subscription(services.keyring.get(), *stored), {}},
                                                .created = outcome->created(),
-                                               .repeated = outcome->repeated_request()};
+                                               .replayed = outcome->is_duplicate()};
   if (outcome->created()) {
-    CO_TRY(const auto receiver, notifications::open_receiver(context.keyring.get(), *now));
+    CO_TRY(const auto receiver, notifications::decrypt_receiver(services.keyring.get(), *stored));
     out.item.secret = receiver.secret;
   }
   co_return out;
 }
 
-Task<Result<CommitResult>> delete_subscription(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, AuditAction::subscription_delete));
+Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_delete));
   log::Command command;
   command.mutable_delete_subscription()->set_name(name);
-  Call dry = call;
+  RequestContext dry = ctx;
   dry.dry_run = true;
-  const bool accepted = (co_await propose_done(context, dry, command)).has_value();
-  CO_TRY(const auto found, co_await find_subscription(context, call, name));
+  const bool accepted = (co_await commit_command(services, dry, command)).has_value();
+  CO_TRY(const auto found, co_await find_subscription(services, ctx, name));
   // Accepted although there is no such subscription: the request is repeated, and the log has its first result.
   if (!found && !accepted) co_return fail(errors::UnknownSubscription{.name = name});
   if (found)
-    CO_TRYV(hide_refusal(authorize_subscription(context, call, *found, AuditAction::subscription_delete),
+    CO_TRYV(mask_denial(authorize_subscription(services, ctx, *found, AuditAction::subscription_delete),
                          errors::UnknownSubscription{.name = name}));
-  co_return co_await propose_done(context, call, std::move(command));
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<contract::TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name) {
-  CO_TRY(const Subscription found, co_await require_subscription(context, call, name, AuditAction::subscription_test));
-  if (context.notifications == nullptr || !context.notifications->enabled)
+Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  CO_TRY(const Subscription found, co_await require_subscription(services, ctx, name, AuditAction::subscription_test));
+  if (services.notifications == nullptr || !services.notifications->enabled)
     co_return fail(errors::NotificationsDisabledOnNode{});
-  CO_TRY(const auto receiver, notifications::open_receiver(context.keyring.get(), found));
-  const notifications::Change change{.record = {.time = context.clock.wall(),
-                                                .actor = call.caller->name,
-                                                .address = {},
-                                                .request_id = call.request_id,
+  CO_TRY(const auto receiver, notifications::decrypt_receiver(services.keyring.get(), found));
+  const notifications::ChangeEvent change{.record = {.time = services.clock.wall_time(),
+                                                .actor = ctx.caller->name,
+                                                .client_ip = {},
+                                                .request_id = ctx.request_id,
                                                 .action = std::string(to_string(AuditAction::subscription_test)),
                                                 .target = name,
                                                 .outcome = "done",
                                                 .message = {},
                                                 .before = {},
                                                 .after = {}}};
-  const auto send_test = [&](const Deadline&) -> Result<contract::TestedSubscription> {
-    notifications::Sender sender(options_of(context), context.cluster_id, context.clock);
-    const auto attempt = sender.send(receiver, {&change, 1}, "test-" + call.request_id, {});
-    return contract::TestedSubscription{
-        .accepted = attempt.accepted(), .status = attempt.status, .took = attempt.took, .answer = attempt.answer};
+  const auto send_test = [&](const Deadline&) -> Result<contract::TestSubscriptionResponse> {
+    notifications::MessageSender sender(notification_options(services), services.cluster_id, services.clock);
+    const auto attempt = sender.send(receiver, {&change, 1}, "test-" + ctx.request_id, {});
+    return contract::TestSubscriptionResponse{
+        .accepted = attempt.is_accepted(), .status = attempt.http_status, .duration = attempt.duration, .response = attempt.response_excerpt};
   };
-  CO_TRY(const contract::TestedSubscription tested, co_await on_worker(context, call, Work::outgoing, send_test));
-  if (tested.accepted) co_await repeat_failing(context, call, found);
+  CO_TRY(const contract::TestSubscriptionResponse tested, co_await run_on_worker(services, ctx, WorkKind::outbound, send_test));
+  if (tested.accepted) co_await retry_failing_delivery(services, ctx, found);
   co_return tested;
 }
 
-Task<Result<Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,
+Task<Result<Page<Delivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
                                              std::optional<Delivery::State> state, PageRequest page) {
-  CO_TRYV(co_await require_subscription(context, call, name, AuditAction::subscription_read));
-  co_return co_await query_state(context, call, Work::query,
-                                 [&](const state::Queries& queries) { return queries.deliveries(name, state, page); });
+  CO_TRYV(co_await require_subscription(services, ctx, name, AuditAction::subscription_read));
+  co_return co_await query_state(services, ctx, WorkKind::query,
+                                 [&](const state::Queries& queries) { return queries.list_deliveries(name, state, page); });
 }
 
-Task<Result<CommitResult>> repeat_deliveries(Context& context, const Call& call, std::string name,
-                                             std::vector<std::uint64_t> deliveries) {
-  CO_TRYV(co_await require_subscription(context, call, name, AuditAction::subscription_retry));
+Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
+                                             std::vector<std::uint64_t> delivery_ids) {
+  CO_TRYV(co_await require_subscription(services, ctx, name, AuditAction::subscription_retry));
   log::Command command;
-  command.mutable_repeat_deliveries()->set_name(name);
-  for (const std::uint64_t each : deliveries)
-    command.mutable_repeat_deliveries()->add_deliveries(each);
-  co_return co_await propose_done(context, call, std::move(command));
+  command.mutable_retry_deliveries()->set_name(name);
+  for (const std::uint64_t id : delivery_ids)
+    command.mutable_retry_deliveries()->add_deliveries(id);
+  co_return co_await commit_command(services, ctx, std::move(command));
 }
 
 }  // namespace cc::service

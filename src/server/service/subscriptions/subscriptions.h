@@ -18,24 +18,24 @@
 namespace cc::service {
 
 // Sorted by name; only those that the caller may manage.
-Task<Result<Page<contract::ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
+Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services, const RequestContext& ctx,
                                                                    PageRequest page);
-Task<Result<contract::ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name);
+Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
 
-// With Call::dry_run the result is empty.
-Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context& context, const Call& call,
-                                                                        contract::SubscriptionChange change);
-Task<Result<CommitResult>> delete_subscription(Context& context, const Call& call, std::string name);
+// With RequestContext::dry_run the result is empty.
+Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                                        contract::PutSubscriptionRequest change);
+Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
 
 // Sends a test message immediately, from this node. If the receiver accepts it, a message that it has not accepted
 // before is sent again at once.
-Task<Result<contract::TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name);
+Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
 
 // Latest first.
-Task<Result<Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,
+Task<Result<Page<Delivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
                                              std::optional<Delivery::State> state, PageRequest page);
 // Schedules a retry of these deliveries; without any, of all failed ones and of the one that is failing now.
-Task<Result<CommitResult>> repeat_deliveries(Context& context, const Call& call, std::string name,
-                                             std::vector<std::uint64_t> deliveries);
+Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
+                                             std::vector<std::uint64_t> delivery_ids);
 
 }  // namespace cc::service

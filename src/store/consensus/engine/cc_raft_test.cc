@@ -33,7 +33,7 @@ std::string take(cc_bytes bytes) {
   return out;
 }
 
-std::string members_of(const std::vector<std::uint64_t>& voters, const std::vector<std::uint64_t>& learners = {}) {
+std::string encode_members(const std::vector<std::uint64_t>& voters, const std::vector<std::uint64_t>& learners = {}) {
   return take(cc_members(voters.data(), voters.size(), learners.data(), learners.size()));
 }
 
@@ -57,7 +57,7 @@ struct Entry {
 struct Start {
   std::uint64_t id = 1;
   std::uint64_t commit = 0;
-  std::string members = members_of({1});
+  std::string members = encode_members({1});
   std::uint64_t snapshot_index = 1;
   std::vector<Entry> log = {};
 };
@@ -136,7 +136,7 @@ class Member {
     cc_raft_status(raft.get(), &out);
     return out;
   }
-  bool leads() const { return status().role == 2; }
+  bool is_leader() const { return status().role == 2; }
 
   std::uint64_t id;
   std::unique_ptr<cc_raft, decltype(&cc_raft_free)> raft{nullptr, cc_raft_free};
@@ -163,15 +163,15 @@ std::optional<Member::Message> last_to(Member& member, std::uint64_t to) {
 }
 
 TEST(RaftInterface, ListsMembers) {
-  EXPECT_EQ(describe(members_of({1, 2}, {3})), "1 2 (3)");
-  EXPECT_EQ(describe(members_of({})), "");
+  EXPECT_EQ(describe(encode_members({1, 2}, {3})), "1 2 (3)");
+  EXPECT_EQ(describe(encode_members({})), "");
   EXPECT_EQ(describe("no list of members"), "");
 }
 
 TEST(RaftInterface, SingleVoterCommitsItsProposals) {
   Member member({});
   member.campaign();
-  ASSERT_TRUE(member.leads());
+  ASSERT_TRUE(member.is_leader());
   EXPECT_EQ(member.propose("first"), 3);  // the new leader's empty entry is 2
   ASSERT_EQ(member.applied.size(), 2);
   EXPECT_EQ(member.applied[0].data, "");
@@ -193,7 +193,7 @@ class RaftCommit : public testing::Test {
     }
   }
 
-  const std::string members = members_of({1, 2});
+  const std::string members = encode_members({1, 2});
   Member leader{{.members = members}}, follower{{.id = 2, .members = members}};
   std::uint64_t index = 0;
 };
@@ -255,7 +255,7 @@ TEST(RaftInterface, DoesNotStartWithAGapAfterTheSnapshotOrWithoutMembers) {
 }
 
 TEST(RaftInterface, NamesTheOfferedSnapshotInItsMessage) {
-  const std::string members = members_of({1, 2});
+  const std::string members = encode_members({1, 2});
   Member leader({.members = members, .snapshot_index = 5});
   Member follower({.id = 2, .members = members});
   // The follower's log ends at 1 and the leader's starts at 6.
@@ -298,7 +298,7 @@ class RaftPanic : public testing::Test {
     return texts;
   }
 
-  const std::string members = members_of({1, 2});
+  const std::string members = encode_members({1, 2});
   Member leader{{.members = members}};
   Member::Message heartbeat;
 };
@@ -353,18 +353,18 @@ class RaftLeaderLost : public testing::Test {
     member.work();
   }
 
-  const std::string members = members_of({1, 2, 3});
+  const std::string members = encode_members({1, 2, 3});
   Member leader{{.members = members}}, second{{.id = 2, .members = members}}, third{{.id = 3, .members = members}};
 };
 
 TEST_F(RaftLeaderLost, MajorityElectsAnotherLeaderWithoutATimeout) {
-  ASSERT_TRUE(leader.leads());
+  ASSERT_TRUE(leader.is_leader());
   ASSERT_EQ(third.status().leader, 1);
   lose_leader(second);
   lose_leader(third);
   second.campaign();
   exchange(second, third);
-  EXPECT_TRUE(second.leads());
+  EXPECT_TRUE(second.is_leader());
   EXPECT_EQ(third.status().leader, 2);
 }
 
@@ -377,8 +377,8 @@ TEST_F(RaftLeaderLost, LeaderRemainsWhileAMajorityHearsFromIt) {
     (message.to == 1 ? leader : third).receive(message);
   exchange(second, leader);
   exchange(second, third);
-  EXPECT_FALSE(second.leads());
-  EXPECT_TRUE(leader.leads());
+  EXPECT_FALSE(second.is_leader());
+  EXPECT_TRUE(leader.is_leader());
   EXPECT_EQ(third.status().leader, 1);
   leader.tick(2);
   exchange(leader, second);
@@ -395,11 +395,11 @@ TEST_F(RaftLeaderLost, SignsOfLifeTakeThePlaceOfHeartbeats) {
     for (Member* const member : {&leader, &second, &third})
       member->tick(1);
   }
-  EXPECT_TRUE(leader.leads());
+  EXPECT_TRUE(leader.is_leader());
   EXPECT_EQ(second.status().leader, 1);
   EXPECT_EQ(third.status().leader, 0) << "only those of the leader count";
   leader.tick(100);
-  EXPECT_FALSE(leader.leads());
+  EXPECT_FALSE(leader.is_leader());
 }
 
 // findings/raft-rs-idle-probe.sh
@@ -412,8 +412,8 @@ TEST_F(RaftLeaderLost, EntryIsSentOnceToAFollowerThatHasReconnected) {
   const Member::Message late_response = last_to(second, 1).value();
   leader.propose("a large import");
   leader.receive(late_response);
-  const auto has_the_entry = [](const Member::Message& each) {
-    return each.to == 2 && each.bytes.contains("a large import");
+  const auto has_the_entry = [](const Member::Message& message) {
+    return message.to == 2 && message.bytes.contains("a large import");
   };
   EXPECT_EQ(std::ranges::count_if(leader.sent, has_the_entry), 1);
 }
@@ -422,11 +422,11 @@ TEST_F(RaftLeaderLost, ForgetsOnlyTheNamedLeader) {
   cc_raft_forget_leader(second.raft.get(), 3);
   EXPECT_EQ(second.status().leader, 1);
   cc_raft_forget_leader(leader.raft.get(), 1);
-  EXPECT_TRUE(leader.leads());
+  EXPECT_TRUE(leader.is_leader());
 }
 
 TEST(RaftInterface, NodeWithoutAVoteDoesNotCampaign) {
-  Member learner({.id = 2, .members = members_of({1}, {2})});
+  Member learner({.id = 2, .members = encode_members({1}, {2})});
   learner.campaign();
   EXPECT_EQ(learner.status().role, 0);
   EXPECT_THAT(learner.sent, IsEmpty());
@@ -434,13 +434,13 @@ TEST(RaftInterface, NodeWithoutAVoteDoesNotCampaign) {
 
 // The leader transfers its leadership to a follower. The message is late: the follower writes a snapshot by now.
 TEST(RaftInterface, IgnoresALateTransferWhileASnapshotIsWritten) {
-  const std::string members = members_of({1, 2, 3});
+  const std::string members = encode_members({1, 2, 3});
   Member leader({.members = members});
   Member follower({.id = 2, .members = members});
   Member third({.id = 3, .members = members});
   leader.tick(20);
   exchange(leader, follower);
-  ASSERT_TRUE(leader.leads());
+  ASSERT_TRUE(leader.is_leader());
   cc_raft_transfer(leader.raft.get(), 2);
   leader.work();
   const Member::Message late = last_to(leader, 2).value();
@@ -451,7 +451,7 @@ TEST(RaftInterface, IgnoresALateTransferWhileASnapshotIsWritten) {
     leader.tick(1);
     exchange(leader, third);
   }
-  ASSERT_TRUE(leader.leads());
+  ASSERT_TRUE(leader.is_leader());
   const std::uint64_t index = leader.propose("a command");
   exchange(leader, third);
   ASSERT_EQ(leader.status().commit, index);

@@ -13,51 +13,51 @@
 
 namespace cc::consensus {
 
-Result<Index> RaftNode::change(const Change& change) {
-  if ((change.kind == Change::Kind::add || change.kind == Change::Kind::promote) && !owner_.may_vote(change.node))
+Result<Index> RaftNode::propose_membership_change(const MembershipChange& change) {
+  if ((change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::promote) && !delegate_.can_vote(change.node))
     return fail(errors::CertificateOfObserverCannotVote{.node = change.node.text()});
-  MemberId id = owner_.member_of(change.node);
-  if (id == 0) id = placeholder(hash64(fmt::format("{} {}", last(), change.node)));
-  TRY(const Members next, members_.changed(change, id));
-  const auto can_serve = [this](const Member& one) { return one.membership == Membership::voter && has_state(one.id); };
-  if (std::ranges::any_of(members_.all, can_serve) && std::ranges::none_of(next.all, can_serve)) {
+  MemberId id = delegate_.find_member_id(change.node);
+  if (id == 0) id = make_placeholder_id(hash64(fmt::format("{} {}", last_index(), change.node)));
+  TRY(const MemberList next, members_.with_change(change, id));
+  const auto can_serve = [this](const Member& member) { return member.membership == Membership::voter && has_state(member.id); };
+  if (std::ranges::any_of(members_.items, can_serve) && std::ranges::none_of(next.items, can_serve)) {
     return fail(errors::OnlyVoterWithState{.node = change.node.text()});
   }
   return propose_members(next);
 }
 
-Result<> RaftNode::replace_folder(const NodeId& node, MemberId by) {
-  TRY(const Members next, members_.with_new_folder(node, by));
-  const bool itself_votes = members_.votes(self_);
-  if (itself_votes && members_.voters() == 2 && next.voters() == 1) return continue_as_only_voter(next);
+Result<> RaftNode::replace_member_id(const NodeId& node, MemberId new_id) {
+  TRY(const MemberList next, members_.with_new_member_id(node, new_id));
+  const bool self_is_voter = members_.is_voter(self_);
+  if (self_is_voter && members_.voter_count() == 2 && next.voter_count() == 1) return continue_as_sole_voter(next);
   TRYV(propose_members(next));
   return {};
 }
 
 Result<Index> RaftNode::set_site(const NodeId& node, const std::string& site) {
   CHECK(members_.find_node(node) != nullptr, node.text());
-  Members next = members_;
-  std::ranges::find(next.all, node, &Member::node)->site = site;
+  MemberList next = members_;
+  std::ranges::find(next.items, node, &Member::node)->site = site;
   return propose_members(next);
 }
 
-// raft-rs changes one member at a time: the removal first, then correct_voters() makes the other change.
-Result<Index> RaftNode::propose_members(const Members& next) {
-  if (role() != Role::leader || change_pending()) {
+// raft-rs changes one member at a time: the removal first, then reconcile_voters() makes the other change.
+Result<Index> RaftNode::propose_members(const MemberList& next) {
+  if (role() != Role::leader || has_pending_membership_change()) {
     return fail(errors::MembershipChangeInProgress{});
   }
-  const std::vector<cc_change> changes = difference(members_, next);
+  const std::vector<cc_change> changes = diff_members(members_, next);
   const std::string list = next.encode();
   Index index = 0;
   if (changes.empty()) {
-    const Entry entry = entry_of(list, Frame::members);
-    const cc_bytes data = view_of(entry.bytes);
+    const Entry entry = make_framed_entry(list, FrameType::members);
+    const cc_bytes data = to_cc_bytes(entry.bytes);
     index = cc_raft_propose(raft_.get(), &data, 1);
   } else {
-    index = cc_raft_change(raft_.get(), changes.data(), 1, view_of(list));
+    index = cc_raft_change(raft_.get(), changes.data(), 1, to_cc_bytes(list));
   }
   if (index == 0) return fail(errors::MembershipChangeNotPossibleNow{});
-  change_ = index;
+  pending_change_index_ = index;
   process_ready();
   return index;
 }
@@ -68,31 +68,31 @@ Result<Index> RaftNode::propose_members(const Members& next) {
 //
 // Exception: this node's log has an uncommitted membership change. The other node may have known that it was committed,
 // and continued with other voters. So that change is applied first.
-Result<> RaftNode::continue_as_only_voter(const Members& next) {
-  if (writing_ > 0 || !unwritten_.empty() || storage_.writing() || storage_.putting())
+Result<> RaftNode::continue_as_sole_voter(const MemberList& next) {
+  if (persisting_count_ > 0 || !unpersisted_.empty() || storage_.is_appending() || storage_.is_saving_snapshot())
     return fail(errors::RaftLogBeingWritten{});
-  if (!changes_.empty()) {
-    TRYV(storage_.set_committed(*changes_.begin()));
-    const Error why = errors::OtherVoterLostDataDuringChange{};
-    require(std::unexpected(why));
-    return std::unexpected(why);
+  if (!unapplied_changes_.empty()) {
+    TRYV(storage_.save_commit_index(*unapplied_changes_.begin()));
+    const Error error = errors::OtherVoterLostDataDuringChange{};
+    fail_on_error(std::unexpected(error));
+    return std::unexpected(error);
   }
   const Term term = status_.term + 1;  // no other node can lead in it
-  TRYV(storage_.store(term, self_));
+  TRYV(storage_.save_vote(term, self_));
   const auto list = std::make_shared<const std::string>(next.encode());
-  after_writing_ = Error(errors::OtherVoterLostData{});
+  error_after_write_ = Error(errors::OtherVoterLostData{});
   append_to_disk({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
   return {};
 }
 
 std::vector<NodeId> RaftNode::transfer_candidates() const {
   std::vector<std::pair<Index, NodeId>> found;
-  for (const Member& member : members_.all) {
-    cc_member known{};
-    const bool votes = member.membership == Membership::voter && member.id != self_;
-    if (votes && has_state(member.id) && !owner_.is_slow(member.node) && was_heard_recently(member.id) &&
-        cc_raft_member(raft_.get(), member.id, &known))
-      found.emplace_back(known.match, member.node);
+  for (const Member& member : members_.items) {
+    cc_member progress{};
+    const bool is_voter = member.membership == Membership::voter && member.id != self_;
+    if (is_voter && has_state(member.id) && !delegate_.is_slow(member.node) && is_recently_active(member.id) &&
+        cc_raft_member(raft_.get(), member.id, &progress))
+      found.emplace_back(progress.match, member.node);
   }
   std::ranges::sort(found, std::greater());
   std::vector<NodeId> nodes;
@@ -102,16 +102,16 @@ std::vector<NodeId> RaftNode::transfer_candidates() const {
   return nodes;
 }
 
-Result<> RaftNode::transfer(const NodeId& to) {
-  if (transferring()) return fail(errors::LeadershipTransferInProgress{});
+Result<> RaftNode::transfer_leadership(const NodeId& to) {
+  if (is_transferring_leadership()) return fail(errors::LeadershipTransferInProgress{});
   const Member* member = members_.find_node(to);
   if (to.empty()) {
-    if (only_voter()) {
+    if (is_sole_voter()) {
       return fail(errors::OnlyVoterCannotStepDown{.node = options_.node_id.text()});
     }
-    const std::vector<NodeId> all = transfer_candidates();
-    if (all.empty()) return fail(errors::NoOtherVoterCanLead{});
-    member = members_.find_node(all.front());
+    const std::vector<NodeId> candidates = transfer_candidates();
+    if (candidates.empty()) return fail(errors::NoOtherVoterCanLead{});
+    member = members_.find_node(candidates.front());
   }
   if (member == nullptr) return fail(errors::NodeNotInCluster{.node = to.text()});
   if (member->id == self_) return fail(errors::NodeAlreadyLeads{.node = to.text()});
@@ -119,8 +119,8 @@ Result<> RaftNode::transfer(const NodeId& to) {
     return fail(errors::NodeWithoutVoteCannotLead{.node = to.text()});
   }
   if (!has_state(member->id)) return fail(errors::NodeWithoutStateCannotLead{.node = to.text()});
-  if (owner_.is_slow(member->node)) return fail(errors::SlowNodeCannotLead{.node = to.text()});
-  require(cc_raft_transfer(raft_.get(), member->id));
+  if (delegate_.is_slow(member->node)) return fail(errors::SlowNodeCannotLead{.node = to.text()});
+  fail_on_error(cc_raft_transfer(raft_.get(), member->id));
   process_ready();
   return {};
 }

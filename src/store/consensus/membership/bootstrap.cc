@@ -8,88 +8,88 @@
 
 namespace cc::consensus {
 
-std::vector<Peer> initial_members_of(const Options& options) {
-  std::vector<Peer> founders = options.peers;
-  if (founders.empty() && !options.join) founders.push_back({.id = options.node_id, .address = options.address});
-  std::ranges::sort(founders, {}, &Peer::id);
-  return founders;
+std::vector<Peer> initial_peers(const Options& options) {
+  std::vector<Peer> initial_members = options.peers;
+  if (initial_members.empty() && !options.join) initial_members.push_back({.id = options.node_id, .address = options.address});
+  std::ranges::sort(initial_members, {}, &Peer::id);
+  return initial_members;
 }
 
-std::string names_of(const std::vector<Peer>& peers) {
+std::string format_members(const std::vector<Peer>& peers) {
   std::string out;
   for (const Peer& peer : peers)
     out += fmt::format("{}{}@{}", out.empty() ? "" : ",", peer.id, peer.address);
   return out;
 }
 
-std::string names_of(const Members& members) {
+std::string format_members(const MemberList& members) {
   std::vector<Peer> peers;
-  peers.reserve(members.all.size());
-  for (const Member& member : members.all)
+  peers.reserve(members.items.size());
+  for (const Member& member : members.items)
     peers.push_back({.id = member.node, .address = member.address});
-  return names_of(peers);
+  return format_members(peers);
 }
 
-std::vector<MemberId> ids_of(const Members& members) {
+std::vector<MemberId> member_ids(const MemberList& members) {
   std::vector<MemberId> ids;
-  ids.reserve(members.all.size());
-  for (const Member& member : members.all)
+  ids.reserve(members.items.size());
+  for (const Member& member : members.items)
     ids.push_back(member.id);
   return ids;
 }
 
-Bootstrap check_bootstrap(const Options& options, MemberId self, const std::map<NodeId, NodeInfo>& met) {
-  const std::vector<Peer> founders = initial_members_of(options);
-  const std::string names = names_of(founders);
-  Bootstrap out{.exists = options.join};
-  for (const Peer& peer : founders) {
-    const auto found = met.find(peer.id);
-    const MemberId id = peer.id == options.node_id ? self : found == met.end() ? 0 : found->second.member;
-    out.members.all.push_back({.id = id, .address = peer.address, .node = peer.id});
+BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self, const std::map<NodeId, NodeInfo>& known_peers) {
+  const std::vector<Peer> initial_members = initial_peers(options);
+  const std::string names = format_members(initial_members);
+  BootstrapStatus out{.cluster_exists = options.join};
+  for (const Peer& peer : initial_members) {
+    const auto found = known_peers.find(peer.id);
+    const MemberId id = peer.id == options.node_id ? self : found == known_peers.end() ? 0 : found->second.member_id;
+    out.members.items.push_back({.id = id, .address = peer.address, .node = peer.id});
   }
-  for (const auto& [node, info] : met)
-    out.exists |= info.formed;
-  const std::vector<MemberId> ids = ids_of(out.members);
+  for (const auto& [node, info] : known_peers)
+    out.cluster_exists |= info.bootstrapped;
+  const std::vector<MemberId> ids = member_ids(out.members);
   std::string missing;
-  for (const Member& member : out.members.all) {
+  for (const Member& member : out.members.items) {
     if (member.id == self) continue;
-    const auto found = met.find(member.node);
-    std::string_view why;
-    if (found != met.end()) {
+    const auto found = known_peers.find(member.node);
+    std::string_view reason;
+    if (found != known_peers.end()) {
       const NodeInfo& other = found->second;
-      why = other.founders != names             ? ", which has other raft.peers than this node"
-            : other.restores != options.restore ? ", which differs from this node in backup.restore_from"
-            : other.founder_ids != ids          ? ", which is not connected to all other nodes yet"
+      reason = other.initial_members != names             ? ", which has other raft.peers than this node"
+            : other.restoring != options.restore_from_backup ? ", which differs from this node in backup.restore_from"
+            : other.initial_member_ids != ids          ? ", which is not connected to all other nodes yet"
                                                 : "";
-      if (why.empty()) continue;
+      if (reason.empty()) continue;
     }
-    missing += fmt::format("{}node {} at {}{}", missing.empty() ? "" : ", ", member.node, member.address, why);
+    missing += fmt::format("{}node {} at {}{}", missing.empty() ? "" : ", ", member.node, member.address, reason);
   }
-  out.can_form = !out.exists && missing.empty();
-  if (out.exists && options.join_as) {
-    out.waits_for = fmt::format(
+  out.can_bootstrap = !out.cluster_exists && missing.empty();
+  if (out.cluster_exists && options.join_as) {
+    out.wait_reason = fmt::format(
         "the leader of the existing cluster, to join the cluster; if node {} is not a member, raft.admit_{}s of the "
         "voters must allow it",
         options.node_id, to_string(*options.join_as));
-  } else if (out.exists) {
-    out.waits_for = fmt::format(
+  } else if (out.cluster_exists) {
+    out.wait_reason = fmt::format(
         "the leader of the existing cluster, to join the cluster; if node {} is not a member, add it: config-center "
         "cluster add",
         options.node_id);
-  } else if (!out.can_form) {
-    out.waits_for = "all nodes of raft.peers, to form the cluster; not ready yet: " + missing;
-  } else if (options.restore) {
-    out.waits_for = fmt::format("node {}, to restore the backup", founders.front().id);
+  } else if (!out.can_bootstrap) {
+    out.wait_reason = "all nodes of raft.peers, to form the cluster; not ready yet: " + missing;
+  } else if (options.restore_from_backup) {
+    out.wait_reason = fmt::format("node {}, to restore the backup", initial_members.front().id);
   }
   return out;
 }
 
-Members initial_members_from_backup(const Options& options, const Log::LastEntry& end) {
-  const std::vector<Peer> founders = initial_members_of(options);
-  Members members;
-  for (const Peer& peer : founders) {
-    const std::string name = fmt::format("{} {} {} {}", end.term, end.index, names_of(founders), peer.id);
-    members.all.push_back({.id = placeholder(hash64(name)), .address = peer.address, .node = peer.id});
+MemberList initial_members_from_backup(const Options& options, const Log::EntryId& last_entry) {
+  const std::vector<Peer> initial_members = initial_peers(options);
+  MemberList members;
+  for (const Peer& peer : initial_members) {
+    const std::string name = fmt::format("{} {} {} {}", last_entry.term, last_entry.index, format_members(initial_members), peer.id);
+    members.items.push_back({.id = make_placeholder_id(hash64(name)), .address = peer.address, .node = peer.id});
   }
   return members;
 }

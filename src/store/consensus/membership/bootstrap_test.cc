@@ -18,53 +18,53 @@ const std::string kNames = "1@a:1,2@b:1,3@c:1";
 
 const std::vector<MemberId> kIds = {10, 20, 30};
 
-NodeInfo fresh(int node, std::string founders = kNames, std::vector<MemberId> ids = kIds) {
+NodeInfo fresh(int node, std::string initial_members = kNames, std::vector<MemberId> ids = kIds) {
   return {.node = node,
-          .member = static_cast<MemberId>(10 * node),
-          .founders = std::move(founders),
-          .founder_ids = std::move(ids)};
+          .member_id = static_cast<MemberId>(10 * node),
+          .initial_members = std::move(initial_members),
+          .initial_member_ids = std::move(ids)};
 }
 
 TEST(Bootstrap, NeedsAllNodesWithTheSameList) {
-  EXPECT_EQ(names_of(initial_members_of(kFirst)), kNames);
-  const Bootstrap alone = check_bootstrap(kFirst, 10, {});
-  EXPECT_FALSE(alone.can_form);
-  EXPECT_THAT(alone.waits_for, AllOf(HasSubstr("node 2 at b:1"), HasSubstr("node 3 at c:1"), Not(HasSubstr("a:1"))));
-  const Bootstrap two = check_bootstrap(kFirst, 10, {{3, fresh(3)}});
-  EXPECT_FALSE(two.can_form);
-  EXPECT_THAT(two.waits_for, HasSubstr("node 2 at b:1"));
-  const Bootstrap all = check_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, fresh(3)}});
-  EXPECT_TRUE(all.can_form);
-  EXPECT_EQ(names_of(all.members), kNames);
-  EXPECT_EQ(ids_of(all.members), kIds);
-  EXPECT_FALSE(all.exists);
-  EXPECT_EQ(all.waits_for, "");
+  EXPECT_EQ(format_members(initial_peers(kFirst)), kNames);
+  const BootstrapStatus alone = evaluate_bootstrap(kFirst, 10, {});
+  EXPECT_FALSE(alone.can_bootstrap);
+  EXPECT_THAT(alone.wait_reason, AllOf(HasSubstr("node 2 at b:1"), HasSubstr("node 3 at c:1"), Not(HasSubstr("a:1"))));
+  const BootstrapStatus two = evaluate_bootstrap(kFirst, 10, {{3, fresh(3)}});
+  EXPECT_FALSE(two.can_bootstrap);
+  EXPECT_THAT(two.wait_reason, HasSubstr("node 2 at b:1"));
+  const BootstrapStatus all = evaluate_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, fresh(3)}});
+  EXPECT_TRUE(all.can_bootstrap);
+  EXPECT_EQ(format_members(all.members), kNames);
+  EXPECT_EQ(member_ids(all.members), kIds);
+  EXPECT_FALSE(all.cluster_exists);
+  EXPECT_EQ(all.wait_reason, "");
 }
 
 TEST(Bootstrap, WaitsUntilAllNodesKnowOfALostFolder) {
   NodeInfo again = fresh(2, kNames, {10, 21, 30});
-  again.member = 21;
-  EXPECT_FALSE(check_bootstrap(kFirst, 10, {{2, again}, {3, fresh(3)}}).can_form) << "node 3 knows the old one";
-  EXPECT_TRUE(check_bootstrap(kFirst, 10, {{2, again}, {3, fresh(3, kNames, {10, 21, 30})}}).can_form);
+  again.member_id = 21;
+  EXPECT_FALSE(evaluate_bootstrap(kFirst, 10, {{2, again}, {3, fresh(3)}}).can_bootstrap) << "node 3 knows the old one";
+  EXPECT_TRUE(evaluate_bootstrap(kFirst, 10, {{2, again}, {3, fresh(3, kNames, {10, 21, 30})}}).can_bootstrap);
 }
 
 TEST(Bootstrap, DoesNotHappenWithDifferentPeers) {
-  const Bootstrap bootstrap = check_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, fresh(3, "1@a:1,3@c:1")}});
-  EXPECT_FALSE(bootstrap.can_form);
-  EXPECT_THAT(bootstrap.waits_for, HasSubstr("node 3 at c:1, which has other raft.peers than this node"));
+  const BootstrapStatus bootstrap = evaluate_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, fresh(3, "1@a:1,3@c:1")}});
+  EXPECT_FALSE(bootstrap.can_bootstrap);
+  EXPECT_THAT(bootstrap.wait_reason, HasSubstr("node 3 at c:1, which has other raft.peers than this node"));
 }
 
 TEST(Bootstrap, DoesNotHappenTwice) {
-  const Bootstrap bootstrap = check_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, {.node = 3, .formed = true}}});
-  EXPECT_FALSE(bootstrap.can_form);
-  EXPECT_TRUE(bootstrap.exists);
-  EXPECT_THAT(bootstrap.waits_for, AllOf(HasSubstr("the existing cluster"), HasSubstr("config-center cluster add")));
+  const BootstrapStatus bootstrap = evaluate_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, {.node = 3, .bootstrapped = true}}});
+  EXPECT_FALSE(bootstrap.can_bootstrap);
+  EXPECT_TRUE(bootstrap.cluster_exists);
+  EXPECT_THAT(bootstrap.wait_reason, AllOf(HasSubstr("the existing cluster"), HasSubstr("config-center cluster add")));
 }
 
 TEST(Bootstrap, DoesNotHappenOnAJoiningNode) {
-  const Bootstrap bootstrap = check_bootstrap({.node_id = 4, .address = "d:1", .join = true}, 40, {});
-  EXPECT_FALSE(bootstrap.can_form);
-  EXPECT_TRUE(bootstrap.exists);
+  const BootstrapStatus bootstrap = evaluate_bootstrap({.node_id = 4, .address = "d:1", .join = true}, 40, {});
+  EXPECT_FALSE(bootstrap.can_bootstrap);
+  EXPECT_TRUE(bootstrap.cluster_exists);
 }
 
 TEST(Bootstrap, DerivesUniqueIdsFromABackup) {

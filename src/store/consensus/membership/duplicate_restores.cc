@@ -11,53 +11,53 @@
 
 namespace cc::consensus {
 
-Result<> DuplicateRestores::begin(MemberId self) {
+Result<> RestoreRegistry::generate_restore_id(MemberId self) {
   TRYV(load());
   return add(self, get_little_endian<std::uint64_t>(random_bytes(sizeof(std::uint64_t))) | 1);
 }
 
-std::uint64_t DuplicateRestores::number_of(MemberId member) {
+std::uint64_t RestoreRegistry::find_restore_id(MemberId member) {
   if (!load()) return 0;
-  const auto found = numbers_.find(member);
-  return found == numbers_.end() ? 0 : found->second;
+  const auto found = restore_ids_.find(member);
+  return found == restore_ids_.end() ? 0 : found->second;
 }
 
-Result<> DuplicateRestores::meet(const NodeInfo& member) {
-  if (member.restored == 0) return {};
+Result<> RestoreRegistry::register_peer(const NodeInfo& peer) {
+  if (peer.restore_id == 0) return {};
   TRYV(load());
-  const auto found = numbers_.find(member.member);
-  if (found == numbers_.end()) return add(member.member, member.restored);
-  if (found->second == member.restored) return {};
-  return fail(errors::NodeRestoredAlone{.node = member.node.text()});
+  const auto found = restore_ids_.find(peer.member_id);
+  if (found == restore_ids_.end()) return add(peer.member_id, peer.restore_id);
+  if (found->second == peer.restore_id) return {};
+  return fail(errors::NodeRestoredAlone{.node = peer.node.text()});
 }
 
 // Lines of "MEMBER NUMBER".
-Result<> DuplicateRestores::load() {
+Result<> RestoreRegistry::load() {
   if (loaded_) return {};
   const auto content = read_file(file_);
   if (!content && content.error().code != Code::not_found) return fail(content.error());
-  std::map<MemberId, std::uint64_t> numbers;
+  std::map<MemberId, std::uint64_t> restore_ids;
   for (const auto& line : split(content ? std::string_view(*content) : "", '\n')) {
     if (line.empty()) continue;
     const auto parts = split(line, ' ');
     if (parts.size() != 2)
-      return fail(errors::RecordOfRestoresDamaged{.file = file_.string(), .line = printable(line, 80)});
+      return fail(errors::RecordOfRestoresDamaged{.file = file_.string(), .line = escape_unprintable(line, 80)});
     TRY(const MemberId member, parse_uint(parts[0], file_.string()));
-    TRY(numbers[member], parse_uint(parts[1], file_.string()));
+    TRY(restore_ids[member], parse_uint(parts[1], file_.string()));
   }
-  numbers_ = std::move(numbers);
+  restore_ids_ = std::move(restore_ids);
   loaded_ = true;
   return {};
 }
 
-Result<> DuplicateRestores::add(MemberId member, std::uint64_t number) {
-  auto numbers = numbers_;
-  numbers[member] = number;
+Result<> RestoreRegistry::add(MemberId member, std::uint64_t restore_id) {
+  auto restore_ids = restore_ids_;
+  restore_ids[member] = restore_id;
   std::string content;
-  for (const auto& [each, its] : numbers)
-    content += fmt::format("{} {}\n", each, its);
+  for (const auto& [member_id, id] : restore_ids)
+    content += fmt::format("{} {}\n", member_id, id);
   TRYV(write_file(file_, content));
-  numbers_ = std::move(numbers);
+  restore_ids_ = std::move(restore_ids);
   return {};
 }
 

@@ -16,25 +16,25 @@
 namespace cc::consensus {
 
 // Kept in the folder of the log. Log thread only.
-class DuplicateRestores {
+class RestoreRegistry {
  public:
-  explicit DuplicateRestores(const Path& folder) : file_(folder / "restored") {}
+  explicit RestoreRegistry(const Path& directory) : file_(directory / "restored") {}
 
   // For a log that begins with a backup: generates the number of its folder.
-  Result<> begin(MemberId self);
+  Result<> generate_restore_id(MemberId self);
   // 0: the member's folder was not restored, or its number is not known.
-  std::uint64_t number_of(MemberId member);
+  std::uint64_t find_restore_id(MemberId member);
   // Stores the first number of each member on disk. conflict when the member comes with another number later; an I/O
   // error when the number cannot be stored.
-  Result<> meet(const NodeInfo& member);
+  Result<> register_peer(const NodeInfo& peer);
 
  private:
   Result<> load();
-  Result<> add(MemberId member, std::uint64_t number);
+  Result<> add(MemberId member, std::uint64_t restore_id);
 
   Path file_;
   bool loaded_ = false;
-  std::map<MemberId, std::uint64_t> numbers_;
+  std::map<MemberId, std::uint64_t> restore_ids_;
 };
 
 }  // namespace cc::consensus

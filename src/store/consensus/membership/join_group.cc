@@ -13,55 +13,55 @@ namespace {
 
 // If this node belonged to a group before it lost its folder, that group connects within this time: nodes try each
 // second.
-constexpr std::chrono::milliseconds kUntilOthersCall{2500};
+constexpr std::chrono::milliseconds kBootstrapGracePeriod{2500};
 
-constexpr Index kCaughtUp = 1024;  // maximum number of missing entries of a node that becomes a voter
+constexpr Index kMaxPromotionLag = 1024;  // maximum number of missing entries of a node that becomes a voter
 
 }  // namespace
 
-Result<> PeerDiscovery::form_or_join(RaftNode& raft) {
-  const Bootstrap bootstrap = check_bootstrap(options_, self_, met_);
-  const bool at_once = options_.peers.size() > 1 && !options_.restore;
-  const bool is_new = bootstrap.can_form && (at_once || clock_.now() - began_ >= kUntilOthersCall);
-  may_restore_ = is_new && options_.restore && bootstrap.members.all.front().node == options_.node_id;
-  if (is_new && !options_.restore) {
-    TRYV(raft.form(bootstrap.members));
-    log.info("forming a cluster", {{"nodes", bootstrap.members.all.size()}});
+Result<> PeerDiscovery::bootstrap_or_join(RaftNode& raft) {
+  const BootstrapStatus bootstrap = evaluate_bootstrap(options_, self_, known_peers_);
+  const bool immediately = options_.peers.size() > 1 && !options_.restore_from_backup;
+  const bool is_new = bootstrap.can_bootstrap && (immediately || clock_.now() - started_at_ >= kBootstrapGracePeriod);
+  can_restore_ = is_new && options_.restore_from_backup && bootstrap.members.items.front().node == options_.node_id;
+  if (is_new && !options_.restore_from_backup) {
+    TRYV(raft.bootstrap(bootstrap.members));
+    log.info("forming a cluster", {{"nodes", bootstrap.members.items.size()}});
     return {};
   }
-  if (bootstrap.waits_for != waits_for_) {
-    waits_for_ = bootstrap.waits_for;
-    log.info("waiting", {{"for", waits_for_}});
+  if (bootstrap.wait_reason != wait_reason_) {
+    wait_reason_ = bootstrap.wait_reason;
+    log.info("waiting", {{"for", wait_reason_}});
   }
   return {};
 }
 
-std::vector<Status::Applicant> PeerDiscovery::applicants(const Members& members) const {
-  std::vector<Status::Applicant> all;
-  for (const auto& [node, info] : met_) {
-    if (!info.join_as || info.formed || lost_.contains(node) || members.find_node(node) != nullptr) continue;
-    all.push_back({.id = node, .address = info.address, .membership = *info.join_as, .may_vote = !info.observer_only});
+std::vector<Status::JoinRequest> PeerDiscovery::join_requests(const MemberList& members) const {
+  std::vector<Status::JoinRequest> requests;
+  for (const auto& [node, info] : known_peers_) {
+    if (!info.join_as || info.bootstrapped || disconnected_.contains(node) || members.find_node(node) != nullptr) continue;
+    requests.push_back({.id = node, .address = info.address, .membership = *info.join_as, .can_vote = !info.observer_only});
   }
-  return all;
+  return requests;
 }
 
 // Adds listed members that raft-rs does not know yet, and promotes joining members that have caught up.
-void RaftNode::correct_voters() {
-  if (change_pending()) return;
-  for (const Member& member : members_.all) {
-    cc_member known{};
-    if (!cc_raft_member(raft_.get(), member.id, &known)) {
-      const cc_change adding{.kind = CC_ADD_LEARNER, .id = member.id};
-      change_ = cc_raft_change(raft_.get(), &adding, 1, view_of(members_.encode()));
+void RaftNode::reconcile_voters() {
+  if (has_pending_membership_change()) return;
+  for (const Member& member : members_.items) {
+    cc_member progress{};
+    if (!cc_raft_member(raft_.get(), member.id, &progress)) {
+      const cc_change add_learner{.kind = CC_ADD_LEARNER, .id = member.id};
+      pending_change_index_ = cc_raft_change(raft_.get(), &add_learner, 1, to_cc_bytes(members_.encode()));
       return process_ready();
     }
     // A longer log is not of this group: the node was restored alone.
-    const bool caught_up = was_heard_recently(member.id) && !known.snapshot && known.match <= status_.last &&
-                           known.match + kCaughtUp >= status_.last;
+    const bool caught_up = is_recently_active(member.id) && !progress.snapshot && progress.match <= status_.last &&
+                           progress.match + kMaxPromotionLag >= status_.last;
     if (member.membership != Membership::joining || member.id == self_ || !caught_up || !status_.reads) continue;
-    if (!owner_.may_vote(member.node)) continue;
-    Members next = members_;
-    std::ranges::find(next.all, member.id, &Member::id)->membership = Membership::voter;
+    if (!delegate_.can_vote(member.node)) continue;
+    MemberList next = members_;
+    std::ranges::find(next.items, member.id, &Member::id)->membership = Membership::voter;
     if (propose_members(next)) return;
   }
 }

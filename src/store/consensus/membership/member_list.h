@@ -11,9 +11,9 @@
 namespace cc::consensus {
 
 // The id of a node whose data folder is not known yet, because it was added or the group was restored. The id of its
-// folder replaces it at the first connection. The same for the same `from`.
-MemberId placeholder(std::uint64_t from);
-bool is_placeholder(MemberId id);
+// folder replaces it at the first connection. The same for the same `seed`.
+MemberId make_placeholder_id(std::uint64_t seed);
+bool is_placeholder_id(MemberId id);
 
 struct Member {
   MemberId id = 0;
@@ -24,28 +24,28 @@ struct Member {
   friend bool operator==(const Member&, const Member&) = default;
 };
 
-struct Members {
-  std::vector<Member> all;
+struct MemberList {
+  std::vector<Member> items;
 
   const Member* find(MemberId id) const;
   const Member* find_node(const NodeId& node) const;
-  bool votes(MemberId id) const;
-  std::size_t voters() const;
-  std::size_t majority() const { return voters() / 2 + 1; }
-  bool empty() const { return all.empty(); }
-  friend bool operator==(const Members&, const Members&) = default;
+  bool is_voter(MemberId id) const;
+  std::size_t voter_count() const;
+  std::size_t quorum_size() const { return voter_count() / 2 + 1; }
+  bool empty() const { return items.empty(); }
+  friend bool operator==(const MemberList&, const MemberList&) = default;
 
   // The list after a change. `id`: that of the data folder of an added node. Errors for impossible changes:
   // invalid_argument, not_found, already_exists.
-  Result<Members> changed(const Change& change, MemberId id) const;
+  Result<MemberList> with_change(const MembershipChange& change, MemberId id) const;
   // The list after a node came back with a new data folder: it becomes a voter again when it has caught up.
   // invalid_argument if no voter would be left, or if the id is 0 or in use.
-  Result<Members> with_new_folder(const NodeId& node, MemberId id) const;
+  Result<MemberList> with_new_member_id(const NodeId& node, MemberId id) const;
 
   // A multiple of eight bytes, so that it can be an entry of the log.
   std::string encode() const;
   // corruption when it is not what encode() made.
-  static Result<Members> decode(std::string_view bytes);
+  static Result<MemberList> decode(std::string_view bytes);
 };
 
 }  // namespace cc::consensus

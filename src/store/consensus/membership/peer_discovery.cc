@@ -15,225 +15,225 @@ namespace cc::consensus {
 namespace {
 
 // The code of the leader's message to a removed node; no other message uses it.
-constexpr Code kRemoved = Code::unauthenticated;
+constexpr Code kRemovedCode = Code::unauthenticated;
 
 }  // namespace
 
-Result<> PeerDiscovery::hello_received(const NodeInfo& info) {
-  lost_.erase(info.node);
-  if (auto known = duplicate_restores_.meet(info); !known) {
-    met_.erase(info.node);
-    return known;
+Result<> PeerDiscovery::on_hello(const NodeInfo& info) {
+  disconnected_.erase(info.node);
+  if (auto registered = restore_registry_.register_peer(info); !registered) {
+    known_peers_.erase(info.node);
+    return registered;
   }
-  if (const NodeInfo* const before = info_of(info.node); before != nullptr && before->address != info.address)
-    moved_.insert(info.node);
-  met_[info.node] = info;
+  if (const NodeInfo* const before = find_peer_info(info.node); before != nullptr && before->address != info.address)
+    address_changed_.insert(info.node);
+  known_peers_[info.node] = info;
   return {};
 }
 
-bool PeerDiscovery::refused(const Peer& by, const Error& why, const RaftNode* raft) {
-  if (why.code == kRemoved) {
-    if (!std::exchange(removed_, true)) log.error("this node was removed from its cluster", {{"reason", why}});
+bool PeerDiscovery::on_rejected(const Peer& peer, const Error& error, const RaftNode* raft) {
+  if (error.code == kRemovedCode) {
+    if (!std::exchange(removed_, true)) log.error("this node was removed from its cluster", {{"reason", error}});
     return false;
   }
   log.error("this node and another one refuse each other",
-            {{"node", by.id.text()}, {"address", by.address}, {"reason", why}});
-  rejections_.refused(by, why);
+            {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
+  rejections_.record_rejection(peer, error);
   if (raft == nullptr) return false;
-  const bool at_home = !raft->empty() && !raft->only_voter() && !raft->stale();
-  return !at_home && rejections_.majority_rejects(raft->empty());
+  const bool has_leader = !raft->empty() && !raft->is_sole_voter() && !raft->is_stale();
+  return !has_leader && rejections_.is_rejected_by_majority(raft->empty());
 }
 
 bool PeerDiscovery::has_connected(MemberId member) {
-  return !is_placeholder(member) || duplicate_restores_.number_of(member) != 0;
+  return !is_placeholder_id(member) || restore_registry_.find_restore_id(member) != 0;
 }
 
-void PeerDiscovery::correct_members(RaftNode& raft) {
+void PeerDiscovery::reconcile_members(RaftNode& raft) {
   if (raft.empty()) return;
-  const bool leads = raft.role() == Role::leader && !raft.change_pending();
-  for (const Member& member : raft.members().all) {
+  const bool is_leader = raft.role() == Role::leader && !raft.has_pending_membership_change();
+  for (const Member& member : raft.members().items) {
     const bool self = member.id == self_;
-    const NodeInfo* const info = info_of(member.node);
+    const NodeInfo* const info = find_peer_info(member.node);
     if (!self && info == nullptr) continue;
-    if (!self && !lost_.contains(member.node) && info->member != member.id) {
-      if (info->formed && has_connected(member.id)) continue;  // refuse_replaced()
+    if (!self && !disconnected_.contains(member.node) && info->member_id != member.id) {
+      if (info->bootstrapped && has_connected(member.id)) continue;  // reject_replaced_members()
       const NodeId node = member.node;
-      if (!raft.replace_folder(node, info->member)) continue;  // the leader has just been elected
+      if (!raft.replace_member_id(node, info->member_id)) continue;  // the leader has just been elected
       log.info("a node has a new data folder, and is catching up", {{"node", node.text()}});
       return;
     }
-    if (const std::string& site = self ? options_.site : info->site; leads && site != member.site) {
+    if (const std::string& site = self ? options_.site : info->site; is_leader && site != member.site) {
       const NodeId node = member.node;
       if (!raft.set_site(node, site)) continue;  // it has just been elected
       log.info("recorded the site of a node", {{"node", node.text()}, {"site", site}});
       return;
     }
     const std::string& address = self ? options_.address : info->address;
-    if (address == member.address) moved_.erase(member.node);
-    if (!leads || address == member.address) continue;
+    if (address == member.address) address_changed_.erase(member.node);
+    if (!is_leader || address == member.address) continue;
     // An operator may have added the node under another address that works.
-    if (!self && raft.is_reachable(member.node) && !moved_.contains(member.node)) continue;
-    const Change correction{.kind = Change::Kind::readdress, .node = member.node, .address = address};
-    const std::string was = member.address;
-    if (!raft.change(correction)) continue;  // it has just been elected; or the address is another node's
+    if (!self && raft.is_reachable(member.node) && !address_changed_.contains(member.node)) continue;
+    const MembershipChange correction{.kind = MembershipChange::Kind::update_address, .node = member.node, .address = address};
+    const std::string old_address = member.address;
+    if (!raft.propose_membership_change(correction)) continue;  // it has just been elected; or the address is another node's
     log.warn("the address of a node has changed",
-             {{"node", correction.node.text()}, {"address", correction.address}, {"was", was}});
+             {{"node", correction.node.text()}, {"address", correction.address}, {"was", old_address}});
     return;
   }
 }
 
 // Only the leader does: followers may not know the new folder yet.
-void PeerDiscovery::refuse_replaced(Network& network, const RaftNode& raft) {
-  if (raft.role() != Role::leader || raft.change_pending()) return replaced_.clear();
-  const Mono now = clock_.now();
-  for (const Member& member : raft.members().all) {
-    const NodeInfo* const info = info_of(member.node);
-    const bool replaced = info != nullptr && info->formed && info->member != member.id &&
-                          !lost_.contains(member.node) && has_connected(member.id);
+void PeerDiscovery::reject_replaced_members(Network& network, const RaftNode& raft) {
+  if (raft.role() != Role::leader || raft.has_pending_membership_change()) return replaced_.clear();
+  const SteadyTime now = clock_.now();
+  for (const Member& member : raft.members().items) {
+    const NodeInfo* const info = find_peer_info(member.node);
+    const bool replaced = info != nullptr && info->bootstrapped && info->member_id != member.id &&
+                          !disconnected_.contains(member.node) && has_connected(member.id);
     if (!replaced || member.id == self_) {
       replaced_.erase(member.node);
       continue;
     }
-    const Mono since = replaced_.emplace(member.node, now).first->second;
+    const SteadyTime since = replaced_.emplace(member.node, now).first->second;
     if (now - since < 2 * options_.election_timeout) continue;
     replaced_.erase(member.node);
-    network.refuse(member.node, errors::NodeReplacedInCluster{.node = member.node.text()});
+    network.reject(member.node, errors::NodeReplacedInCluster{.node = member.node.text()});
   }
 }
 
 // A removed node still knows the others, and reconnects. A node that is about to join has no log yet.
-void PeerDiscovery::refuse_removed(Network& network, const RaftNode& raft) {
-  constexpr std::chrono::seconds kTellAgain{20};
-  if (raft.role() != Role::leader || raft.change_pending()) return tell_removed_.clear();
-  const Mono now = clock_.now();
-  for (const auto& [node, info] : met_) {
-    if (!info.formed || lost_.contains(node) || raft.members().find_node(node) != nullptr) continue;
-    Mono& next = tell_removed_.emplace(node, now + 2 * options_.election_timeout).first->second;
+void PeerDiscovery::reject_removed_members(Network& network, const RaftNode& raft) {
+  constexpr std::chrono::seconds kNoticeInterval{20};
+  if (raft.role() != Role::leader || raft.has_pending_membership_change()) return removal_notice_at_.clear();
+  const SteadyTime now = clock_.now();
+  for (const auto& [node, info] : known_peers_) {
+    if (!info.bootstrapped || disconnected_.contains(node) || raft.members().find_node(node) != nullptr) continue;
+    SteadyTime& next = removal_notice_at_.emplace(node, now + 2 * options_.election_timeout).first->second;
     if (now < next) continue;
-    next = now + kTellAgain;
-    network.refuse(
-        node, {kRemoved, fmt::format("node {} was removed from the cluster: stop it. To use it again remove its data "
+    next = now + kNoticeInterval;
+    network.reject(
+        node, {kRemovedCode, fmt::format("node {} was removed from the cluster: stop it. To use it again remove its data "
                                      "folder, and add it with: config-center cluster add",
                                      node)});
   }
 }
 
 // Nodes without a log do not know the members, so the survivors tell them.
-void PeerDiscovery::check_majority(const RaftNode& raft) {
-  constexpr std::chrono::minutes kLogAgain{1};
+void PeerDiscovery::detect_quorum_loss(const RaftNode& raft) {
+  constexpr std::chrono::minutes kLogInterval{1};
   survivor_.reset();
-  removed_ = removed_ && raft.stale();  // it may have been added again
-  if (!raft.stale() || removed_) return majority_lost_.reset();
+  removed_ = removed_ && raft.is_stale();  // it may have been added again
+  if (!raft.is_stale() || removed_) return quorum_loss_.reset();
   std::vector<NodeInfo> survivors;
-  if (raft.formed()) {
-    if (!has_lost_majority(raft.members(), met_)) return majority_lost_.reset();  // whatever others claim
-    survivor_ = Survivor{.votes = raft.members().votes(self_), .end = {.term = raft.last_term(), .index = raft.last()}};
-    survivors.push_back(info(&raft));
+  if (raft.is_bootstrapped()) {
+    if (!has_lost_quorum(raft.members(), known_peers_)) return quorum_loss_.reset();  // whatever others claim
+    survivor_ = SurvivorInfo{.is_voter = raft.members().is_voter(self_), .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
+    survivors.push_back(local_info(&raft));
   }
   // Also those that are not connected now: while the best one restarts, an older log must not be named.
-  for (const auto& [node, info] : met_) {
+  for (const auto& [node, info] : known_peers_) {
     if (info.survivor) survivors.push_back(info);
   }
-  if (survivors.empty()) return majority_lost_.reset();
-  Error why = advise_recovery(survivors);
-  const Mono now = clock_.now();
-  if (!majority_lost_ || majority_lost_->message != why.message || now - majority_lost_logged_ >= kLogAgain) {
-    log.error("the cluster has lost its majority", {{"reason", why}});
-    majority_lost_logged_ = now;
+  if (survivors.empty()) return quorum_loss_.reset();
+  Error error = quorum_loss_error(survivors);
+  const SteadyTime now = clock_.now();
+  if (!quorum_loss_ || quorum_loss_->message != error.message || now - quorum_loss_logged_at_ >= kLogInterval) {
+    log.error("the cluster has lost its majority", {{"reason", error}});
+    quorum_loss_logged_at_ = now;
   }
-  majority_lost_ = std::move(why);
+  quorum_loss_ = std::move(error);
 }
 
-void PeerDiscovery::connect(Network& network, const RaftNode& raft) {
-  NodeInfo now = info(&raft);
-  if (now.formed != sent_info_.formed || now.group != sent_info_.group || now.founder_ids != sent_info_.founder_ids ||
-      now.versions != sent_info_.versions || now.lacks_state != sent_info_.lacks_state ||
-      now.first_entry != sent_info_.first_entry || now.survivor != sent_info_.survivor) {
-    sent_info_ = now;
-    network.set_info(std::move(now));
+void PeerDiscovery::update_connections(Network& network, const RaftNode& raft) {
+  NodeInfo current = local_info(&raft);
+  if (current.bootstrapped != sent_info_.bootstrapped || current.cluster_id != sent_info_.cluster_id || current.initial_member_ids != sent_info_.initial_member_ids ||
+      current.versions != sent_info_.versions || current.missing_state != sent_info_.missing_state ||
+      current.first_index != sent_info_.first_index || current.survivor != sent_info_.survivor) {
+    sent_info_ = current;
+    network.set_local_info(std::move(current));
   }
-  std::vector<Peer> others;
+  std::vector<Peer> peers;
   const auto add = [&](const NodeId& id, const std::string& address) {
-    if (id != options_.node_id && std::ranges::find(others, id, &Peer::id) == others.end())
-      others.push_back({.id = id, .address = address});
+    if (id != options_.node_id && std::ranges::find(peers, id, &Peer::id) == peers.end())
+      peers.push_back({.id = id, .address = address});
   };
-  for (const Member& member : raft.members().all)
+  for (const Member& member : raft.members().items)
     add(member.node, member.address);
   if (raft.members().empty()) {
     for (const Peer& peer : options_.peers)
       add(peer.id, peer.address);
   }
-  if (others == connected_to_) return;
-  connected_to_ = others;
-  rejections_.set_peers(options_.peers.empty() ? others : options_.peers, options_.node_id);
-  network.connect_to(std::move(others));
+  if (peers == connected_to_) return;
+  connected_to_ = peers;
+  rejections_.set_peers(options_.peers.empty() ? peers : options_.peers, options_.node_id);
+  network.set_peers(std::move(peers));
 }
 
-const NodeInfo* PeerDiscovery::info_of(const NodeId& node) const {
-  const auto met = met_.find(node);
-  return met == met_.end() ? nullptr : &met->second;
+const NodeInfo* PeerDiscovery::find_peer_info(const NodeId& node) const {
+  const auto it = known_peers_.find(node);
+  return it == known_peers_.end() ? nullptr : &it->second;
 }
 
-bool PeerDiscovery::reaches_majority(const Members& members) const {
+bool PeerDiscovery::can_reach_quorum(const MemberList& members) const {
   const auto counts = [this](const Member& member) {
     if (member.membership != Membership::voter) return false;
     if (member.id == self_) return true;
-    const NodeInfo* const info = info_of(member.node);
-    return info != nullptr && info->member == member.id && !lost_.contains(member.node);
+    const NodeInfo* const info = find_peer_info(member.node);
+    return info != nullptr && info->member_id == member.id && !disconnected_.contains(member.node);
   };
-  return std::cmp_greater_equal(std::ranges::count_if(members.all, counts), members.majority());
+  return std::cmp_greater_equal(std::ranges::count_if(members.items, counts), members.quorum_size());
 }
 
-NodeId PeerDiscovery::node_of(MemberId member) const {
-  for (const auto& [node, info] : met_) {
-    if (info.member == member) return node;
+NodeId PeerDiscovery::find_node_id(MemberId member) const {
+  for (const auto& [node, info] : known_peers_) {
+    if (info.member_id == member) return node;
   }
   return {};
 }
 
-bool PeerDiscovery::reaches_voter(const Members& members) const {
-  return std::ranges::any_of(members.all, [this](const Member& member) {
-    return member.membership == Membership::voter && met_.contains(member.node) && !lost_.contains(member.node);
+bool PeerDiscovery::can_reach_voter(const MemberList& members) const {
+  return std::ranges::any_of(members.items, [this](const Member& member) {
+    return member.membership == Membership::voter && known_peers_.contains(member.node) && !disconnected_.contains(member.node);
   });
 }
 
-std::uint64_t PeerDiscovery::version_known_by_all(const Members& members, std::uint64_t own) const {
-  std::uint64_t lowest = own;
-  for (const Member& member : members.all) {
+std::uint64_t PeerDiscovery::max_common_version(const MemberList& members, std::uint64_t local_version) const {
+  std::uint64_t lowest = local_version;
+  for (const Member& member : members.items) {
     if (member.id == self_) continue;
-    const NodeInfo* const info = info_of(member.node);
-    if (info == nullptr || lost_.contains(member.node)) return 0;
-    lowest = std::min(lowest, info->versions.known);
+    const NodeInfo* const info = find_peer_info(member.node);
+    if (info == nullptr || disconnected_.contains(member.node)) return 0;
+    lowest = std::min(lowest, info->versions.supported);
   }
   return lowest;
 }
 
-std::string_view PeerDiscovery::settings_id_of(const NodeId& node) const {
-  if (node == options_.node_id) return options_.settings_id;
-  const NodeInfo* const info = info_of(node);
-  return info == nullptr || lost_.contains(node) ? std::string_view() : info->settings_id;
+std::string_view PeerDiscovery::find_encryption_public_key(const NodeId& node) const {
+  if (node == options_.node_id) return options_.encryption_public_key;
+  const NodeInfo* const info = find_peer_info(node);
+  return info == nullptr || disconnected_.contains(node) ? std::string_view() : info->encryption_public_key;
 }
 
-NodeInfo PeerDiscovery::info(const RaftNode* raft) {
+NodeInfo PeerDiscovery::local_info(const RaftNode* raft) {
   NodeInfo out{.node = options_.node_id,
-               .member = self_,
-               .restored = duplicate_restores_.number_of(self_),
+               .member_id = self_,
+               .restore_id = restore_registry_.find_restore_id(self_),
                .address = options_.address,
                .site = options_.site,
-               .group = machine_.group(),
-               .versions = machine_.versions(),
-               .settings_id = options_.settings_id};
+               .cluster_id = state_machine_.cluster_id(),
+               .versions = state_machine_.command_versions(),
+               .encryption_public_key = options_.encryption_public_key};
   out.observer_only = options_.observer_only;
-  out.lacks_state = raft != nullptr && raft->lacks_state();
-  if (out.lacks_state) out.first_entry = raft->first();
-  out.formed = raft != nullptr && raft->formed();
+  out.missing_state = raft != nullptr && raft->is_state_missing();
+  if (out.missing_state) out.first_index = raft->first_index();
+  out.bootstrapped = raft != nullptr && raft->is_bootstrapped();
   out.survivor = survivor_;
-  if (out.formed) return out;
+  if (out.bootstrapped) return out;
   out.join_as = options_.join_as;
-  out.restores = options_.restore;
-  const Members founders = check_bootstrap(options_, self_, met_).members;
-  out.founders = names_of(founders);
-  out.founder_ids = ids_of(founders);
+  out.restoring = options_.restore_from_backup;
+  const MemberList initial_members = evaluate_bootstrap(options_, self_, known_peers_).members;
+  out.initial_members = format_members(initial_members);
+  out.initial_member_ids = member_ids(initial_members);
   return out;
 }
 

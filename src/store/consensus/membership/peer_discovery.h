@@ -20,49 +20,49 @@ namespace cc::consensus {
 
 class PeerDiscovery {
  public:
-  PeerDiscovery(const Clock& clock, const Options& options, const StateMachine& machine, MemberId self)
-      : clock_(clock), options_(options), machine_(machine), self_(self), duplicate_restores_(options.directory) {}
+  PeerDiscovery(const Clock& clock, const Options& options, const StateMachine& state_machine, MemberId self)
+      : clock_(clock), options_(options), state_machine_(state_machine), self_(self), restore_registry_(options.directory) {}
 
   // --- events ---
   // Returns an error if the node must be rejected, with the reason.
-  Result<> hello_received(const NodeInfo& info);
-  void connection_lost(const NodeId& node) { lost_.insert(node); }
-  void heard(const NodeId& node) { rejections_.heard(node); }  // a message between members arrived
+  Result<> on_hello(const NodeInfo& info);
+  void on_disconnected(const NodeId& node) { disconnected_.insert(node); }
+  void record_contact(const NodeId& node) { rejections_.record_contact(node); }  // a message between members arrived
   // Whether most members reject this node, so that it should stop. `raft` null: the group is not open.
-  bool refused(const Peer& by, const Error& why, const RaftNode* raft);
+  bool on_rejected(const Peer& peer, const Error& error, const RaftNode* raft);
 
   // --- in each tick, while the group is open ---
   // Forms a group with the other initial members, or alone when no other node connects, or waits until an existing
   // group adds this node. requires: raft.empty()
-  Result<> form_or_join(RaftNode& raft);
+  Result<> bootstrap_or_join(RaftNode& raft);
   // On the leader: updates the log for a node with a new address, site or data folder. Node ids are permanent.
-  void correct_members(RaftNode& raft);
+  void reconcile_members(RaftNode& raft);
   // Rejects a data folder that was replaced and comes back: the group has continued without what it had acknowledged.
-  void refuse_replaced(Network& network, const RaftNode& raft);
+  void reject_replaced_members(Network& network, const RaftNode& raft);
   // On the leader: tells removed nodes that they were removed.
-  void refuse_removed(Network& network, const RaftNode& raft);
-  // Updates majority_lost(), and logs it.
-  void check_majority(const RaftNode& raft);
+  void reject_removed_members(Network& network, const RaftNode& raft);
+  // Updates quorum_loss(), and logs it.
+  void detect_quorum_loss(const RaftNode& raft);
   // Keeps connections to all members, and reports this node's state to them.
-  void connect(Network& network, const RaftNode& raft);
+  void update_connections(Network& network, const RaftNode& raft);
 
   // The data that this node reports to the others. `raft` null: the group is not open.
-  NodeInfo info(const RaftNode* raft);
+  NodeInfo local_info(const RaftNode* raft);
   // The last report of that node; null when there was none.
-  const NodeInfo* info_of(const NodeId& node) const;
+  const NodeInfo* find_peer_info(const NodeId& node) const;
   // Whether this node and the voters that it is connected to are a majority.
-  bool reaches_majority(const Members& members) const;
-  NodeId node_of(MemberId member) const;
-  bool reaches_voter(const Members& members) const;  // whether another voter is connected
-  // Status::version_known_by_all. `own`: the newest version that this node knows.
-  std::uint64_t version_known_by_all(const Members& members, std::uint64_t own) const;
-  std::string_view settings_id_of(const NodeId& node) const;                    // Status::Server::settings_id
-  const std::string& waits_for() const { return waits_for_; }                   // Status::waits_for
-  bool removed() const { return removed_; }                                     // Status::removed
-  std::vector<Status::Applicant> applicants(const Members& members) const;      // Status::applicants
-  const std::optional<Error>& majority_lost() const { return majority_lost_; }  // Status::majority_lost
-  bool may_restore() const { return may_restore_; }  // LogCallbacks::may_restore, as of the last form_or_join()
-  void clear_waits_for() { waits_for_.clear(); }
+  bool can_reach_quorum(const MemberList& members) const;
+  NodeId find_node_id(MemberId member) const;
+  bool can_reach_voter(const MemberList& members) const;  // whether another voter is connected
+  // Status::max_common_version. `local_version`: the newest version that this node knows.
+  std::uint64_t max_common_version(const MemberList& members, std::uint64_t local_version) const;
+  std::string_view find_encryption_public_key(const NodeId& node) const;                    // Status::Server::encryption_public_key
+  const std::string& wait_reason() const { return wait_reason_; }                   // Status::wait_reason
+  bool is_removed() const { return removed_; }                                     // Status::is_removed
+  std::vector<Status::JoinRequest> join_requests(const MemberList& members) const;      // Status::join_requests
+  const std::optional<Error>& quorum_loss() const { return quorum_loss_; }  // Status::quorum_loss
+  bool can_restore() const { return can_restore_; }  // LogCallbacks::can_restore, as of the last bootstrap_or_join()
+  void clear_wait_reason() { wait_reason_.clear(); }
 
  private:
   // Whether a node has connected with the data folder of this member. Until then, the id of a member is a placeholder.
@@ -71,24 +71,24 @@ class PeerDiscovery {
 
   const Clock& clock_;
   const Options& options_;
-  const StateMachine& machine_;
+  const StateMachine& state_machine_;
   const MemberId self_;  // of this node's folder
-  const Mono began_ = clock_.now();
-  std::map<NodeId, NodeInfo> met_;   // the last report of each node since this process started
-  std::set<NodeId> lost_;            // those that are not connected now
-  std::set<NodeId> moved_;           // those that have reported a new address, which the log does not have yet
-  std::map<NodeId, Mono> replaced_;  // nodes with a replaced folder, and the time when it was noticed
-  DuplicateRestores duplicate_restores_;
-  Rejections rejections_;
+  const SteadyTime started_at_ = clock_.now();
+  std::map<NodeId, NodeInfo> known_peers_;   // the last report of each node since this process started
+  std::set<NodeId> disconnected_;            // those that are not connected now
+  std::set<NodeId> address_changed_;           // those that have reported a new address, which the log does not have yet
+  std::map<NodeId, SteadyTime> replaced_;  // nodes with a replaced folder, and the time when it was noticed
+  RestoreRegistry restore_registry_;
+  RejectionTracker rejections_;
   NodeInfo sent_info_;
   std::vector<Peer> connected_to_;
-  std::string waits_for_;
+  std::string wait_reason_;
   bool removed_ = false;
-  bool may_restore_ = false;
-  std::optional<Survivor> survivor_;  // NodeInfo::survivor of this node
-  std::optional<Error> majority_lost_;
-  Mono majority_lost_logged_{};
-  std::map<NodeId, Mono> tell_removed_;  // when removed nodes are informed next
+  bool can_restore_ = false;
+  std::optional<SurvivorInfo> survivor_;  // NodeInfo::survivor of this node
+  std::optional<Error> quorum_loss_;
+  SteadyTime quorum_loss_logged_at_{};
+  std::map<NodeId, SteadyTime> removal_notice_at_;  // when removed nodes are informed next
 };
 
 }  // namespace cc::consensus

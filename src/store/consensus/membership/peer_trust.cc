@@ -4,15 +4,15 @@
 
 namespace cc::consensus {
 
-VoterList voters_of(const Members& members, Index index) {
+VoterList make_voter_list(const MemberList& members, Index index) {
   VoterList list{.index = index, .nodes = {}};
-  for (const Member& member : members.all) {
+  for (const Member& member : members.items) {
     if (member.membership != Membership::observer) list.nodes.push_back(member.node);
   }
   return list;
 }
 
-void PeerTrust::certificate_seen(const NodeId& node, bool observer_only) {
+void PeerTrust::record_certificate(const NodeId& node, bool observer_only) {
   if (observer_only) {
     observers_only_.insert(node);
   } else {
@@ -20,8 +20,8 @@ void PeerTrust::certificate_seen(const NodeId& node, bool observer_only) {
   }
 }
 
-bool PeerTrust::is_known_voter(const NodeId& node, const Members& members) const {
-  if (!may_vote(node)) return false;
+bool PeerTrust::is_known_voter(const NodeId& node, const MemberList& members) const {
+  if (!can_vote(node)) return false;
   if (members.find(self_) == nullptr)
     return options_.peers.size() <= 1 || std::ranges::count(options_.peers, node, &Peer::id) > 0;
   // A joining member may be a voter already: a node can learn late that an entry was committed.
@@ -29,13 +29,13 @@ bool PeerTrust::is_known_voter(const NodeId& node, const Members& members) const
   return member != nullptr && member->membership != Membership::observer;
 }
 
-bool PeerTrust::is_voter(const NodeId& node, const Members& members, Index index) const {
-  if (!may_vote(node)) return false;
+bool PeerTrust::is_voter(const NodeId& node, const MemberList& members, Index index) const {
+  if (!can_vote(node)) return false;
   if (is_known_voter(node, members)) return true;
   if (members.find(self_) == nullptr) index = 0;
   return std::ranges::any_of(reported_, [&](const auto& report) {
-    const auto& [by, list] = report;
-    return list.index > index && std::ranges::count(list.nodes, node) > 0 && is_known_voter(by, members);
+    const auto& [reporter, list] = report;
+    return list.index > index && std::ranges::count(list.nodes, node) > 0 && is_known_voter(reporter, members);
   });
 }
 

@@ -16,7 +16,7 @@ struct VoterList {
   Index index = 0;
   std::vector<NodeId> nodes;
 };
-VoterList voters_of(const Members& members, Index index);
+VoterList make_voter_list(const MemberList& members, Index index);
 
 class PeerTrust {
  public:
@@ -24,17 +24,17 @@ class PeerTrust {
   PeerTrust(const Options& options, MemberId self) : options_(options), self_(self) {}
 
   // `observer_only`: NodeInfo::observer_only. It holds until the next hello of the node.
-  void certificate_seen(const NodeId& node, bool observer_only);
-  bool may_vote(const NodeId& node) const { return !observers_only_.contains(node); }
+  void record_certificate(const NodeId& node, bool observer_only);
+  bool can_vote(const NodeId& node) const { return !observers_only_.contains(node); }
 
-  void received(const NodeId& from, VoterList list) { reported_[from] = std::move(list); }
+  void on_voter_list(const NodeId& from, VoterList list) { reported_[from] = std::move(list); }
 
   // `members`, `index`: the list that this node has applied. It may be old, so a newer list of one of its voters also
   // counts. Until the list has this node, raft.peers takes its place; without that setting all nodes are trusted.
-  bool is_voter(const NodeId& node, const Members& members, Index index) const;
+  bool is_voter(const NodeId& node, const MemberList& members, Index index) const;
 
  private:
-  bool is_known_voter(const NodeId& node, const Members& members) const;
+  bool is_known_voter(const NodeId& node, const MemberList& members) const;
 
   const Options& options_;
   const MemberId self_;

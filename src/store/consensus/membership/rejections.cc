@@ -7,24 +7,24 @@
 
 namespace cc::consensus {
 
-void Rejections::set_peers(std::vector<Peer> others, const NodeId& self) {
-  std::erase_if(others, [self](const Peer& each) { return each.id == self; });
-  others_ = std::move(others);
+void RejectionTracker::set_peers(std::vector<Peer> peers, const NodeId& self) {
+  std::erase_if(peers, [self](const Peer& peer) { return peer.id == self; });
+  peers_ = std::move(peers);
 }
 
-void Rejections::refused(const Peer& by, const Error& why) {
-  if (std::ranges::find(others_, by) == others_.end()) return;
-  if (why.code == Code::conflict) ++times_[by.id];
+void RejectionTracker::record_rejection(const Peer& peer, const Error& error) {
+  if (std::ranges::find(peers_, peer) == peers_.end()) return;
+  if (error.code == Code::conflict) ++counts_[peer.id];
   // An old answer of DNS can lead to another node. That says nothing about this one.
-  if (why.code == Code::not_found && !why.is<errors::OtherNodeAtAddress>()) ++times_by_leader_;
+  if (error.code == Code::not_found && !error.is<errors::OtherNodeAtAddress>()) ++leader_rejections_;
 }
 
-bool Rejections::majority_rejects(bool has_no_log) const {
-  const auto sure = std::ranges::count_if(others_, [this](const Peer& each) {
-    const auto found = times_.find(each.id);
-    return found != times_.end() && found->second >= 2;
+bool RejectionTracker::is_rejected_by_majority(bool log_is_empty) const {
+  const auto confirmed = std::ranges::count_if(peers_, [this](const Peer& peer) {
+    const auto found = counts_.find(peer.id);
+    return found != counts_.end() && found->second >= 2;
   });
-  return times_by_leader_ >= 2 || 2 * static_cast<std::size_t>(sure) > others_.size() + (has_no_log ? 0 : 1);
+  return leader_rejections_ >= 2 || 2 * static_cast<std::size_t>(confirmed) > peers_.size() + (log_is_empty ? 0 : 1);
 }
 
 }  // namespace cc::consensus

@@ -15,23 +15,23 @@
 
 namespace cc::consensus {
 
-class Rejections {
+class RejectionTracker {
  public:
   // The nodes that count from now on. `self` may be among them, and is ignored.
-  void set_peers(std::vector<Peer> others, const NodeId& self);
-  void refused(const Peer& by, const Error& why);
+  void set_peers(std::vector<Peer> peers, const NodeId& self);
+  void record_rejection(const Peer& peer, const Error& error);
   // A message between members arrived: the node accepts this one. A new connection alone does not count: the node may
   // reject this one right after it.
-  void heard(const NodeId& node) { times_.erase(node); }
+  void record_contact(const NodeId& node) { counts_.erase(node); }
 
   // True after two rejections by the leader, or after two by each of a majority since they were last heard: a majority
   // of the other nodes if this node has no log, else a majority of all nodes.
-  bool majority_rejects(bool has_no_log) const;
+  bool is_rejected_by_majority(bool log_is_empty) const;
 
  private:
-  std::vector<Peer> others_;
-  std::map<NodeId, int> times_;
-  int times_by_leader_ = 0;
+  std::vector<Peer> peers_;
+  std::map<NodeId, int> counts_;
+  int leader_rejections_ = 0;
 };
 
 }  // namespace cc::consensus

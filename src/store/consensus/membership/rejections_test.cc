@@ -11,81 +11,81 @@ namespace {
 const Peer kSelf{.id = 1, .address = "a:1"}, kSecond{.id = 2, .address = "b:1"}, kThird{.id = 3, .address = "c:1"};
 const Error kConflict{Code::conflict, "another group"};
 
-class RejectionsTest : public testing::Test {
+class RejectionTrackerTest : public testing::Test {
  protected:
-  void refuse_twice(const Peer& by, const Error& why = kConflict) {
-    refusals.refused(by, why);
-    refusals.refused(by, why);
+  void reject_twice(const Peer& peer, const Error& error = kConflict) {
+    refusals.record_rejection(peer, error);
+    refusals.record_rejection(peer, error);
   }
-  Rejections refusals;
+  RejectionTracker refusals;
 };
 
-TEST_F(RejectionsTest, NeedAMajorityOfThreeNodes) {
+TEST_F(RejectionTrackerTest, NeedAMajorityOfThreeNodes) {
   refusals.set_peers({kSelf, kSecond, kThird}, 1);
-  EXPECT_FALSE(refusals.majority_rejects(false));
-  refuse_twice(kSecond);
-  EXPECT_FALSE(refusals.majority_rejects(false)) << "the second may be the one that is wrong";
-  refuse_twice(kThird);
-  EXPECT_TRUE(refusals.majority_rejects(false));
+  EXPECT_FALSE(refusals.is_rejected_by_majority(false));
+  reject_twice(kSecond);
+  EXPECT_FALSE(refusals.is_rejected_by_majority(false)) << "the second may be the one that is wrong";
+  reject_twice(kThird);
+  EXPECT_TRUE(refusals.is_rejected_by_majority(false));
 }
 
-TEST_F(RejectionsTest, MustRepeatBecauseTheFirstMayConcernAnEarlierProcess) {
+TEST_F(RejectionTrackerTest, MustRepeatBecauseTheFirstMayConcernAnEarlierProcess) {
   refusals.set_peers({kSelf, kSecond, kThird}, 1);
-  refusals.refused(kSecond, kConflict);
-  refusals.refused(kThird, kConflict);
-  EXPECT_FALSE(refusals.majority_rejects(false));
-  refusals.heard(2);
-  refusals.refused(kSecond, kConflict);
-  refusals.refused(kThird, kConflict);
-  EXPECT_FALSE(refusals.majority_rejects(false)) << "the second has spoken with this node since";
+  refusals.record_rejection(kSecond, kConflict);
+  refusals.record_rejection(kThird, kConflict);
+  EXPECT_FALSE(refusals.is_rejected_by_majority(false));
+  refusals.record_contact(2);
+  refusals.record_rejection(kSecond, kConflict);
+  refusals.record_rejection(kThird, kConflict);
+  EXPECT_FALSE(refusals.is_rejected_by_majority(false)) << "the second has spoken with this node since";
 }
 
-TEST_F(RejectionsTest, NeedAMajorityOfTwoNodes) {
+TEST_F(RejectionTrackerTest, NeedAMajorityOfTwoNodes) {
   refusals.set_peers({kSelf, kSecond}, 1);
-  refuse_twice(kSecond);
-  EXPECT_FALSE(refusals.majority_rejects(false)) << "either of the two may be the one that is wrong";
-  EXPECT_TRUE(refusals.majority_rejects(true)) << "there is nothing to lose here";
+  reject_twice(kSecond);
+  EXPECT_FALSE(refusals.is_rejected_by_majority(false)) << "either of the two may be the one that is wrong";
+  EXPECT_TRUE(refusals.is_rejected_by_majority(true)) << "there is nothing to lose here";
 }
 
-TEST_F(RejectionsTest, IgnoreUnknownNodes) {
+TEST_F(RejectionTrackerTest, IgnoreUnknownNodes) {
   refusals.set_peers({kSelf, kSecond, kThird}, 1);
-  refuse_twice({.id = 2, .address = "elsewhere:1"});
-  refuse_twice({.id = 3, .address = "elsewhere:2"});
-  refuse_twice({.id = 4, .address = "d:1"});
-  EXPECT_FALSE(refusals.majority_rejects(true));
+  reject_twice({.id = 2, .address = "elsewhere:1"});
+  reject_twice({.id = 3, .address = "elsewhere:2"});
+  reject_twice({.id = 4, .address = "d:1"});
+  EXPECT_FALSE(refusals.is_rejected_by_majority(true));
 }
 
-TEST_F(RejectionsTest, OfTheLeaderCountAsAMajority) {
+TEST_F(RejectionTrackerTest, OfTheLeaderCountAsAMajority) {
   refusals.set_peers({kSelf, kSecond, kThird}, 1);
   const Error replaced{Code::not_found, "another data folder took the place of this one"};
-  refusals.refused(kSecond, replaced);
-  refusals.heard(2);
-  EXPECT_FALSE(refusals.majority_rejects(false));
-  refusals.refused(kThird, replaced);
-  EXPECT_TRUE(refusals.majority_rejects(false)) << "the next one that leads says the same";
+  refusals.record_rejection(kSecond, replaced);
+  refusals.record_contact(2);
+  EXPECT_FALSE(refusals.is_rejected_by_majority(false));
+  refusals.record_rejection(kThird, replaced);
+  EXPECT_TRUE(refusals.is_rejected_by_majority(false)) << "the next one that leads says the same";
 }
 
-TEST_F(RejectionsTest, DoNotCountAnotherNodeAtAnAddress) {
+TEST_F(RejectionTrackerTest, DoNotCountAnotherNodeAtAnAddress) {
   refusals.set_peers({kSelf, kSecond, kThird}, 1);
   for (int attempt = 0; attempt < 3; ++attempt)
-    refusals.refused(kSecond, errors::OtherNodeAtAddress{.address = kSecond.address, .found = "3", .expected = "2"});
-  EXPECT_FALSE(refusals.majority_rejects(true));
+    refusals.record_rejection(kSecond, errors::OtherNodeAtAddress{.address = kSecond.address, .found = "3", .expected = "2"});
+  EXPECT_FALSE(refusals.is_rejected_by_majority(true));
 }
 
-TEST_F(RejectionsTest, CountOnlyConflicts) {
+TEST_F(RejectionTrackerTest, CountOnlyConflicts) {
   refusals.set_peers({kSelf, kSecond, kThird}, 1);
   for (const Code code : {Code::permission_denied, Code::invalid_argument, Code::unavailable}) {
-    refuse_twice(kSecond, {code, "no"});
-    refuse_twice(kThird, {code, "no"});
+    reject_twice(kSecond, {code, "no"});
+    reject_twice(kThird, {code, "no"});
   }
-  EXPECT_FALSE(refusals.majority_rejects(true));
+  EXPECT_FALSE(refusals.is_rejected_by_majority(true));
 }
 
-TEST_F(RejectionsTest, DoNotConcernASingleNode) {
+TEST_F(RejectionTrackerTest, DoNotConcernASingleNode) {
   refusals.set_peers({kSelf}, 1);
-  refuse_twice(kSelf);
-  EXPECT_FALSE(refusals.majority_rejects(true));
-  EXPECT_FALSE(refusals.majority_rejects(false));
+  reject_twice(kSelf);
+  EXPECT_FALSE(refusals.is_rejected_by_majority(true));
+  EXPECT_FALSE(refusals.is_rejected_by_majority(false));
 }
 
 }  // namespace

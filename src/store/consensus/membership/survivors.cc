@@ -11,32 +11,32 @@
 
 namespace cc::consensus {
 
-bool has_lost_majority(const Members& members, const std::map<NodeId, NodeInfo>& met) {
-  const auto lost = static_cast<std::size_t>(std::ranges::count_if(members.all, [&](const Member& member) {
-    const auto report = met.find(member.node);
-    return member.membership == Membership::voter && report != met.end() && !report->second.formed &&
-           report->second.member != member.id;
+bool has_lost_quorum(const MemberList& members, const std::map<NodeId, NodeInfo>& known_peers) {
+  const auto lost = static_cast<std::size_t>(std::ranges::count_if(members.items, [&](const Member& member) {
+    const auto report = known_peers.find(member.node);
+    return member.membership == Membership::voter && report != known_peers.end() && !report->second.bootstrapped &&
+           report->second.member_id != member.id;
   }));
-  if (members.voters() == 2 && lost == 1) return false;  // RaftNode::continue_as_only_voter()
-  return lost > 0 && members.voters() - lost < members.majority();
+  if (members.voter_count() == 2 && lost == 1) return false;  // RaftNode::continue_as_sole_voter()
+  return lost > 0 && members.voter_count() - lost < members.quorum_size();
 }
 
-Error advise_recovery(const std::vector<NodeInfo>& survivors) {
-  const auto end_of = [](const NodeInfo& each) { return each.survivor.value_or(Survivor{}).end; };
-  const auto code_of = [&](const NodeInfo& each) { return recovery_code_of(each.node, each.member, end_of(each)); };
+Error quorum_loss_error(const std::vector<NodeInfo>& survivors) {
+  const auto last_entry = [](const NodeInfo& info) { return info.survivor.value_or(SurvivorInfo{}).last_entry; };
+  const auto make_code = [&](const NodeInfo& info) { return make_recovery_code(info.node, info.member_id, last_entry(info)); };
   // An observer can claim a vote and any log, but not another certificate.
   const NodeInfo& best = *std::ranges::max_element(
-      survivors, {}, [](const NodeInfo& each) { return std::tuple(!each.observer_only, each.survivor, each.node); });
-  const NodeInfo& newest = *std::ranges::max_element(
-      survivors, {}, [&](const NodeInfo& each) { return std::tuple(end_of(each), each.node); });
-  Error advice = errors::MajorityLostData{.node = best.node.text(), .code = code_of(best)};
-  if (end_of(newest) == end_of(best)) return advice;
+      survivors, {}, [](const NodeInfo& info) { return std::tuple(!info.observer_only, info.survivor, info.node); });
+  const NodeInfo& latest = *std::ranges::max_element(
+      survivors, {}, [&](const NodeInfo& info) { return std::tuple(last_entry(info), info.node); });
+  Error advice = errors::MajorityLostData{.node = best.node.text(), .code = make_code(best)};
+  if (last_entry(latest) == last_entry(best)) return advice;
   return std::move(advice).with_advice(
-      errors::ObserverHasNewerLog{.node = newest.node.text(), .code = code_of(newest)});
+      errors::ObserverHasNewerLog{.node = latest.node.text(), .code = make_code(latest)});
 }
 
-std::string recovery_code_of(const NodeId& node, MemberId folder, const Log::LastEntry& end) {
-  return fmt::format("{}:{}:{}:{:08x}", node, end.term, end.index, static_cast<std::uint32_t>(folder));
+std::string make_recovery_code(const NodeId& node, MemberId member_id, const Log::EntryId& last_entry) {
+  return fmt::format("{}:{}:{}:{:08x}", node, last_entry.term, last_entry.index, static_cast<std::uint32_t>(member_id));
 }
 
 }  // namespace cc::consensus

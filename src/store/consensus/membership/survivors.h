@@ -12,14 +12,14 @@
 namespace cc::consensus {
 
 // Whether so many voters have reported an empty data folder that the others cannot elect a leader. Voters that are
-// only absent do not count: they may return with their data. `met`: the last report of each other node.
-bool has_lost_majority(const Members& members, const std::map<NodeId, NodeInfo>& met);
+// only absent do not count: they may return with their data. `known_peers`: the last report of each other node.
+bool has_lost_quorum(const MemberList& members, const std::map<NodeId, NodeInfo>& known_peers);
 
-// Status::majority_lost. It names the voter with the newest log, or an observer if no voter is left. If another node
+// Status::quorum_loss. It names the voter with the newest log, or an observer if no voter is left. If another node
 // has a newer log, it names that one, too. requires: not empty; all have a `survivor`
-Error advise_recovery(const std::vector<NodeInfo>& survivors);
+Error quorum_loss_error(const std::vector<NodeInfo>& survivors);
 
-// Log::recovery_code(): "node-c:7:1042:9f3a61c2"
-std::string recovery_code_of(const NodeId& node, MemberId folder, const Log::LastEntry& end);
+// Log::read_recovery_code(): "node-c:7:1042:9f3a61c2"
+std::string make_recovery_code(const NodeId& node, MemberId member_id, const Log::EntryId& last_entry);
 
 }  // namespace cc::consensus

@@ -48,18 +48,18 @@ class BrokenRule : public testing::Test {
 };
 
 constexpr Scenario kLateTransfers{.nodes = 3, .late_transfers = true};
-constexpr Scenario kChangingMembers{.nodes = 3, .members_change = true};
-constexpr Scenario kLostFolders{.nodes = 3, .members_change = true, .folders_are_lost = true};
+constexpr Scenario kChangingMembers{.nodes = 3, .membership_changes = true};
+constexpr Scenario kLostDirectories{.nodes = 3, .membership_changes = true, .directory_loss = true};
 
 TEST_F(BrokenRule, RestartedNodeKnowsThatMembershipChangesAreCommitted) {
   // A caller that passes the commit index hides this error.
   expect_violation(kChangingMembers, Rule::committed_members, {.keeps_commit_index = false});
 }
 TEST_F(BrokenRule, RestartedNodeKnowsThatTheLastMembershipChangeIsCommitted) {
-  expect_violation(kLostFolders, Rule::none, {.keeps_commit_index = false});
+  expect_violation(kLostDirectories, Rule::none, {.keeps_commit_index = false});
 }
 TEST_F(BrokenRule, VoteIsOnDiskBeforeMessagesAreSent) {
-  expect_violation({.nodes = 1, .members_change = true, .only_observers = true}, Rule::none, {.syncs_vote = false});
+  expect_violation({.nodes = 1, .membership_changes = true, .only_observers = true}, Rule::none, {.syncs_vote = false});
 }
 TEST_F(BrokenRule, SnapshotListsItsReceiver) {
   expect_violation(kChangingMembers, Rule::snapshot_lists_receiver, {});
@@ -74,7 +74,7 @@ TEST_F(BrokenRule, NoTicksWhileEntriesAreWritten) {
   expect_violation(kLateTransfers, Rule::no_ticks_before_persisted, {});
 }
 TEST_F(BrokenRule, NoMessagesForAnotherNode) {
-  expect_violation(kLostFolders, Rule::own_messages_only, {});
+  expect_violation(kLostDirectories, Rule::own_messages_only, {});
 }
 
 }  // namespace

@@ -21,10 +21,10 @@ namespace cc::consensus::simulation {
 class Cluster {
  public:
   // `settings`: of all nodes.
-  Cluster(World& shared, History& checks, Options settings)
-      : world(shared), history(checks), settings_(std::move(settings)) {}
+  Cluster(World& shared_world, History& shared_history, Options settings)
+      : world(shared_world), history(shared_history), settings_(std::move(settings)) {}
 
-  void form(std::uint64_t size);  // starts the first nodes, and runs until each has a log
+  void bootstrap(std::uint64_t size);  // starts the first nodes, and runs until each has a log
   void run(std::uint64_t steps);  // after each step it checks what the nodes say of their staleness
   Node& add_node();               // it runs, and waits until the group adds it
   Node& node(const NodeId& id) { return *nodes[std::strtoul(id.text().c_str() + 1, nullptr, 10) - 1]; }
@@ -33,21 +33,21 @@ class Cluster {
 
   void block(const Node& from, const Node& to);
   void unblock_all();
-  void remove_faults();  // of the network and the disks. A disk that hangs does so until its time is over
+  void clear_faults();  // of the network and the disks. A disk that hangs does so until its time is over
 
   World& world;
   History& history;
   std::vector<std::unique_ptr<Node>> nodes;  // by number, from 1
 
   struct NetworkFaults {
-    double loss = 0;
-    std::uint64_t max_delay = 3;
-    std::uint64_t bytes_in_a_step = 0;  // of each link; 0: no limit
+    double loss_probability = 0;
+    std::uint64_t max_delay_steps = 3;
+    std::uint64_t bytes_per_step = 0;  // of each link; 0: no limit
     friend bool operator==(const NetworkFaults&, const NetworkFaults&) = default;
   } faults;
-  double held = 0.03;  // messages that arrive much later, or at a bad time: while the receiver writes a snapshot
+  double hold_probability = 0.03;  // messages that arrive much later, or at a bad time: while the receiver writes a snapshot
   // Messages of raft-rs do not overtake each other, as on a connection that stays open.
-  bool keeps_order = false;
+  bool preserve_order = false;
 
  private:
   friend class Node;
@@ -55,8 +55,8 @@ class Cluster {
     Node* from = nullptr;
     Node* to = nullptr;
     std::string bytes;                            // empty: a part of a long message
-    std::optional<std::uint64_t> only_for_start;  // not a message of raft-rs: Node::starts_ of the receiver
-    bool held = false;
+    std::optional<std::uint64_t> receiver_incarnation;  // not a message of raft-rs: Node::starts_ of the receiver
+    bool is_held = false;
   };
   struct Link {
     double busy_until = 0;           // the step at which all earlier bytes have left
@@ -69,8 +69,8 @@ class Cluster {
   void update_connections();
   void release_held(const Node& to);
 
-  void told(const Node& node, Index index);  // a client of this node has learned of the command
-  void disturbed() { disturbed_at_ = std::max(disturbed_at_, world.step); }
+  void record_client_observation(const Node& node, Index index);  // a client of this node has learned of the command
+  void mark_disturbed() { disturbed_at_ = std::max(disturbed_at_, world.step); }
   void check_staleness();
 
   const Options settings_;
@@ -80,12 +80,12 @@ class Cluster {
   bool connections_changed_ = true;
   std::multimap<std::uint64_t, Packet> packets_;  // by the step of their arrival
 
-  struct Told {
+  struct ClientObservation {
     bool by_observer = false;  // observers are a site of their own
     Index index = 0;
   };
-  std::multimap<std::uint64_t, Told> telling_;  // by step: a blocked machine is ahead of the world
-  std::array<Index, 2> told_{};                 // by Told::by_observer
+  std::multimap<std::uint64_t, ClientObservation> pending_observations_;  // by step: a blocked machine is ahead of the world
+  std::array<Index, 2> observed_index_{};                 // by ClientObservation::by_observer
   std::uint64_t disturbed_at_ = 0;              // the last step with a fault of the network, or a change of it
 };
 

@@ -21,9 +21,9 @@ namespace cc::consensus::simulation {
 struct Disk {
   NodeId node;
   MemberId member = 0;
-  LogStorage::Stored log;
+  LogStorage::PersistentState log;
   std::string reference;
-  Index committed = 0;
+  Index commit_index = 0;
   bool trimmed = false;                    // the newest snapshot has removed entries
   std::map<std::string, State> snapshots;  // by the name of the file
   State state, synced_state;               // the machine's own file: a power failure leaves either
@@ -32,19 +32,19 @@ struct Disk {
     std::uint64_t slowdown = 1;      // of the random part of each write
     std::uint64_t sync_steps = 0;    // added to each write of the log
     std::uint64_t commit_steps = 0;  // of each transaction of the state machine
-    bool fails_once = false;         // the next write of entries
-    bool fails = false;              // all writes of the log
+    bool fail_next_write = false;         // the next write of entries
+    bool fail_all_writes = false;              // all writes of the log
   } faults;
   std::uint64_t hangs_until = 0;  // no write of the log ends before this step
 
-  Index last() const { return log.first + log.entries.size() - 1; }
+  Index last_index() const { return log.first_index + log.entries.size() - 1; }
 };
 
 // Work that ends at a later step.
-class Jobs {
+class JobQueue {
  public:
   void add(std::uint64_t step, std::move_only_function<void()> job);
-  bool due(std::uint64_t step) const { return next_ <= step; }
+  bool has_due_job(std::uint64_t step) const { return next_ <= step; }
   void run_due(std::uint64_t step);
   bool empty() const { return jobs_.empty(); }
 
@@ -53,7 +53,7 @@ class Jobs {
   std::uint64_t next_ = UINT64_MAX;
 };
 
-// Behaves like LogFiles, and checks what LogStorage requires of its caller.
+// Behaves like FileLogStorage, and checks what LogStorage requires of its caller.
 class SimulatedLog final : public LogStorage {
  public:
   // `self` points to this object while it exists.
@@ -61,40 +61,40 @@ class SimulatedLog final : public LogStorage {
       : world_(world), clock_(clock), disk_(disk), self_(self = this) {}
   ~SimulatedLog() override { self_ = nullptr; }
 
-  MemberId member() const override { return disk_.member; }
+  MemberId member_id() const override { return disk_.member; }
   const Path& path() const override { return path_; }
-  Result<bool> prepare() override { return disk_.last() > 0; }
-  Result<> bootstrap(const Members& members) override;
-  Result<Loaded> load() override;
+  Result<bool> recover() override { return disk_.last_index() > 0; }
+  Result<> bootstrap(const MemberList& members) override;
+  Result<LoadResult> load() override;
   void close() override { closing_ = true; }
-  Result<> store(Term term, MemberId vote) override;
-  Result<Index> committed() const override { return world_.rules.keeps_commit_index ? disk_.committed : 0; }
-  Result<> set_committed(Index index) override;
+  Result<> save_vote(Term term, MemberId vote) override;
+  Result<Index> read_commit_index() const override { return world_.rules.keeps_commit_index ? disk_.commit_index : 0; }
+  Result<> save_commit_index(Index index) override;
   void append(std::vector<Entry> entries) override;
   void truncate(Index from) override;
-  void put_snapshot(const SnapshotPoint& point, std::string reference, unsigned keep) override;
-  bool writing() const override { return writing_; }
-  bool putting() const override { return snapshot_.has_value(); }
-  void run(std::move_only_function<void()> work, std::move_only_function<void()> done) override;
+  void save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) override;
+  bool is_appending() const override { return writing_; }
+  bool is_saving_snapshot() const override { return snapshot_.has_value(); }
+  void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> done) override;
   Result<> probe() const override { return {}; }
-  void check() override;
+  void poll() override;
 
   // Any part of the writes in progress may reach the disk.
   void crash();
-  bool replaces_log() const { return snapshot_ && snapshot_->keep == 0; }
+  bool is_replacing_log() const { return snapshot_ && snapshot_->trailing_entries == 0; }
 
-  Jobs jobs;
+  JobQueue jobs;
 
  private:
-  struct Snapshot {
-    SnapshotPoint point;
+  struct PendingSnapshot {
+    SnapshotMetadata metadata;
     std::string reference;
-    unsigned keep = 0;
+    unsigned trailing_entries = 0;
   };
 
-  std::uint64_t end_of_a_sync() const;
-  std::uint64_t end_of_a_write();
-  Result<> sync_in_this_call();
+  std::uint64_t sync_completion_step() const;
+  std::uint64_t write_completion_step();
+  Result<> sync_blocking();
   void write_entries(std::size_t count);
   void write_snapshot_record();
   void remove_entries();
@@ -105,9 +105,9 @@ class SimulatedLog final : public LogStorage {
   SimulatedLog*& self_;
   const Path path_ = "raft";
   bool closing_ = false, closed_ = false, writing_ = false;
-  std::optional<Index> truncates_;
+  std::optional<Index> truncate_from_;
   std::vector<Entry> entries_;
-  std::optional<Snapshot> snapshot_;
+  std::optional<PendingSnapshot> snapshot_;
   std::optional<std::pair<Term, MemberId>> unsynced_vote_;  // only if StorageRules::syncs_vote is broken
 };
 
@@ -117,22 +117,22 @@ class SimulatedSnapshots final : public SnapshotStore {
   explicit SimulatedSnapshots(Disk& disk) : disk_(disk) {}
 
   Result<> prepare() const override;
-  void found(const SnapshotReference& reference) override { newest_ = file(reference); }
-  Path file(const SnapshotReference& reference) const override { return std::to_string(reference.applied.index); }
+  void on_loaded(const SnapshotReference& reference) override { latest_ = file_path(reference); }
+  Path file_path(const SnapshotReference& reference) const override { return std::to_string(reference.applied.index); }
   Result<> verify(const Path& file, const SnapshotReference& reference) const override;
   Result<> check_free_space(std::uint64_t) const override { return {}; }
-  void done(const SnapshotReference& reference) override;
-  bool may_begin(std::uint64_t) override { return true; }
+  void on_committed(const SnapshotReference& reference) override;
+  bool can_start(std::uint64_t) override { return true; }
   Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const override;
-  void failed(const Error& why) override;
-  void reset_delay() override {}
-  Path file_to_fetch() override { return "fetched " + std::to_string(++fetches_); }
-  Result<> keep_fetched(const Path& fetched, const SnapshotReference& reference) override;
+  void on_failure(const Error& error) override;
+  void reset_backoff() override {}
+  Path make_fetch_path() override { return "fetched " + std::to_string(++fetches_); }
+  Result<> commit_fetched(const Path& fetched, const SnapshotReference& reference) override;
   void remove_fetched(const Path& fetched) override { disk_.snapshots.erase(fetched); }
 
  private:
   Disk& disk_;
-  std::string newest_;
+  std::string latest_;
   std::uint64_t fetches_ = 0;
 };
 
@@ -140,9 +140,9 @@ class SimulatedSnapshots final : public SnapshotStore {
 inline constexpr std::string_view kLongCommand = "long";
 
 // Answers each command with result_of().
-class SimulatedMachine final : public StateMachine {
+class SimulatedStateMachine final : public StateMachine {
  public:
-  SimulatedMachine(World& world, MachineClock& clock, History& history, Disk& disk)
+  SimulatedStateMachine(World& world, MachineClock& clock, History& history, Disk& disk)
       : world_(world),
         clock_(clock),
         history_(history),
@@ -150,17 +150,17 @@ class SimulatedMachine final : public StateMachine {
         state_(disk.state),
         visible_(disk.state.applied.index) {}
 
-  Applied applied() const override { return disk_.state.applied; }
-  std::string group() const override { return {}; }
+  AppliedPosition last_applied() const override { return disk_.state.applied; }
+  std::string cluster_id() const override { return {}; }
   Result<std::string> apply(Index index, std::string_view command) override;
   std::uint64_t running_hash() const override { return state_.hash; }
-  Result<> deliver(std::move_only_function<void()> then) override;
+  Result<> deliver(std::move_only_function<void()> callback) override;
   Result<> commit() override;
   void roll_back() override { state_ = disk_.state; }
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override;
   Result<> restore(const Path& file) override;
 
-  Index visible() const { return visible_; }  // the last command that readers see
+  Index visible_index() const { return visible_; }  // the last command that readers see
 
  private:
   World& world_;

@@ -9,12 +9,12 @@
 
 namespace cc::consensus::simulation {
 
-// Bytes in a step. That is enough for heartbeats, and large_command() needs three election timeouts.
-inline constexpr std::uint64_t kThinLink = 100;
-std::string large_command(std::uint64_t number);
+// Bytes in a step. That is enough for heartbeats, and make_large_command() needs three election timeouts.
+inline constexpr std::uint64_t kSlowLinkBytesPerStep = 100;
+std::string make_large_command(std::uint64_t number);
 
 // Injects each such fault once, alone, into a healthy cluster of at least three voters. Throws a Violation if the
-// cluster does not react as promised. `work` sends requests for a moment; `recover` ends the faults.
-void try_half_failures(Cluster& cluster, const std::function<void()>& work, const std::function<void()>& recover);
+// cluster does not react as promised. `workload` sends requests for a moment; `recover` ends the faults.
+void run_partial_failures(Cluster& cluster, const std::function<void()>& workload, const std::function<void()>& recover);
 
 }  // namespace cc::consensus::simulation

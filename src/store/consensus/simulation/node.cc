@@ -10,11 +10,11 @@
 
 namespace cc::consensus::simulation {
 
-Node::Node(Cluster& cluster, int own_number)
-    : number(own_number), options(cluster.settings_), clock(cluster.world), cluster_(cluster) {
-  options.node_id = NodeId::of(fmt::format("n{}", number));  // names compare faster than numbers
+Node::Node(Cluster& cluster, int node_number)
+    : number(node_number), options(cluster.settings_), clock(cluster.world), cluster_(cluster) {
+  options.node_id = NodeId::from_unchecked(fmt::format("n{}", number));  // names compare faster than numbers
   options.address = fmt::format("host{}:7848", number);
-  lose_folder();
+  lose_data_directory();
 }
 
 // --- the process ---
@@ -22,50 +22,50 @@ Node::Node(Cluster& cluster, int own_number)
 void Node::start() {
   if (replica_ || retired) return;
   World& world = cluster_.world;
-  ++starts_;
-  needs_its_state_ = false;
+  ++incarnation_;
+  needs_state_restore_ = false;
   has_watcher_ = world.chance(0.5);
   watched_ = checked_members_ = 0;
-  machine_.emplace(world, clock, cluster_.history, disk);
+  state_machine_.emplace(world, clock, cluster_.history, disk);
   snapshots_.emplace(disk);
-  Replica::Disk& folder = *this;
+  Replica::Disk& replica_disk = *this;
   // Small limits, so that entries are split into several messages, and the leader has to wait for answers.
-  const EngineOptions engine{.message_bytes = 200, .messages_on_the_way = 16, .seed = 1 + world.random(UINT32_MAX)};
+  const EngineOptions engine{.max_message_bytes = 200, .max_inflight_messages = 16, .seed = 1 + world.random(UINT32_MAX)};
   replica_ = std::make_unique<Replica>(
-      Replica::Host{.clock = clock,
-                    .disk = folder,
+      Replica::Dependencies{.clock = clock,
+                    .disk = replica_disk,
                     .wake = [this] { woken_ = true; },
-                    .first_id = world.random(UINT64_MAX - 1),
+                    .first_request_id = world.random(UINT64_MAX - 1),
                     .engine = engine},
-      options, *machine_,
-      LogCallbacks{.leads =
-                       [this](bool leads, Term term) {
-                         if (leads) cluster_.history.leads(id(), term);
+      options, *state_machine_,
+      LogCallbacks{.on_leadership_changed =
+                       [this](bool became_leader, Term term) {
+                         if (became_leader) cluster_.history.record_leader(id(), term);
                        },
-                   .refused = [this](const Error& why) { violation(id(), "is told to stop: " + why.message); },
-                   .outvoted = [this](Index) { violation(id(), "is told that its state is wrong"); }});
+                   .on_rejected = [this](const Error& error) { throw_violation(id(), "is told to stop: " + error.message); },
+                   .on_state_diverged = [this](Index) { throw_violation(id(), "is told that its state is wrong"); }});
   const auto before = std::exchange(first_entry_, std::nullopt);
   if (const Result<> opened = replica_->open(); !opened) {
-    needs_its_state_ = opened.error().is<errors::StateBehindLogStart>();
-    if (!needs_its_state_ && !disk.faults.fails) violation(id(), "does not start: " + opened.error().message);
-    return end_process();
+    needs_state_restore_ = opened.error().is<errors::StateBehindLogStart>();
+    if (!needs_state_restore_ && !disk.faults.fail_all_writes) throw_violation(id(), "does not start: " + opened.error().message);
+    return terminate_process();
   }
-  set_info(replica_->info());
+  set_local_info(replica_->node_info());
   Network& network = *this;
   replica_->connect(network);
   woken_ = true;
-  // A member that catches up may need these entries. A single node needs none, and RaftNode::continue_as_only_voter()
+  // A member that catches up may need these entries. A single node needs none, and RaftNode::continue_as_sole_voter()
   // drops them.
-  if (!before || !disk.trimmed || raft() == nullptr || raft()->members().all.size() == 1) return;
-  if (raft()->first() > *before && std::ranges::count(disk.log.entries, EntryKind::members, &Entry::kind) == 0)
-    violation(id(), fmt::format("had entry {} for other members, and lost it by a restart", *before));
+  if (!before || !disk.trimmed || raft() == nullptr || raft()->members().items.size() == 1) return;
+  if (raft()->first_index() > *before && std::ranges::count(disk.log.entries, EntryKind::members, &Entry::kind) == 0)
+    throw_violation(id(), fmt::format("had entry {} for other members, and lost it by a restart", *before));
 }
 
 std::unique_ptr<LogStorage> Node::open_log() {
   return std::make_unique<SimulatedLog>(cluster_.world, clock, disk, log_);
 }
 
-void Node::end_process() {
+void Node::terminate_process() {
   if (log_ != nullptr) log_->crash();
   fetches_ = {};
   replica_.reset();
@@ -76,12 +76,12 @@ void Node::end_process() {
 
 void Node::crash() {
   if (!replica_) return;
-  if (raft() != nullptr && raft()->snapshot() != 0 && raft()->snapshot() == disk.log.snapshot.index)
-    first_entry_ = raft()->first();
+  if (raft() != nullptr && raft()->snapshot_index() != 0 && raft()->snapshot_index() == disk.log.snapshot.index)
+    first_entry_ = raft()->first_index();
   // A snapshot in progress may reach the disk. A copy for a member can have the index of the snapshot before it.
   const auto snapshot = [this] { return std::pair(disk.log.snapshot.index, disk.reference); };
   const auto before = snapshot();
-  end_process();
+  terminate_process();
   if (snapshot() != before) first_entry_.reset();
   // The last applied command would also tell the next process what is committed.
   World& world = cluster_.world;
@@ -89,12 +89,12 @@ void Node::crash() {
   const bool noticed = world.chance(0.5);  // otherwise its machine has failed, and closes no connections
   for (const auto& other : cluster_.nodes) {
     if (other->hellos_.erase(number) == 0 || !noticed) continue;
-    other->replica_->connection_lost(id());
-    other->replica_->process_ended(id());
+    other->replica_->on_disconnected(id());
+    other->replica_->on_peer_exited(id());
   }
 }
 
-void Node::lose_folder() {
+void Node::lose_data_directory() {
   crash();
   disk = {.node = id(), .member = ++cluster_.last_member_};
   lost_state_ = {};
@@ -107,7 +107,7 @@ void Node::lose_state() {
   disk.synced_state = disk.state = {};
 }
 
-void Node::put_state_back() {
+void Node::restore_lost_state() {
   crash();
   if (lost_state_.applied.index > disk.state.applied.index) disk.synced_state = disk.state = lost_state_;
 }
@@ -115,79 +115,79 @@ void Node::put_state_back() {
 bool Node::step() {
   if (!replica_ || clock.is_blocked()) return false;
   const std::uint64_t now = cluster_.world.step;
-  if (fetches_.due(now) || (log_ != nullptr && log_->jobs.due(now))) {
+  if (fetches_.has_due_job(now) || (log_ != nullptr && log_->jobs.has_due_job(now))) {
     woken_ = true;
     fetches_.run_due(now);
     if (log_ != nullptr) log_->jobs.run_due(now);
   }
-  if (!std::exchange(woken_, false) && clock.now() < next_turn_) return false;
+  if (!std::exchange(woken_, false) && clock.now() < next_poll_) return false;
   const bool was_open = log_ != nullptr;
-  next_turn_ = replica_->turn();
+  next_poll_ = replica_->poll();
   cluster_.history.counters.reopened += !was_open && log_ != nullptr;
   check_invariants();
-  if (has_watcher_ && std::exchange(watched_, visible()) < visible())
-    replica_->settled().when_reached(watched_, [this, index = watched_] { cluster_.told(*this, index); });
+  if (has_watcher_ && std::exchange(watched_, visible_index()) < visible_index())
+    replica_->propagated_index().when_reached(watched_, [this, index = watched_] { cluster_.record_client_observation(*this, index); });
   return true;
 }
 
 void Node::check_invariants() {
   // Only a failed disk and a change of the members close the log.
-  const std::optional<Error>& why = replica_->failure();
-  needs_its_state_ = why && why->is<errors::StateBehindLogStart>();
-  if (why && why->code != Code::unavailable && !needs_its_state_)
-    violation(id(), "stopped with an error: " + why->message);
+  const std::optional<Error>& error = replica_->failure();
+  needs_state_restore_ = error && error->is<errors::StateBehindLogStart>();
+  if (error && error->code != Code::unavailable && !needs_state_restore_)
+    throw_violation(id(), "stopped with an error: " + error->message);
   if (raft() == nullptr) return;
   if (const Index index = raft()->members_index(); std::exchange(checked_members_, index) != index) {
-    cluster_.history.has_members(id(), index, raft()->members());
-    cluster_.disturbed();
+    cluster_.history.record_members(id(), index, raft()->members());
+    cluster_.mark_disturbed();
   }
-  if (!raft()->lacks_state() && std::max(disk.last(), disk.log.snapshot.index) < raft()->applied())
-    violation(id(), fmt::format("has applied entry {}, which is not on its disk", raft()->applied()));
+  if (!raft()->is_state_missing() && std::max(disk.last_index(), disk.log.snapshot.index) < raft()->applied_index())
+    throw_violation(id(), fmt::format("has applied entry {}, which is not on its disk", raft()->applied_index()));
 }
 
 // --- clients ---
 
-Node::Acknowledged Node::propose(const std::string& command, Log::Timeout timeout) {
+Node::AckFlag Node::propose(const std::string& command, Log::Timeout timeout) {
   const auto acknowledged = std::make_shared<bool>(false);
   if (!replica_) return acknowledged;
-  replica_->propose(command, timeout, [this, command, acknowledged](const Result<std::string>& answer) {
-    const Index index = cluster_.history.answered(id(), command, answer, visible());
+  replica_->propose(command, timeout, [this, command, acknowledged](const Result<std::string>& response) {
+    const Index index = cluster_.history.record_response(id(), command, response, visible_index());
     *acknowledged = index != 0;
-    if (index != 0) cluster_.told(*this, index);
+    if (index != 0) cluster_.record_client_observation(*this, index);
   });
   return acknowledged;
 }
 
 void Node::read() {
   if (!replica_) return;
-  replica_->read_barrier(kRequestTimeout, [this, began = cluster_.history.newest()](const Result<>& done) {
-    if (done) cluster_.history.read(id(), began, visible());
+  replica_->read_barrier(kRequestTimeout, [this, start_index = cluster_.history.latest_index()](const Result<>& done) {
+    if (done) cluster_.history.record_read(id(), start_index, visible_index());
   });
 }
 
 // --- the network, as a node sees it ---
 
-void Node::connect_to(std::vector<Peer> peers) {
+void Node::set_peers(std::vector<Peer> peers) {
   peers_ = std::move(peers);
   cluster_.connections_changed_ = true;
 }
 
-void Node::set_info(NodeInfo self) {
+void Node::set_local_info(NodeInfo self) {
   info_ = std::move(self);
-  ++info_number_;
+  ++info_version_;
   cluster_.connections_changed_ = true;
 }
 
 // The other node connects again at once.
-void Node::refuse(NodeId node, Error why) {
+void Node::reject(NodeId node, Error error) {
   Node& other = cluster_.node(node);
   if (other.hellos_.erase(number) == 0) return;
-  other.replica_->refused({id(), options.address}, why);
-  other.replica_->connection_lost(id());
+  other.replica_->on_rejected({id(), options.address}, error);
+  other.replica_->on_disconnected(id());
   cluster_.connections_changed_ = true;
 }
 
-bool Node::wants(const Node& other) const {
+bool Node::has_peer(const Node& other) const {
   return std::ranges::find(peers_, other.id(), &Peer::id) != peers_.end();
 }
 
@@ -195,17 +195,17 @@ void Node::send(NodeId to, std::string message) {
   cluster_.send(*this, cluster_.node(to), std::move(message));
 }
 
-void Node::fetch(const Peer& from, std::string name, Path into, std::move_only_function<void(Result<>)> then) {
+void Node::fetch_file(const Peer& from, std::string name, Path destination, std::move_only_function<void(Result<>)> callback) {
   World& world = cluster_.world;
-  auto finish = [this, &world, &source = cluster_.node(from.id), name, into, then = std::move(then)]() mutable {
+  auto finish = [this, &world, &source = cluster_.node(from.id), name, destination, callback = std::move(callback)]() mutable {
     const auto file = source.disk.snapshots.find(name);
-    if (!hellos_.contains(source.number) || file == source.disk.snapshots.end() || world.chance(cluster_.faults.loss))
-      return then(fail(Code::unavailable, "the transfer failed"));
-    State& copy = disk.snapshots[into] = file->second;
+    if (!hellos_.contains(source.number) || file == source.disk.snapshots.end() || world.chance(cluster_.faults.loss_probability))
+      return callback(fail(Code::unavailable, "the transfer failed"));
+    State& copy = disk.snapshots[destination] = file->second;
     if (world.chance(0.02)) ++copy.hash;  // damaged
-    then({});
+    callback({});
   };
-  fetches_.add(clock.step() + 1 + world.random(10 * cluster_.faults.max_delay), std::move(finish));
+  fetches_.add(clock.step() + 1 + world.random(10 * cluster_.faults.max_delay_steps), std::move(finish));
 }
 
 }  // namespace cc::consensus::simulation

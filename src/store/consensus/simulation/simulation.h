@@ -13,12 +13,12 @@ namespace cc::consensus::simulation {
 struct Scenario {
   std::uint64_t nodes = 3;     // at the start
   bool minority_down = false;  // a minority stays down after the last fault
-  bool members_change = false;
-  bool folders_are_lost = false;  // nodes lose their data folder, and come back with the same node id
+  bool membership_changes = false;
+  bool directory_loss = false;  // nodes lose their data folder, and come back with the same node id
   bool only_observers = false;    // nodes that join get no vote
-  bool states_are_lost = false;   // of all nodes but one at once, and there are no copies
+  bool state_loss = false;   // of all nodes but one at once, and there are no copies
   bool late_transfers = false;    // a node is asked to lead, and gets that message while it installs a snapshot
-  bool half_failures = false;     // instead of all other faults, one at a time: see half_failures.h
+  bool partial_failures = false;     // instead of all other faults, one at a time: see half_failures.h
 };
 
 // Returns the violated guarantee. Nothing: the nodes agreed all the time, and made progress after the faults ended.

@@ -28,7 +28,7 @@ std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
   return value ? std::strtoull(value, nullptr, 10) : otherwise;
 }
 
-std::string how_to_repeat(std::uint64_t seed) {
+std::string reproduction_hint(std::uint64_t seed) {
   const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();
   return "CC_SEED=" + std::to_string(seed) + " " + std::filesystem::read_symlink("/proc/self/exe").string() +
          " --gtest_filter=" + test.test_suite_name() + "." + test.name();
@@ -49,15 +49,15 @@ void run(const Scenario& scenario) {
   std::uint64_t failed = 0;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     if ((seed - first) % 100 == 0) std::cout << "from seed " << seed << std::endl;
-    hint_after_abort = "Repeat it: " + how_to_repeat(seed) + "\n";
+    hint_after_abort = "Repeat it: " + reproduction_hint(seed) + "\n";
     const auto violation = simulate(scenario, seed, {}, sum);
-    if (violation && ++failed <= 5) ADD_FAILURE() << *violation << "\nRepeat it: " << how_to_repeat(seed);
+    if (violation && ++failed <= 5) ADD_FAILURE() << *violation << "\nRepeat it: " << reproduction_hint(seed);
   }
-  std::cout << seeds << " clusters, " << failed << " failed; " << sum.commands << " commands, " << sum.answers
+  std::cout << seeds << " clusters, " << failed << " failed; " << sum.commands << " commands, " << sum.responses
             << " acknowledged, " << sum.reads << " reads, " << sum.elections << " elections, " << sum.snapshots
-            << " snapshots restored, " << sum.changes << " membership changes, " << sum.lost_folders
+            << " snapshots restored, " << sum.changes << " membership changes, " << sum.lost_directories
             << " folders lost, " << sum.lost_states << " states lost, " << sum.transfers << " transfers, "
-            << sum.reopened << " logs reopened, " << sum.lagging << " steps with a node behind its site" << std::endl;
+            << sum.reopened << " logs reopened, " << sum.lagging_steps << " steps with a node behind its site" << std::endl;
 }
 
 TEST(Simulation, ThreeNodesAgree) {
@@ -76,56 +76,56 @@ TEST(Simulation, ThreeNodesIgnoreLateTransfers) {
   run({.nodes = 3, .late_transfers = true});
 }
 TEST(Simulation, ThreeNodesFailHalf) {
-  run({.nodes = 3, .half_failures = true});
+  run({.nodes = 3, .partial_failures = true});
 }
 TEST(Simulation, FiveNodesFailHalf) {
-  run({.nodes = 5, .half_failures = true});
+  run({.nodes = 5, .partial_failures = true});
 }
 TEST(Simulation, OneNodeGrowsToAGroup) {
-  run({.nodes = 1, .members_change = true});
+  run({.nodes = 1, .membership_changes = true});
 }
 TEST(Simulation, ThreeNodesChangeMembers) {
-  run({.nodes = 3, .members_change = true});
+  run({.nodes = 3, .membership_changes = true});
 }
 TEST(Simulation, FiveNodesChangeMembers) {
-  run({.nodes = 5, .members_change = true});
+  run({.nodes = 5, .membership_changes = true});
 }
 TEST(Simulation, OneNodeGrowsToAGroupThatLosesFolders) {
-  run({.nodes = 1, .members_change = true, .folders_are_lost = true});
+  run({.nodes = 1, .membership_changes = true, .directory_loss = true});
 }
 TEST(Simulation, ThreeNodesLoseFolders) {
-  run({.nodes = 3, .members_change = true, .folders_are_lost = true});
+  run({.nodes = 3, .membership_changes = true, .directory_loss = true});
 }
 TEST(Simulation, FiveNodesLoseFolders) {
-  run({.nodes = 5, .members_change = true, .folders_are_lost = true});
+  run({.nodes = 5, .membership_changes = true, .directory_loss = true});
 }
 TEST(Simulation, OneVoterServesObservers) {
-  run({.nodes = 1, .members_change = true, .only_observers = true});
+  run({.nodes = 1, .membership_changes = true, .only_observers = true});
 }
 TEST(Simulation, TwoOfThreeNodesLoseTheirState) {
-  run({.nodes = 3, .states_are_lost = true});
+  run({.nodes = 3, .state_loss = true});
 }
 TEST(Simulation, FourOfFiveNodesLoseTheirState) {
-  run({.nodes = 5, .states_are_lost = true});
+  run({.nodes = 5, .state_loss = true});
 }
 
 // Three nodes without faults, which have elected a leader.
 struct CalmCluster {
   CalmCluster() {
     set_log_level(LogLevel::off);
-    cluster.held = 0;
-    cluster.form(3);
-    cluster.run(10 * kStepsOfATimeout);
+    cluster.hold_probability = 0;
+    cluster.bootstrap(3);
+    cluster.run(10 * kStepsPerElectionTimeout);
   }
-  Node& follower() { return *cluster.nodes[cluster.nodes[0]->leads() ? 1 : 0]; }
+  Node& follower() { return *cluster.nodes[cluster.nodes[0]->is_leader() ? 1 : 0]; }
 
   const Options settings = [] {
     Options options;
     options.directory = "/nonexistent";
     options.join = true;
     options.secret = "not used";
-    options.election_timeout = kStepsOfATimeout * kStep;
-    options.heartbeat_interval = 2 * kStepsOfATick * kStep;
+    options.election_timeout = kStepsPerElectionTimeout * kStep;
+    options.heartbeat_interval = 2 * kStepsPerTick * kStep;
     return options;
   }();
   World world{1, {}};
@@ -139,17 +139,17 @@ TEST(SimulatedFollower, HearsNoLeaderInAMessageThatRaftIgnores) {
   CalmCluster calm;
   Node& leader = *calm.cluster.leader();
   Node& follower = calm.follower();
-  leader.clock.block(kStepsOfATimeout);
-  calm.cluster.run(kStepsOfATimeout / 2);
-  const Mono heard = follower.raft()->leader_heard();
+  leader.clock.block(kStepsPerElectionTimeout);
+  calm.cluster.run(kStepsPerElectionTimeout / 2);
+  const SteadyTime last_contact = follower.raft()->last_leader_contact();
 
   constexpr std::string_view kHeartbeatResponse = "\x08\x09";  // eraftpb.Message with only its type
-  follower.replica()->received(leader.id(),
+  follower.replica()->on_message(leader.id(),
                                encode(cc_message{.bytes = {kHeartbeatResponse.data(), kHeartbeatResponse.size()}}));
   calm.cluster.run(1);
 
   ASSERT_EQ(follower.raft()->leader(), leader.id());
-  if (follower.raft()->leader_heard() != heard) FAIL() << "the follower takes it for a heartbeat";
+  if (follower.raft()->last_leader_contact() != last_contact) FAIL() << "the follower takes it for a heartbeat";
 }
 
 // Whether a follower stays current for longer than a lease, only by the offers of a leader that then hangs.
@@ -159,22 +159,22 @@ bool takes_offered_leases(bool is_removed) {
   Node& leader = *cluster.leader();
   Node& follower = calm.follower();
   if (is_removed) {
-    leader.replica()->change({.kind = Change::Kind::remove, .node = follower.id()}, kRequestTimeout,
+    leader.replica()->change_membership({.kind = MembershipChange::Kind::remove, .node = follower.id()}, kRequestTimeout,
                              [](const Result<>&) {});
-    for (std::uint64_t step = 0; step < kStepsOfATimeout && follower.raft()->members().all.size() == 3; ++step)
+    for (std::uint64_t step = 0; step < kStepsPerElectionTimeout && follower.raft()->members().items.size() == 3; ++step)
       cluster.run(1);
-    EXPECT_EQ(follower.raft()->members().all.size(), 2U);
+    EXPECT_EQ(follower.raft()->members().items.size(), 2U);
   }
-  leader.clock.block(kStepsOfATimeout);
-  const Mono end = follower.clock.now() + Settling::lease_for(calm.settings, true) + 10 * kStep;
+  leader.clock.block(kStepsPerElectionTimeout);
+  const SteadyTime end = follower.clock.now() + ReadLease::lease_duration(calm.settings, true) + 10 * kStep;
   while (follower.clock.now() < end) {
     const ProgressReport offer{
-        .sent = leader.clock.now(), .sent_after = follower.clock.now(), .committed = follower.raft()->commit()};
-    follower.replica()->received(leader.id(), encode(offer));
+        .sent_at = leader.clock.now(), .sent_after = follower.clock.now(), .commit_index = follower.raft()->commit_index()};
+    follower.replica()->on_message(leader.id(), encode(offer));
     cluster.run(1);
   }
-  EXPECT_FALSE(follower.raft()->stale()) << "only the lease decides";
-  return !follower.replica()->stale();
+  EXPECT_FALSE(follower.raft()->is_stale()) << "only the lease decides";
+  return !follower.replica()->is_stale();
 }
 
 // No change waits for it, so it could be current without what its site has settled.
@@ -188,35 +188,35 @@ TEST(SimulatedLease, OfOthersIsRespectedAfterTheLogHasReopened) {
   CalmCluster calm;
   Node& leader = *calm.cluster.leader();
   Node& follower = calm.follower();
-  Node& other = *calm.cluster.nodes[calm.cluster.nodes[2]->leads() ? 1 : 2];
+  Node& other = *calm.cluster.nodes[calm.cluster.nodes[2]->is_leader() ? 1 : 2];
   const auto run_until = [&](const auto& is_true) {
-    for (std::uint64_t step = 0; step < 10 * kStepsOfATimeout && !is_true(); ++step)
+    for (std::uint64_t step = 0; step < 10 * kStepsPerElectionTimeout && !is_true(); ++step)
       calm.cluster.run(1);
     return is_true();
   };
-  follower.disk.faults.fails_once = true;
+  follower.disk.faults.fail_next_write = true;
   leader.propose("first");
   ASSERT_TRUE(run_until([&] { return follower.raft() == nullptr; }));
-  calm.cluster.run(calm.settings.reopen_delay / kStep - kStepsOfATick);
+  calm.cluster.run(calm.settings.reopen_delay / kStep - kStepsPerTick);
   ASSERT_EQ(follower.raft(), nullptr);
 
-  other.clock.block(kStepsOfATimeout);  // it sends no further report, and its lease lasts
+  other.clock.block(kStepsPerElectionTimeout);  // it sends no further report, and its lease lasts
   leader.propose("second");
-  ASSERT_TRUE(run_until([&] { return follower.visible() > other.visible(); }));
-  calm.cluster.run(3 * kStepsOfATick);  // for the report of the leader
-  EXPECT_LT(follower.replica()->settled().get(), follower.visible());
+  ASSERT_TRUE(run_until([&] { return follower.visible_index() > other.visible_index(); }));
+  calm.cluster.run(3 * kStepsPerTick);  // for the report of the leader
+  EXPECT_LT(follower.replica()->propagated_index().get(), follower.visible_index());
 }
 
 TEST(SimulationSeed, RepeatsTheSameRun) {
   set_log_level(LogLevel::off);
-  const auto counters_of = [](std::uint64_t seed) {
+  const auto run_seed = [](std::uint64_t seed) {
     Counters counters;
-    simulate({.members_change = true, .folders_are_lost = true}, seed, {}, counters);
+    simulate({.membership_changes = true, .directory_loss = true}, seed, {}, counters);
     return counters;
   };
-  const Counters first = counters_of(1);
-  EXPECT_TRUE(counters_of(1) == first);
-  EXPECT_FALSE(counters_of(2) == first);
+  const Counters first = run_seed(1);
+  EXPECT_TRUE(run_seed(1) == first);
+  EXPECT_FALSE(run_seed(2) == first);
 }
 
 }  // namespace

@@ -15,14 +15,14 @@ namespace cc::consensus::simulation {
 
 // Time advances in steps.
 inline constexpr std::chrono::milliseconds kStep{10};
-inline constexpr std::uint64_t kStepsOfATick = 5, kStepsOfATimeout = 100;  // the election timeout
+inline constexpr std::uint64_t kStepsPerTick = 5, kStepsPerElectionTimeout = 100;  // the election timeout
 
 // Thrown when a guarantee does not hold.
 struct Violation {
   std::string text;
 };
-[[noreturn]] inline void violation(const NodeId& node, const std::string& what) {
-  throw Violation{"node " + node.text() + " " + what};
+[[noreturn]] inline void throw_violation(const NodeId& node, const std::string& message) {
+  throw Violation{"node " + node.text() + " " + message};
 }
 
 // Rules of raft-rs that RaftNode keeps with the help of its storage. A test can let the storage break them.
@@ -55,12 +55,12 @@ class MachineClock final : public Clock {
   explicit MachineClock(World& world)
       : world_(world),
         origin_(world.random(1'000'000)),
-        percent_(100 - kMaxDriftPercent + world.random(2 * kMaxDriftPercent)) {}
+        rate_percent_(100 - kMaxDriftPercent + world.random(2 * kMaxDriftPercent)) {}
 
-  Mono now() const override {
-    return Mono(Mono::duration(kStep) / 100 * static_cast<std::int64_t>((origin_ + step()) * percent_));
+  SteadyTime now() const override {
+    return SteadyTime(SteadyTime::duration(kStep) / 100 * static_cast<std::int64_t>((origin_ + step()) * rate_percent_));
   }
-  Wall wall() const override { return Wall(std::chrono::floor<std::chrono::milliseconds>(now().time_since_epoch())); }
+  Timestamp wall_time() const override { return Timestamp(std::chrono::floor<std::chrono::milliseconds>(now().time_since_epoch())); }
 
   // The present call of the log thread takes so long. It returns at once, but the machine is ahead of the world from
   // then on, and does nothing until the world has caught up.
@@ -70,7 +70,7 @@ class MachineClock final : public Clock {
 
  private:
   const World& world_;
-  const std::uint64_t origin_, percent_;
+  const std::uint64_t origin_, rate_percent_;
   std::uint64_t blocked_until_ = 0;
 };
 

@@ -12,40 +12,40 @@
 
 namespace cc::consensus {
 
-class SnapshotFiles final : public SnapshotStore {
+class FileSnapshotStore final : public SnapshotStore {
  public:
   // write() and verify() end early, with `unavailable`, once `stop` is requested.
-  SnapshotFiles(const Path& log_folder, std::uint64_t min_free_disk, std::stop_token stop = {});
+  FileSnapshotStore(const Path& log_directory, std::uint64_t min_free_bytes, std::stop_token stop = {});
 
   Result<> prepare() const override;  // also creates the folder
-  void found(const SnapshotReference& reference) override { last_ = reference.applied.index; }
-  Path file(const SnapshotReference& reference) const override { return file(reference.applied.index); }
+  void on_loaded(const SnapshotReference& reference) override { latest_index_ = reference.applied.index; }
+  Path file_path(const SnapshotReference& reference) const override { return file_path(reference.applied.index); }
   Result<> verify(const Path& file, const SnapshotReference& reference) const override;
   Result<> check_free_space(std::uint64_t bytes) const override;
-  void done(const SnapshotReference& reference) override;
+  void on_committed(const SnapshotReference& reference) override;
 
-  bool may_begin(std::uint64_t bytes) override;
+  bool can_start(std::uint64_t bytes) override;
   Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const override;
-  void failed(const Error& why) override;
-  void reset_delay() override { not_before_ = {}; }
+  void on_failure(const Error& error) override;
+  void reset_backoff() override { not_before_ = {}; }
 
-  Path file_to_fetch() override;
-  Result<> keep_fetched(const Path& fetched, const SnapshotReference& reference) override;
+  Path make_fetch_path() override;
+  Result<> commit_fetched(const Path& fetched, const SnapshotReference& reference) override;
   void remove_fetched(const Path& fetched) override;
 
-  const Path& folder() const { return folder_; }
+  const Path& directory() const { return directory_; }
   std::uint64_t bytes_on_disk() const noexcept;
 
  private:
-  Path file(Index index) const;
+  Path file_path(Index index) const;
 
-  const Path folder_;
-  const std::uint64_t min_free_disk_;
+  const Path directory_;
+  const std::uint64_t min_free_bytes_;
   const std::stop_token stop_;
-  Index last_ = 0;             // of the newest snapshot that the log has
-  std::uint64_t fetches_ = 0;  // number of fetched files
+  Index latest_index_ = 0;             // of the newest snapshot that the log has
+  std::uint64_t fetch_count_ = 0;  // number of fetched files
   std::chrono::steady_clock::time_point not_before_{};
-  std::chrono::seconds delay_;
+  std::chrono::seconds backoff_;
 };
 
 }  // namespace cc::consensus

@@ -15,10 +15,10 @@ std::string SnapshotMessage::encode() const {
 
 Result<SnapshotMessage> SnapshotMessage::decode(std::string_view bytes) {
   const auto in = parse_as<peer::SnapshotOffer>(bytes);
-  if (!in) return not_understood();
+  if (!in) return unknown_message_error();
   SnapshotMessage offer{.members_index = in->members_index()};
   TRY(offer.reference, SnapshotReference::decode(in->reference()));
-  TRY(offer.members, Members::decode(in->members()));
+  TRY(offer.members, MemberList::decode(in->members()));
   return offer;
 }
 

@@ -13,7 +13,7 @@ namespace cc::consensus {
 
 struct SnapshotMessage {
   SnapshotReference reference;  // the file to fetch, unless it is empty
-  Members members;
+  MemberList members;
   Index members_index = 0;
 
   std::string encode() const;

@@ -21,48 +21,48 @@ class SnapshotReceiver {
     MemberId from = 0;
     std::string message;  // for raft-rs
   };
-  struct Installed {
-    SnapshotPoint point;
+  struct InstalledSnapshot {
+    SnapshotMetadata metadata;
     SnapshotReference reference;
   };
 
   SnapshotReceiver(LogStorage& storage, SnapshotStore& store) : storage_(storage), store_(store) {}
   SnapshotReceiver(const SnapshotReceiver&) = delete;
 
-  // Both require: !busy()
-  void begin_without_file(Offer offer, const SnapshotReference& reference);
-  // Returns the file to fetch it into; fetched() must follow. unavailable when the disk has no room for it.
-  Result<Path> begin_fetch(Offer offer, const SnapshotReference& reference);
+  // Both require: !is_busy()
+  void start_without_file(Offer offer, const SnapshotReference& reference);
+  // Returns the file to fetch it into; on_fetched() must follow. unavailable when the disk has no room for it.
+  Result<Path> start_fetch(Offer offer, const SnapshotReference& reference);
   // Verifies the file. After any error the snapshot is dropped, and the leader offers it again.
-  void fetched(const Path& into, Result<> how);
+  void on_fetched(const Path& destination, Result<> result);
   // Returns the offer once, when it may be passed to raft-rs.
-  std::optional<Offer> take_verified();
+  std::optional<Offer> take_verified_offer();
   void drop();
-  // Replaces the log by LogStorage::put_snapshot(); finish() must follow its end. internal when this is not the
+  // Replaces the log by LogStorage::save_snapshot(); finish() must follow its end. internal when this is not the
   // snapshot that was fetched.
-  Result<> install(SnapshotPoint point, const SnapshotReference& reference);
-  Installed finish();  // requires: installing()
+  Result<> install(SnapshotMetadata metadata, const SnapshotReference& reference);
+  InstalledSnapshot finish();  // requires: is_installing()
   void close() { closing_ = true; }
 
-  bool busy() const { return current_.has_value(); }
-  bool installing() const { return current_ && current_->point; }
+  bool is_busy() const { return current_.has_value(); }
+  bool is_installing() const { return current_ && current_->metadata; }
 
  private:
-  struct InProgress {
+  struct Transfer {
     std::optional<Offer> offer;  // until it is passed to raft-rs
     SnapshotReference reference;
     Path file;                           // the fetched file; empty: there is none
-    Result<> verdict;                    // of the verification; written by a worker thread
+    Result<> verify_result;                    // of the verification; written by a worker thread
     bool verified = false;               // it may be passed to raft-rs
-    std::optional<SnapshotPoint> point;  // set while it is being written to the log
+    std::optional<SnapshotMetadata> metadata;  // set while it is being written to the log
   };
 
-  void verification_ended();
+  void on_verified();
 
   LogStorage& storage_;
   SnapshotStore& store_;
   bool closing_ = false;
-  std::optional<InProgress> current_;
+  std::optional<Transfer> current_;
 };
 
 }  // namespace cc::consensus

@@ -15,75 +15,75 @@
 
 namespace cc::consensus {
 
-class SnapshotTaker {
+class Snapshotter {
  public:
-  class Owner {
+  class Delegate {
    public:
-    virtual ~Owner() = default;
+    virtual ~Delegate() = default;
     virtual Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot() = 0;
     // This node leads, and a member that may return soon lacks entries up to `index`, or installs a snapshot.
-    virtual bool member_is_behind(Index index) const = 0;
+    virtual bool has_lagging_member(Index index) const = 0;
   };
 
-  SnapshotTaker(const Clock& clock, LogStorage& storage, SnapshotStore& store, const Options& options, Owner& owner)
-      : clock_(clock), storage_(storage), store_(store), options_(options), owner_(owner) {}
-  SnapshotTaker(const SnapshotTaker&) = delete;
+  Snapshotter(const Clock& clock, LogStorage& storage, SnapshotStore& store, const Options& options, Delegate& delegate)
+      : clock_(clock), storage_(storage), store_(store), options_(options), delegate_(delegate) {}
+  Snapshotter(const Snapshotter&) = delete;
 
   // --- events ---
-  void loaded(SnapshotPoint point, const SnapshotReference& reference);     // the snapshot of the log on disk
-  void installed(SnapshotPoint point, const SnapshotReference& reference);  // a snapshot from the leader
-  void entry_applied(std::size_t bytes);
-  // Whether a member needs a copy of the state. `last`: the last entry of the log.
-  void set_copy_wanted(bool wanted, Index last);
+  void on_loaded(SnapshotMetadata metadata, const SnapshotReference& reference);     // the snapshot of the log on disk
+  void on_installed(SnapshotMetadata metadata, const SnapshotReference& reference);  // a snapshot from the leader
+  void on_entry_applied(std::size_t bytes);
+  // Whether a member needs a copy of the state. `last_index`: the last entry of the log.
+  void set_copy_requested(bool requested, Index last_index);
   void close() { closing_ = true; }  // a snapshot in progress is dropped
 
-  // `applied`: the last applied entry. `requested`: by an operator, regardless of the size of the log.
-  bool is_due(Index applied, const Members& members, bool requested) const;
-  // Starts to write the state at `point`, if that is possible now. Unless that fails, it is passed to
-  // LogStorage::put_snapshot(), and end() must get the result. requires: !busy(), and the storage is not putting()
-  void begin(SnapshotPoint point, bool requested);
-  struct Taken {
+  // `applied_index`: the last applied entry. `requested`: by an operator, regardless of the size of the log.
+  bool is_due(Index applied_index, const MemberList& members, bool requested) const;
+  // Starts to write the state at `metadata`, if that is possible now. Unless that fails, it is passed to
+  // LogStorage::save_snapshot(), and finish() must get the result. requires: !is_busy(), and the storage is not is_saving_snapshot()
+  void start(SnapshotMetadata metadata, bool requested);
+  struct SnapshotResult {
     SnapshotReference reference;
-    Index until = 0;  // entries up to here are not needed in memory any more
+    Index compact_index = 0;  // entries up to here are not needed in memory any more
   };
   // On success the snapshot is the newest.
-  std::optional<Taken> end(Result<> how);
+  std::optional<SnapshotResult> finish(Result<> result);
 
-  bool busy() const { return current_ != nullptr; }
-  const SnapshotPoint& newest() const { return newest_; }
-  bool has_snapshot() const { return size_ != 0; }  // false while newest() is only the list of the initial members
+  bool is_busy() const { return current_ != nullptr; }
+  const SnapshotMetadata& latest() const { return latest_; }
+  bool has_snapshot() const { return size_ != 0; }  // false while latest() is only the list of the initial members
 
  private:
-  struct InProgress {
+  struct PendingSnapshot {
     std::unique_ptr<StateMachine::Snapshot> source;
-    std::optional<Result<SnapshotReference>> written;  // by a worker thread
-    SnapshotPoint point;
+    std::optional<Result<SnapshotReference>> write_result;  // by a worker thread
+    SnapshotMetadata metadata;
     std::uint64_t bytes_applied = 0;
-    unsigned keep = 1;
-    bool copies = true;  // false: the state stays in the machine's own file
+    unsigned trailing_entries = 1;
+    bool makes_copy = true;  // false: the state stays in the machine's own file
   };
-  struct CopyWanted {
-    Index from = 0;
-    Mono since{};
+  struct CopyRequest {
+    Index min_index = 0;
+    SteadyTime requested_at{};
   };
 
-  void written();
-  bool is_copied(std::uint64_t bytes) const { return bytes <= options_.copied_state; }
-  bool copy_is_due(Index applied) const;
-  bool others_need_entries() const;
-  std::uint64_t bytes_between_snapshots(const Members& members) const;
-  unsigned entries_worth_keeping() const;
+  void on_written();
+  bool should_copy(std::uint64_t bytes) const { return bytes <= options_.max_snapshot_copy_bytes; }
+  bool is_copy_due(Index applied_index) const;
+  bool should_retain_entries() const;
+  std::uint64_t bytes_between_snapshots(const MemberList& members) const;
+  unsigned trailing_entry_count() const;
 
   const Clock& clock_;
   LogStorage& storage_;
   SnapshotStore& store_;
   const Options& options_;
-  Owner& owner_;
+  Delegate& delegate_;
   bool closing_ = false;
 
-  std::unique_ptr<InProgress> current_;
-  std::optional<CopyWanted> copy_wanted_;
-  SnapshotPoint newest_;
+  std::unique_ptr<PendingSnapshot> current_;
+  std::optional<CopyRequest> copy_request_;
+  SnapshotMetadata latest_;
   std::uint64_t size_ = 0;               // of the newest snapshot
   bool in_place_ = false;                // the newest snapshot has no file
   std::deque<std::size_t> entry_sizes_;  // of the entries that were applied last

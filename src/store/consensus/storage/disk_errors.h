@@ -10,13 +10,13 @@
 namespace cc::consensus {
 
 // `error`: the errno of a system call.
-inline std::unexpected<Error> disk_failure(const Phrase& doing, const Path& path, int error) {
+inline std::unexpected<Error> disk_error(const LocalizedMessage& operation, const Path& path, int error) {
   return fail(errors::RaftFileOperationFailed{
-      .operation = doing, .path = path.string(), .cause = std::system_category().message(error)});
+      .operation = operation, .path = path.string(), .cause = std::system_category().message(error)});
 }
 
-inline std::unexpected<Error> damaged_log(const Phrase& what) {
-  return fail(errors::RaftLogDamaged{.damage = what});
+inline std::unexpected<Error> corrupt_log_error(const LocalizedMessage& detail) {
+  return fail(errors::RaftLogDamaged{.damage = detail});
 }
 
 }  // namespace cc::consensus

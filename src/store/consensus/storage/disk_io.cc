@@ -24,15 +24,15 @@ constexpr std::size_t kDiskThreads = 4;  // a write does not wait for a new segm
 int write_durably(BlockWrite rest) {
   while (!rest.bytes.empty()) {
     const iovec part{const_cast<char*>(rest.bytes.data()), rest.bytes.size()};
-    ssize_t put = ::pwritev2(rest.fd, &part, 1, static_cast<off_t>(rest.offset), RWF_DSYNC);
-    if (put < 0 && errno == EOPNOTSUPP) {  // qemu has no pwritev2, and runs the images on other architectures
-      put = ::pwrite(rest.fd, part.iov_base, part.iov_len, static_cast<off_t>(rest.offset));
-      if (put >= 0 && ::fdatasync(rest.fd) != 0) return errno;
+    ssize_t written = ::pwritev2(rest.fd, &part, 1, static_cast<off_t>(rest.offset), RWF_DSYNC);
+    if (written < 0 && errno == EOPNOTSUPP) {  // qemu has no pwritev2, and runs the images on other architectures
+      written = ::pwrite(rest.fd, part.iov_base, part.iov_len, static_cast<off_t>(rest.offset));
+      if (written >= 0 && ::fdatasync(rest.fd) != 0) return errno;
     }
-    if (put < 0 && errno == EINTR) continue;
-    if (put < 0) return errno;
-    rest.bytes.remove_prefix(static_cast<std::size_t>(put));
-    rest.offset += static_cast<std::size_t>(put);
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return errno;
+    rest.bytes.remove_prefix(static_cast<std::size_t>(written));
+    rest.offset += static_cast<std::size_t>(written);
   }
   return 0;
 }
@@ -40,7 +40,7 @@ int write_durably(BlockWrite rest) {
 }  // namespace
 
 DiskIo::DiskIo(boost::asio::io_context& io) : io_(io), completions_(io) {
-  Descriptor events(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+  UniqueFd events(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
   if (events.get() < 0 || ::syscall(SYS_io_setup, 1, &context_) != 0) return;
   boost::system::error_code error;
   completions_.assign(events.get(), error);
@@ -48,35 +48,35 @@ DiskIo::DiskIo(boost::asio::io_context& io) : io_(io), completions_(io) {
 }
 
 DiskIo::~DiskIo() {
-  CHECK(idle(), running_);
+  CHECK(is_idle(), running_);
   if (context_ != 0) ::syscall(SYS_io_destroy, context_);
 }
 
 boost::asio::thread_pool& DiskIo::workers() {
   if (workers_) return *workers_;
-  sigset_t all, before;
-  sigfillset(&all);
-  pthread_sigmask(SIG_BLOCK, &all, &before);  // signals are for the main thread; the new threads inherit this
+  sigset_t all_signals, before;
+  sigfillset(&all_signals);
+  pthread_sigmask(SIG_BLOCK, &all_signals, &before);  // signals are for the main thread; the new threads inherit this
   workers_.emplace(kDiskThreads);
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   return *workers_;
 }
 
-void DiskIo::run(std::move_only_function<void()> work, std::move_only_function<void()> done) {
+void DiskIo::run(std::move_only_function<void()> work, std::move_only_function<void()> on_done) {
   ++running_;
-  boost::asio::post(workers(), [this, work = std::move(work), done = std::move(done)]() mutable {
+  boost::asio::post(workers(), [this, work = std::move(work), on_done = std::move(on_done)]() mutable {
     work();
-    boost::asio::post(io_, [this, finished = std::move(work), then = std::move(done)]() mutable {
+    boost::asio::post(io_, [this, finished = std::move(work), callback = std::move(on_done)]() mutable {
       --running_;
-      then();
+      callback();
     });
   });
 }
 
-void DiskIo::write(const BlockWrite& write, std::move_only_function<void(int error)> done) {
+void DiskIo::write(const BlockWrite& write, std::move_only_function<void(int error)> on_done) {
   CHECK(!write_done_);
   write_ = write;
-  write_done_ = std::move(done);
+  write_done_ = std::move(on_done);
   iocb request{};
   request.aio_lio_opcode = IOCB_CMD_PWRITE;
   request.aio_fildes = static_cast<std::uint32_t>(write.fd);
@@ -89,10 +89,10 @@ void DiskIo::write(const BlockWrite& write, std::move_only_function<void(int err
   iocb* requests[] = {&request};
   if (!completions_.is_open() || ::syscall(SYS_io_submit, context_, 1, requests) != 1) return write_on_thread();
   completions_.async_read_some(boost::asio::buffer(&completed_, sizeof completed_),
-                               [this](const boost::system::error_code&, std::size_t) { take_completion(); });
+                               [this](const boost::system::error_code&, std::size_t) { reap_completion(); });
 }
 
-void DiskIo::take_completion() {
+void DiskIo::reap_completion() {
   io_event event{};
   while (::syscall(SYS_io_getevents, context_, 1, 1, &event, nullptr) < 0 && errno == EINTR) {
   }

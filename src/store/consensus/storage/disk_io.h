@@ -14,28 +14,28 @@
 
 namespace cc::consensus {
 
-// All calls and all `done` functions are on the thread of the io_context; `done` never runs within a call. While it is
+// All calls and all `on_done` functions are on the thread of the io_context; `on_done` never runs within a call. While it is
 // idle, the io_context has no handler of it. The caller keeps the io_context from running out of work.
 class DiskIo {
  public:
   explicit DiskIo(boost::asio::io_context& io);
   DiskIo(const DiskIo&) = delete;
-  ~DiskIo();  // requires: idle()
+  ~DiskIo();  // requires: is_idle()
 
   // Runs `work` on another thread. Both functions are destroyed on the thread of the io_context.
-  void run(std::move_only_function<void()> work, std::move_only_function<void()> done);
+  void run(std::move_only_function<void()> work, std::move_only_function<void()> on_done);
 
-  // `done` gets 0 when the bytes are on disk, or an errno. requires: no other write is running
+  // `on_done` gets 0 when the bytes are on disk, or an errno. requires: no other write is running
   //
   // It uses the kernel's asynchronous I/O: then the disk starts at once, also if all cores are busy. If the kernel does
   // not complete the write that way, a thread repeats it.
-  void write(const BlockWrite& write, std::move_only_function<void(int error)> done);
+  void write(const BlockWrite& write, std::move_only_function<void(int error)> on_done);
 
-  bool idle() const { return running_ == 0 && !write_done_; }
+  bool is_idle() const { return running_ == 0 && !write_done_; }
 
  private:
   boost::asio::thread_pool& workers();
-  void take_completion();
+  void reap_completion();
   void write_on_thread();
 
   boost::asio::io_context& io_;

@@ -14,7 +14,7 @@ namespace cc::consensus {
 enum class EntryKind : std::uint16_t {
   command = 1,  // has a frame: entry_frame.h
   barrier = 2,  // the empty entry of a new leader
-  members = 3,  // Members::encode(), written without raft-rs: the initial members, or those after a recovery
+  members = 3,  // MemberList::encode(), written without raft-rs: the initial members, or those after a recovery
 };
 
 // Copies share the bytes.
@@ -26,10 +26,10 @@ struct Entry {
 };
 
 // The state up to an index, which a snapshot replaces.
-struct SnapshotPoint {
+struct SnapshotMetadata {
   Index index = 0;
   Term term = 0;
-  Members members;  // the newest list of members up to `index`, from entry members_index
+  MemberList members;  // the newest list of members up to `index`, from entry members_index
   Index members_index = 0;
 };
 

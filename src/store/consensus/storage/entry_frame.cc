@@ -11,37 +11,37 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::size_t kFrameHeader = 8;  // length, Frame
+constexpr std::size_t kFrameHeaderBytes = 8;  // length, Frame
 
 }  // namespace
 
-Entry entry_of(std::string_view content, Frame frame) {
+Entry make_framed_entry(std::string_view content, FrameType type) {
   CHECK(std::in_range<std::uint32_t>(content.size()), content.size());
-  const std::size_t length = (kFrameHeader + content.size() + 7) / 8 * 8;
+  const std::size_t length = (kFrameHeaderBytes + content.size() + 7) / 8 * 8;
   const std::shared_ptr<char[]> base = std::make_shared_for_overwrite<char[]>(length);
   put_little_endian(base.get(), static_cast<std::uint32_t>(content.size()));
-  put_little_endian(base.get() + 4, static_cast<std::uint32_t>(frame));
-  std::memcpy(base.get() + kFrameHeader, content.data(), content.size());
-  std::memset(base.get() + kFrameHeader + content.size(), 0, length - kFrameHeader - content.size());
+  put_little_endian(base.get() + 4, static_cast<std::uint32_t>(type));
+  std::memcpy(base.get() + kFrameHeaderBytes, content.data(), content.size());
+  std::memset(base.get() + kFrameHeaderBytes + content.size(), 0, length - kFrameHeaderBytes - content.size());
   return {.term = 0, .kind = EntryKind::command, .bytes = {base.get(), length}, .owner = base};
 }
 
-std::optional<Frame> frame_of(std::string_view entry) {
-  if (entry.size() < kFrameHeader) return std::nullopt;
-  const auto frame = static_cast<Frame>(get_little_endian<std::uint32_t>(entry.substr(4)));
-  if (frame < Frame::command || frame > Frame::change) return std::nullopt;
-  return frame;
+std::optional<FrameType> parse_frame_type(std::string_view entry) {
+  if (entry.size() < kFrameHeaderBytes) return std::nullopt;
+  const auto type = static_cast<FrameType>(get_little_endian<std::uint32_t>(entry.substr(4)));
+  if (type < FrameType::command || type > FrameType::conf_change) return std::nullopt;
+  return type;
 }
 
-Result<std::string_view> unframe(std::string_view entry) {
-  if (!frame_of(entry)) {
+Result<std::string_view> frame_payload(std::string_view entry) {
+  if (!parse_frame_type(entry)) {
     return fail(errors::LogEntryFormatUnknown{});
   }
   const std::size_t length = get_little_endian<std::uint32_t>(entry);
-  if (length > entry.size() - kFrameHeader) {
-    return fail(errors::LogEntrySizeWrong{.expected = length, .found = entry.size() - kFrameHeader});
+  if (length > entry.size() - kFrameHeaderBytes) {
+    return fail(errors::LogEntrySizeWrong{.expected = length, .found = entry.size() - kFrameHeaderBytes});
   }
-  return entry.substr(kFrameHeader, length);
+  return entry.substr(kFrameHeaderBytes, length);
 }
 
 }  // namespace cc::consensus

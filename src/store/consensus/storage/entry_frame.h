@@ -15,19 +15,19 @@
 namespace cc::consensus {
 
 // The largest command that fits.
-inline constexpr std::size_t kLargestCommand = 128u << 20;
+inline constexpr std::size_t kMaxCommandBytes = 128u << 20;
 
-enum class Frame : std::uint32_t {
+enum class FrameType : std::uint32_t {
   command = 1,  // a command for the state machine
   members = 2,  // Members::encode(); voters and learners stay the same
-  change = 3,   // the data of a CC_MEMBERS entry, whose context is Members::encode()
+  conf_change = 3,   // the data of a CC_MEMBERS entry, whose context is Members::encode()
 };
 
 // An entry without a term. requires: the size of `content` fits into 32 bits
-Entry entry_of(std::string_view content, Frame frame = Frame::command);
+Entry make_framed_entry(std::string_view content, FrameType type = FrameType::command);
 
-std::optional<Frame> frame_of(std::string_view entry);  // nullopt: it has none that this version knows
+std::optional<FrameType> parse_frame_type(std::string_view entry);  // nullopt: it has none that this version knows
 // The content of the frame; corruption when there is none.
-Result<std::string_view> unframe(std::string_view entry);
+Result<std::string_view> frame_payload(std::string_view entry);
 
 }  // namespace cc::consensus

@@ -22,30 +22,30 @@
 
 namespace cc::consensus {
 
-class LogFiles final : public LogStorage {
+class FileLogStorage final : public LogStorage {
  public:
-  LogFiles(boost::asio::io_context& io, const LogFolder& folder) : io_(io), folder_(folder), disk_(io) {}
-  LogFiles(const LogFiles&) = delete;
+  FileLogStorage(boost::asio::io_context& io, const LogDirectory& directory) : io_(io), directory_(directory), disk_(io) {}
+  FileLogStorage(const FileLogStorage&) = delete;
 
-  MemberId member() const override { return folder_.member(); }
-  const Path& path() const override { return folder_.path(); }
+  MemberId member_id() const override { return directory_.member_id(); }
+  const Path& path() const override { return directory_.path(); }
 
-  Result<bool> prepare() override { return folder_.prepare(); }
-  Result<> bootstrap(const Members& members) override;
-  Result<Loaded> load() override;
+  Result<bool> recover() override { return directory_.recover(); }
+  Result<> bootstrap(const MemberList& members) override;
+  Result<LoadResult> load() override;
   void close() override;
 
-  Result<> store(Term term, MemberId vote) override;
-  Result<Index> committed() const override { return folder_.committed(); }
-  Result<> set_committed(Index index) override { return folder_.set_committed(index); }
+  Result<> save_vote(Term term, MemberId vote) override;
+  Result<Index> read_commit_index() const override { return directory_.read_commit_index(); }
+  Result<> save_commit_index(Index index) override { return directory_.save_commit_index(index); }
   void append(std::vector<Entry> entries) override;
   void truncate(Index from) override;
-  void put_snapshot(const SnapshotPoint& point, std::string reference, unsigned keep) override;
-  bool writing() const override { return !entries_.empty(); }
-  bool putting() const override { return snapshot_.has_value(); }
+  void save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) override;
+  bool is_appending() const override { return !entries_.empty(); }
+  bool is_saving_snapshot() const override { return snapshot_.has_value(); }
 
-  void run(std::move_only_function<void()> work, std::move_only_function<void()> done) override;
-  void check() override;
+  void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) override;
+  void poll() override;
   Result<> probe() const override;
 
  private:
@@ -53,29 +53,29 @@ class LogFiles final : public LogStorage {
   void close_open_segment();
   void allocate_spare();
   void write_entries();
-  void end_append(Result<> how);
+  void finish_append(Result<> result);
   void write_snapshot();
-  Result<> explained(Result<> how, const Phrase& doing) const;
+  Result<> add_error_context(Result<> result, const LocalizedMessage& operation) const;
 
   boost::asio::io_context& io_;
-  const LogFolder& folder_;
+  const LogDirectory& directory_;
   DiskIo disk_;
   bool closing_ = false, files_closed_ = false, close_reported_ = false;
 
-  std::optional<OpenSegment> open_, spare_;
-  unsigned allocated_ = 0;  // number of the newest of them
+  std::optional<OpenSegment> open_segment_, spare_segment_;
+  unsigned last_segment_number_ = 0;  // number of the newest of them
   bool allocating_ = false;
-  bool open_is_busy_ = false;     // it is being written or closed
+  bool segment_busy_ = false;     // it is being written or closed
   std::optional<Error> failure_;  // the end of the log is unknown, so all further appends fail
 
-  Index next_ = 1;  // index of entries_[0]
-  bool truncates_ = false;
+  Index next_index_ = 1;  // index of entries_[0]
+  bool truncate_pending_ = false;
   std::vector<Entry> entries_;
-  std::chrono::steady_clock::time_point began_{};  // when the current append() started
+  std::chrono::steady_clock::time_point started_at_{};  // when the current append() started
 
   std::optional<SnapshotRecord> snapshot_;
-  unsigned keep_ = 0;
-  bool snapshot_waits_ = false;
+  unsigned trailing_entries_ = 0;
+  bool snapshot_pending_ = false;
 };
 
 }  // namespace cc::consensus

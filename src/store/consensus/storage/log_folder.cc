@@ -18,26 +18,26 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::string_view kFolderFormat = "config-center log 4";
+constexpr std::string_view kDirectoryFormat = "config-center log 4";
 
-std::string content_of(const NodeId& node, MemberId member) {
-  return fmt::format("{}\nnode {}\nmember {}\n", kFolderFormat, node, member);
+std::string format_owner_file(const NodeId& node, MemberId member) {
+  return fmt::format("{}\nnode {}\nmember {}\n", kDirectoryFormat, node, member);
 }
 
-struct Owner {
+struct DirectoryOwner {
   std::string node;
   MemberId member = 0;
 };
 // nullopt if `content` has another format.
-std::optional<Owner> owner_in(std::string_view content) {
+std::optional<DirectoryOwner> parse_owner_file(std::string_view content) {
   const auto lines = split(content, '\n');
-  const auto after = [&](std::size_t line, std::string_view name) {
-    const bool there = line < lines.size() && lines[line].starts_with(name);
-    return there ? std::string(lines[line].substr(name.size())) : std::string();
+  const auto field = [&](std::size_t line, std::string_view name) {
+    const bool present = line < lines.size() && lines[line].starts_with(name);
+    return present ? std::string(lines[line].substr(name.size())) : std::string();
   };
-  if (lines.empty() || lines[0] != kFolderFormat) return std::nullopt;
-  Owner owner{.node = after(1, "node ")};
-  const auto member = parse_uint(after(2, "member "), "a member");
+  if (lines.empty() || lines[0] != kDirectoryFormat) return std::nullopt;
+  DirectoryOwner owner{.node = field(1, "node ")};
+  const auto member = parse_uint(field(2, "member "), "a member");
   if (owner.node.empty() || !member || *member == 0) return std::nullopt;
   owner.member = *member;
   return owner;
@@ -45,54 +45,54 @@ std::optional<Owner> owner_in(std::string_view content) {
 
 }  // namespace
 
-MemberId new_member() {
+MemberId generate_member_id() {
   return get_little_endian<std::uint64_t>(random_bytes(sizeof(MemberId))) | MemberId{1} << 62;
 }
 
-Result<LogFolder> LogFolder::open(const Path& path, const NodeId& node, MemberId member) {
-  if (auto made = make_directories(path, 0700); !made) {
-    return fail(errors::RaftFolderUnusable{.cause = made.error()});
+Result<LogDirectory> LogDirectory::open(const Path& path, const NodeId& node, MemberId member) {
+  if (auto created = make_directories(path, 0700); !created) {
+    return fail(errors::RaftFolderUnusable{.cause = created.error()});
   }
   const auto content = read_file(path / "node");
   if (!content && content.error().code == Code::not_found) {
-    if (member == 0) member = new_member();
-    TRYV(write_file(path / "node", content_of(node, member)));
-    return LogFolder(path, member);
+    if (member == 0) member = generate_member_id();
+    TRYV(write_file(path / "node", format_owner_file(node, member)));
+    return LogDirectory(path, member);
   }
   if (!content) return fail(content.error());
-  const auto owner = owner_in(*content);
+  const auto owner = parse_owner_file(*content);
   if (!owner) {
     return fail(errors::RaftLogFormatUnknown{.folder = path.string()});
   }
   if (owner->node != node.text()) {
     return fail(errors::RaftFolderOfOtherNode{.folder = path.string(), .owner = owner->node, .node = node.text()});
   }
-  return LogFolder(path, owner->member);
+  return LogDirectory(path, owner->member);
 }
 
-Result<bool> LogFolder::prepare() const {
+Result<bool> LogDirectory::recover() const {
   TRY(const bool has_entries, close_open_segments(path_));
   TRY(const auto snapshot, read_snapshot_record(path_));
   return has_entries || snapshot.has_value();
 }
 
-Result<Index> LogFolder::committed() const {
+Result<Index> LogDirectory::read_commit_index() const {
   const auto content = read_file(path_ / "committed");
   if (!content && content.error().code == Code::not_found) return 0;
   if (!content) return fail(content.error());
   return parse_uint(trim(*content), (path_ / "committed").string());
 }
 
-Result<> LogFolder::set_committed(Index index) const {
+Result<> LogDirectory::save_commit_index(Index index) const {
   return write_file(path_ / "committed", fmt::format("{}\n", index));
 }
 
-std::uint64_t LogFolder::log_bytes() const noexcept {
+std::uint64_t LogDirectory::log_bytes() const noexcept {
   std::uint64_t total = 0;
   std::error_code error;
-  for (std::filesystem::directory_iterator at(path_, error), end; !error && at != end; at.increment(error)) {
+  for (std::filesystem::directory_iterator it(path_, error), end; !error && it != end; it.increment(error)) {
     struct stat info{};
-    if (::stat(at->path().c_str(), &info) == 0 && S_ISREG(info.st_mode))
+    if (::stat(it->path().c_str(), &info) == 0 && S_ISREG(info.st_mode))
       total += static_cast<std::uint64_t>(info.st_blocks) * 512;
   }
   return total;

@@ -41,7 +41,7 @@ Result<std::optional<Metadata>> read_metadata(const Path& path, std::size_t numb
   if (!file) return fail(file.error());
   const std::string_view bytes = *file;
   if (bytes.size() < 4 + 8 * numbers || get_little_endian<std::uint32_t>(bytes) != crc32(bytes.substr(4)))
-    return damaged_log(errors::RaftFileDamaged{.file = path.string()});
+    return corrupt_log_error(errors::RaftFileDamaged{.file = path.string()});
   Metadata metadata{.bytes = std::string(bytes.substr(4 + 8 * numbers))};
   for (std::size_t i = 0; i < numbers; ++i)
     metadata.numbers.push_back(get_little_endian<std::uint64_t>(bytes.substr(4 + 8 * i)));
@@ -50,41 +50,41 @@ Result<std::optional<Metadata>> read_metadata(const Path& path, std::size_t numb
 
 }  // namespace
 
-Result<std::optional<Vote>> read_vote(const Path& folder) {
-  TRY(const auto file, read_metadata(folder / kVoteFile, 2));
+Result<std::optional<Vote>> read_vote(const Path& directory) {
+  TRY(const auto file, read_metadata(directory / kVoteFile, 2));
   if (!file) return std::nullopt;
-  return Vote{.term = file->numbers[0], .member = file->numbers[1]};
+  return Vote{.term = file->numbers[0], .voted_for = file->numbers[1]};
 }
 
 // In place: the file is smaller than a sector, which a disk writes completely or not at all.
-Result<> write_vote(const Path& folder, const Vote& vote) {
-  const Path path = folder / kVoteFile;
-  const std::string content = encode_metadata({.numbers = {vote.term, vote.member}});
-  const Descriptor file(::open(path.c_str(), O_WRONLY | O_DSYNC | O_CLOEXEC));
+Result<> write_vote(const Path& directory, const Vote& vote) {
+  const Path path = directory / kVoteFile;
+  const std::string content = encode_metadata({.numbers = {vote.term, vote.voted_for}});
+  const UniqueFd file(::open(path.c_str(), O_WRONLY | O_DSYNC | O_CLOEXEC));
   if (file.get() < 0)
-    return errno == ENOENT ? write_file(path, content, 0600) : disk_failure(errors::RaftFileOpen{}, path, errno);
-  const ssize_t put = ::pwrite(file.get(), content.data(), content.size(), 0);
-  if (put != std::ssize(content)) return disk_failure(errors::RaftFileWrite{}, path, put < 0 ? errno : EIO);
+    return errno == ENOENT ? write_file(path, content, 0600) : disk_error(errors::RaftFileOpen{}, path, errno);
+  const ssize_t bytes_written = ::pwrite(file.get(), content.data(), content.size(), 0);
+  if (bytes_written != std::ssize(content)) return disk_error(errors::RaftFileWrite{}, path, bytes_written < 0 ? errno : EIO);
   return {};
 }
 
-Result<std::optional<SnapshotRecord>> read_snapshot_record(const Path& folder) {
-  TRY(const auto file, read_metadata(folder / kSnapshotFile, 4));
+Result<std::optional<SnapshotRecord>> read_snapshot_record(const Path& directory) {
+  TRY(const auto file, read_metadata(directory / kSnapshotFile, 4));
   if (!file) return std::nullopt;
   const std::string list = file->bytes.substr(0, file->numbers[3]);
-  TRY(Members members, Members::decode(list));
-  return SnapshotRecord{.point = {.index = file->numbers[0],
+  TRY(MemberList members, MemberList::decode(list));
+  return SnapshotRecord{.metadata = {.index = file->numbers[0],
                                   .term = file->numbers[1],
                                   .members = std::move(members),
                                   .members_index = file->numbers[2]},
                         .reference = file->bytes.substr(list.size())};
 }
 
-Result<> write_snapshot_record(const Path& folder, const SnapshotRecord& record) {
-  const SnapshotPoint& point = record.point;
-  const std::string list = point.members.encode();
-  const Metadata metadata{{point.index, point.term, point.members_index, list.size()}, list + record.reference};
-  return write_file(folder / kSnapshotFile, encode_metadata(metadata), 0600);
+Result<> write_snapshot_record(const Path& directory, const SnapshotRecord& record) {
+  const SnapshotMetadata& snapshot = record.metadata;
+  const std::string list = snapshot.members.encode();
+  const Metadata metadata{{snapshot.index, snapshot.term, snapshot.members_index, list.size()}, list + record.reference};
+  return write_file(directory / kSnapshotFile, encode_metadata(metadata), 0600);
 }
 
 }  // namespace cc::consensus

@@ -13,17 +13,17 @@ namespace cc::consensus {
 
 struct Vote {
   Term term = 0;
-  MemberId member = 0;  // 0: none in this term
+  MemberId voted_for = 0;  // 0: none in this term
 };
-Result<std::optional<Vote>> read_vote(const Path& folder);
+Result<std::optional<Vote>> read_vote(const Path& directory);
 // Overwrites the file, so that on most file systems a node with a full disk can still elect a leader.
-Result<> write_vote(const Path& folder, const Vote& vote);
+Result<> write_vote(const Path& directory, const Vote& vote);
 
 struct SnapshotRecord {
-  SnapshotPoint point;
+  SnapshotMetadata metadata;
   std::string reference;  // SnapshotReference::encode()
 };
-Result<std::optional<SnapshotRecord>> read_snapshot_record(const Path& folder);
-Result<> write_snapshot_record(const Path& folder, const SnapshotRecord& record);
+Result<std::optional<SnapshotRecord>> read_snapshot_record(const Path& directory);
+Result<> write_snapshot_record(const Path& directory, const SnapshotRecord& record);
 
 }  // namespace cc::consensus

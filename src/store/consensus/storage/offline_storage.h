@@ -14,27 +14,27 @@
 
 namespace cc::consensus {
 
-class OfflineStorage final : LogStorage::Owner {
+class OfflineStorage final : LogStorage::Delegate {
  public:
   // requires: folder.prepare() was called
-  explicit OfflineStorage(const LogFolder& folder) : storage_(io_, folder) { storage_.set_owner(*this); }
+  explicit OfflineStorage(const LogDirectory& directory) : storage_(io_, directory) { storage_.set_delegate(*this); }
   ~OfflineStorage() override {
     storage_.close();
     while (!closed_) {
       io_.run_one();
-      storage_.check();
+      storage_.poll();
     }
   }
-  LogFiles& operator*() { return storage_; }
+  FileLogStorage& operator*() { return storage_; }
 
-  // LogFiles::append() of one entry; waits until it is done.
+  // FileLogStorage::append() of one entry; waits until it is done.
   Result<> append(Entry entry) {
     storage_.append({std::move(entry)});
     return wait_for_result();
   }
-  // LogFiles::put_snapshot(); waits until it is done.
-  Result<> put_snapshot(const SnapshotPoint& point, std::string reference, unsigned keep) {
-    storage_.put_snapshot(point, std::move(reference), keep);
+  // FileLogStorage::save_snapshot(); waits until it is done.
+  Result<> save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) {
+    storage_.save_snapshot(metadata, std::move(reference), trailing_entries);
     return wait_for_result();
   }
 
@@ -44,13 +44,13 @@ class OfflineStorage final : LogStorage::Owner {
       io_.run_one();
     return *std::exchange(result_, std::nullopt);
   }
-  void appended(Result<> how, std::chrono::nanoseconds) override { result_ = std::move(how); }
-  void snapshot_put(Result<> how) override { result_ = std::move(how); }
-  void storage_closed() override { closed_ = true; }
+  void on_appended(Result<> result, std::chrono::nanoseconds) override { result_ = std::move(result); }
+  void on_snapshot_saved(Result<> result) override { result_ = std::move(result); }
+  void on_storage_closed() override { closed_ = true; }
 
   boost::asio::io_context io_{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{io_.get_executor()};
-  LogFiles storage_;
+  FileLogStorage storage_;
   std::optional<Result<>> result_;
   bool closed_ = false;
 };

@@ -29,48 +29,48 @@ struct BlockWrite {
 class OpenSegment {
  public:
   // Creates "open-<number>", filled with zeros. After an error the file does not exist.
-  static Result<OpenSegment> allocate(const Path& folder, unsigned number);
+  static Result<OpenSegment> allocate(const Path& directory, unsigned number);
 
-  bool has_room_for(std::span<const Entry> entries) const;
-  // The write that appends these entries; valid until written(). `first`: the index of entries[0].
-  BlockWrite stage(Index first, std::span<const Entry> entries);
-  void written();  // the staged entries are on disk
+  bool has_capacity_for(std::span<const Entry> entries) const;
+  // The write that appends these entries; valid until commit_staged(). `first_index`: the index of entries[0].
+  BlockWrite stage(Index first_index, std::span<const Entry> entries);
+  void commit_staged();  // the staged entries are on disk
   // Closes it after the last written entry. Removes it if there is none.
   Result<> close() &&;
 
  private:
-  struct Free {
+  struct FreeDeleter {
     void operator()(char* memory) const { std::free(memory); }
   };
-  OpenSegment(Path path, Descriptor file) : path_(std::move(path)), file_(std::move(file)) {}
+  OpenSegment(Path path, UniqueFd file) : path_(std::move(path)), file_(std::move(file)) {}
   void resize_buffer(std::size_t size);
 
   Path path_;
-  Descriptor file_;
-  Index first_ = 0;
-  std::size_t entries_ = 0, end_ = 0;  // written
+  UniqueFd file_;
+  Index first_index_ = 0;
+  std::size_t entry_count_ = 0, end_offset_ = 0;  // written
   std::size_t staged_entries_ = 0, staged_end_ = 0;
-  std::unique_ptr<char, Free> buffer_;  // begins with the block that contains end_
+  std::unique_ptr<char, FreeDeleter> buffer_;  // begins with the block that contains end_offset_
   std::size_t buffer_size_ = 0;
 };
 
 // Closes the segment that a crash left open, without an unfinished write at its end. Returns whether there are entries.
 // corruption if it is damaged; then no file is changed.
-Result<bool> close_open_segments(const Path& folder);
+Result<bool> close_open_segments(const Path& directory);
 
 struct StoredEntries {
-  Index first = 1;  // index of entries[0]; at most the index of the snapshot + 1
+  Index first_index = 1;  // index of entries[0]; at most the index of the snapshot + 1
   std::deque<Entry> entries;
 };
 // Reads the closed segments. Removes those that `snapshot` has replaced, which a crash can leave behind. corruption if
 // a segment is damaged, or entries after the snapshot are missing.
-Result<StoredEntries> load_segments(const Path& folder, const SnapshotPoint& snapshot);
+Result<StoredEntries> load_segments(const Path& directory, const SnapshotMetadata& snapshot);
 
 // Writes a closed segment with the first entry of a log.
-Result<> write_first_segment(const Path& folder, const Entry& entry);
+Result<> write_first_segment(const Path& directory, const Entry& entry);
 // Removes the entries from `from` on. A crash leaves a prefix of the log. requires: no open segment has entries
-Result<> truncate_segments(const Path& folder, Index from);
+Result<> truncate_segments(const Path& directory, Index from);
 // Removes the closed segments that have only entries before `index`.
-Result<> remove_segments_before(const Path& folder, Index index);
+Result<> remove_segments_before(const Path& directory, Index index);
 
 }  // namespace cc::consensus

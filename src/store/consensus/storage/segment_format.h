@@ -21,18 +21,18 @@ namespace cc::consensus {
 // Allocated in advance. Only a segment with a single batch can be larger.
 inline constexpr std::size_t kSegmentSize = 8u << 20;
 
-std::string segment_header(Index first);
+std::string encode_segment_header(Index first_index);
 
-std::size_t batch_size(std::span<const Entry> entries);
-// Writes batch_size() bytes. requires: there is an entry
-void encode_batch(std::span<const Entry> entries, char* to);
+std::size_t encoded_batch_size(std::span<const Entry> entries);
+// Writes encoded_batch_size() bytes. requires: there is an entry
+void encode_batch(std::span<const Entry> entries, char* out);
 
 struct SegmentContent {
-  Index first = 0;
+  Index first_index = 0;
   std::vector<Entry> entries;  // of the intact batches at the beginning; they share the file's bytes
-  std::size_t end = 0;         // offset after these batches
-  std::size_t rest = 0;        // bytes from there to the last one that is not zero
-  bool damaged = false;        // an interrupted write does not explain the rest
+  std::size_t end_offset = 0;         // offset after these batches
+  std::size_t trailing_bytes = 0;        // bytes from there to the last one that is not zero
+  bool corrupt = false;        // an interrupted write does not explain the rest
 };
 SegmentContent decode_segment(std::string file);
 

@@ -7,10 +7,10 @@ namespace {
 
 // A segment with one entry that ends at `offset`, then a batch of `count` entries.
 std::string segment_with_batch_at(std::size_t offset, std::size_t count) {
-  std::string file = segment_header(1);
+  std::string file = encode_segment_header(1);
   const auto append = [&](const std::vector<Entry>& entries) {
     const std::size_t at = file.size();
-    file.resize(at + batch_size(entries));
+    file.resize(at + encoded_batch_size(entries));
     encode_batch(entries, file.data() + at);
   };
   append({{.term = 1, .bytes = std::string(offset - 48, 'a')}});
@@ -29,8 +29,8 @@ TEST(SegmentFormat, DropsAWriteThatEndsAtAnySector) {
     const std::string file = segment_with_batch_at(offset, count);
     for (std::size_t cut = 512; cut < file.size(); cut += 512) {
       const SegmentContent content = decode_allocated(file.substr(0, cut));
-      EXPECT_FALSE(content.damaged) << "a batch at " << offset << ", cut at " << cut;
-      EXPECT_EQ(content.end, offset);
+      EXPECT_FALSE(content.corrupt) << "a batch at " << offset << ", cut at " << cut;
+      EXPECT_EQ(content.end_offset, offset);
     }
   }
 }
@@ -39,7 +39,7 @@ TEST(SegmentFormat, DamagedCountOfABatchThatEndsAtASectorIsNotAnInterruptedWrite
   std::string file = segment_with_batch_at(464, 1);
   ASSERT_EQ(file.size(), 512u);
   file[464 + 8] = 9;
-  EXPECT_TRUE(decode_allocated(file).damaged);
+  EXPECT_TRUE(decode_allocated(file).corrupt);
 }
 
 }  // namespace

@@ -17,13 +17,13 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 // A node answers immediately, except when it checks whether another process uses the same node id.
-constexpr std::chrono::seconds kHandshake{2};
+constexpr std::chrono::seconds kHandshakeTimeout{2};
 constexpr std::chrono::milliseconds kLookupCheckInterval{5};
 
-std::optional<asio::ip::address> ip_address_in(const std::string& host) {
-  error_code is_name;
-  const auto address = asio::ip::make_address(host, is_name);
-  return is_name ? std::nullopt : std::optional(address);
+std::optional<asio::ip::address> parse_ip_address(const std::string& host) {
+  error_code parse_error;
+  const auto address = asio::ip::make_address(host, parse_error);
+  return parse_error ? std::nullopt : std::optional(address);
 }
 
 Result<IpAddresses> resolve_blocking(const std::string& host) {
@@ -31,15 +31,15 @@ Result<IpAddresses> resolve_blocking(const std::string& host) {
   error_code error;
   const auto found = tcp::resolver(unused).resolve(host, "0", error);
   if (error || found.empty()) return fail(errors::PeerNameNotResolved{.cause = error.message()});
-  IpAddresses all;
-  for (const auto& each : found)
-    all.push_back(each.endpoint().address());
-  return all;
+  IpAddresses addresses;
+  for (const auto& entry : found)
+    addresses.push_back(entry.endpoint().address());
+  return addresses;
 }
 
 // A lookup cannot be interrupted, and takes many seconds if DNS does not respond. On a thread of its own it delays
 // neither other lookups nor the end of the process.
-std::future<Result<IpAddresses>> begin_lookup(std::string host) {
+std::future<Result<IpAddresses>> start_lookup(std::string host) {
   std::packaged_task<Result<IpAddresses>()> task([host = std::move(host)] { return resolve_blocking(host); });
   auto result = task.get_future();
   std::thread(std::move(task)).detach();
@@ -49,11 +49,11 @@ std::future<Result<IpAddresses>> begin_lookup(std::string host) {
 }  // namespace
 
 bool has_host_name(const Peer& peer) {
-  const auto at = parse_host_and_port(peer.address);
-  return at && !ip_address_in(at->host);
+  const auto endpoint = parse_host_and_port(peer.address);
+  return endpoint && !parse_ip_address(endpoint->host);
 }
 
-std::string_view service_of_pod(std::string_view host) {
+std::string_view headless_service_name(std::string_view host) {
   const auto labels = split(host, '.');
   if (labels.size() != 2 && (labels.size() < 4 || labels[3] != "svc")) return {};
   const std::size_t dash = labels[0].rfind('-');
@@ -61,8 +61,8 @@ std::string_view service_of_pod(std::string_view host) {
   return host.substr(labels[0].size() + 1);
 }
 
-Phrase phrase_of(const Peer& peer) {
-  return errors::PeerAtAddress{.node = peer.id.text(), .address = printable(peer.address, 200)};
+LocalizedMessage describe_peer(const Peer& peer) {
+  return errors::PeerAtAddress{.node = peer.id.text(), .address = escape_unprintable(peer.address, 200)};
 }
 
 void DialTarget::cancel_dial() {
@@ -72,97 +72,97 @@ void DialTarget::cancel_dial() {
 
 // One call of dial().
 struct Dialer::Attempt {
-  DialTarget& whom;
-  Purpose purpose;
-  Hello self;
+  DialTarget& target;
+  ConnectionPurpose purpose;
+  Hello hello;
   std::uint16_t port = 0;
-  std::map<asio::ip::address, Channel> outcomes{};
+  std::map<asio::ip::address, ChannelResult> outcomes{};
 };
 
-Dialer::Dialer(asio::io_context& io, NodeSockets& node_sockets, const TlsContextPtr& tls, std::string secret,
+Dialer::Dialer(asio::io_context& io, NodeSocketRegistry& node_sockets, const TlsContextPtr& tls, std::string secret,
                std::chrono::milliseconds timeout)
     : io_(io), node_sockets_(node_sockets), tls_(tls), secret_(std::move(secret)), timeout_(timeout) {}
 
-Task<Dialer::Channel> Dialer::dial(DialTarget& whom, Purpose purpose, Hello self) {
-  whom.interrupted = false;
-  const auto at = parse_host_and_port(whom.peer.address);
-  if (!at) co_return fail(Error(at.error()).with_context(phrase_of(whom.peer)));
-  Attempt attempt{.whom = whom, .purpose = purpose, .self = std::move(self), .port = at->port};
-  const auto address = ip_address_in(at->host);
-  Task<Channel> dialing = address ? try_address(attempt, *address) : dial_by_name(attempt, at->host);
-  Channel channel = co_await std::move(dialing);
-  if (!channel) co_return fail(std::move(channel).error().with_context(phrase_of(whom.peer)));
+Task<Dialer::ChannelResult> Dialer::dial(DialTarget& target, ConnectionPurpose purpose, Hello hello) {
+  target.interrupted = false;
+  const auto endpoint = parse_host_and_port(target.peer.address);
+  if (!endpoint) co_return fail(Error(endpoint.error()).with_context(describe_peer(target.peer)));
+  Attempt attempt{.target = target, .purpose = purpose, .hello = std::move(hello), .port = endpoint->port};
+  const auto address = parse_ip_address(endpoint->host);
+  Task<ChannelResult> dialing = address ? try_address(attempt, *address) : dial_by_name(attempt, endpoint->host);
+  ChannelResult channel = co_await std::move(dialing);
+  if (!channel) co_return fail(std::move(channel).error().with_context(describe_peer(target.peer)));
   co_return channel;
 }
 
 // Any machine can be at a guessed address, so a failure there says nothing about the node.
-Task<Dialer::Channel> Dialer::dial_by_name(Attempt& attempt, std::string host) {
-  DialTarget& whom = attempt.whom;
+Task<Dialer::ChannelResult> Dialer::dial_by_name(Attempt& attempt, std::string host) {
+  DialTarget& target = attempt.target;
   const auto outcome_at = [&](const asio::ip::address& address) { return std::move(attempt.outcomes.at(address)); };
-  if (co_await try_each(attempt, whom.guesses)) co_return outcome_at(whom.tried);
-  const auto named = co_await look_up(whom, host);
-  if (co_await try_each(attempt, named.value_or(IpAddresses{}))) co_return outcome_at(whom.tried);
-  if (const std::string service(service_of_pod(host)); whom.searches_service && !service.empty()) {
-    const auto pods = co_await look_up(whom, service);
-    if (co_await try_each(attempt, pods.value_or(IpAddresses{}))) co_return outcome_at(whom.tried);
+  if (co_await try_addresses(attempt, target.candidate_ips)) co_return outcome_at(target.current_ip);
+  const auto resolved = co_await resolve(target, host);
+  if (co_await try_addresses(attempt, resolved.value_or(IpAddresses{}))) co_return outcome_at(target.current_ip);
+  if (const std::string service(headless_service_name(host)); target.search_service && !service.empty()) {
+    const auto pods = co_await resolve(target, service);
+    if (co_await try_addresses(attempt, pods.value_or(IpAddresses{}))) co_return outcome_at(target.current_ip);
   }
-  if (!named) co_return fail(named.error());
-  if (whom.interrupted) co_return fail(errors::PeerConnectionClosedHere{});
-  const auto answered = std::ranges::find_if(*named, [&](const asio::ip::address& address) {
-    const Channel& outcome = attempt.outcomes.at(address);
+  if (!resolved) co_return fail(resolved.error());
+  if (target.interrupted) co_return fail(errors::PeerConnectionClosedHere{});
+  const auto responsive = std::ranges::find_if(*resolved, [&](const asio::ip::address& address) {
+    const ChannelResult& outcome = attempt.outcomes.at(address);
     return outcome || (outcome.error().code != Code::unavailable && outcome.error().code != Code::timeout);
   });
-  Channel outcome = outcome_at(answered != named->end() ? *answered : named->front());
+  ChannelResult outcome = outcome_at(responsive != resolved->end() ? *responsive : resolved->front());
   // Pods get the addresses of earlier pods. That is no refusal, after which the caller would pause.
-  if (outcome && (*outcome)->other().info.node != whom.peer.id && !service_of_pod(host).empty())
-    co_return fail(errors::PeerNameHasOldAddress{.found = (*outcome)->other().info.node.text()});
+  if (outcome && (*outcome)->peer_hello().info.node != target.peer.id && !headless_service_name(host).empty())
+    co_return fail(errors::PeerNameHasOldAddress{.found = (*outcome)->peer_hello().info.node.text()});
   co_return outcome;
 }
 
 // True as soon as the node accepts a connection.
-Task<bool> Dialer::try_each(Attempt& attempt, IpAddresses addresses) {
+Task<bool> Dialer::try_addresses(Attempt& attempt, IpAddresses addresses) {
   for (const asio::ip::address& address : addresses) {
-    if (attempt.whom.interrupted) break;
+    if (attempt.target.interrupted) break;
     if (attempt.outcomes.contains(address)) continue;
-    Channel channel = co_await try_address(attempt, address);
+    ChannelResult channel = co_await try_address(attempt, address);
     const bool accepts =
-        channel && !(*channel)->other().refusal && (*channel)->other().info.node == attempt.whom.peer.id;
+        channel && !(*channel)->peer_hello().rejection && (*channel)->peer_hello().info.node == attempt.target.peer.id;
     attempt.outcomes.emplace(address, std::move(channel));
     if (accepts) co_return true;
   }
   co_return false;
 }
 
-Task<Dialer::Channel> Dialer::try_address(Attempt& attempt, asio::ip::address address) {
-  DialTarget& whom = attempt.whom;
+Task<Dialer::ChannelResult> Dialer::try_address(Attempt& attempt, asio::ip::address address) {
+  DialTarget& target = attempt.target;
   auto node_socket = std::make_unique<NodeSocket>(io_, node_sockets_, tls_);
-  whom.tried = address;
-  whom.node_socket = node_socket.get();
-  node_socket->limit(Mono::clock::now() + timeout_);
+  target.current_ip = address;
+  target.node_socket = node_socket.get();
+  node_socket->set_deadline(SteadyTime::clock::now() + timeout_);
   if (auto connected = co_await node_socket->connect({address, attempt.port}); !connected) {
-    whom.node_socket = nullptr;
+    target.node_socket = nullptr;
     co_return fail(std::move(connected).error());
   }
-  whom.in_handshake = true;
-  node_socket->set_tcp_timeout(attempt.purpose == Purpose::file ? 4 * timeout_ : timeout_);
-  node_socket->limit(Mono::clock::now() + kHandshake + 2 * timeout_);
-  auto channel = co_await SecureChannel::dial(std::move(node_socket), secret_, attempt.purpose, attempt.self);
-  whom.node_socket = nullptr;
-  whom.in_handshake = false;
-  if (channel) (*channel)->node_socket().limit(std::nullopt);
+  target.in_handshake = true;
+  node_socket->set_tcp_timeout(attempt.purpose == ConnectionPurpose::file ? 4 * timeout_ : timeout_);
+  node_socket->set_deadline(SteadyTime::clock::now() + kHandshakeTimeout + 2 * timeout_);
+  auto channel = co_await SecureChannel::dial(std::move(node_socket), secret_, attempt.purpose, attempt.hello);
+  target.node_socket = nullptr;
+  target.in_handshake = false;
+  if (channel) (*channel)->node_socket().set_deadline(std::nullopt);
   co_return channel;
 }
 
 // Waits for the timeout at most. The next call continues an unfinished lookup.
-Task<Result<IpAddresses>> Dialer::look_up(DialTarget& whom, std::string host) {
-  const Mono until = Mono::clock::now() + timeout_;
-  asio::steady_timer pause(io_);
-  while (!whom.interrupted && Mono::clock::now() < until) {
-    auto& lookup = whom.lookups[host];
-    if (!lookup.valid()) lookup = begin_lookup(host);
-    pause.expires_after(kLookupCheckInterval);
+Task<Result<IpAddresses>> Dialer::resolve(DialTarget& target, std::string host) {
+  const SteadyTime deadline = SteadyTime::clock::now() + timeout_;
+  asio::steady_timer timer(io_);
+  while (!target.interrupted && SteadyTime::clock::now() < deadline) {
+    auto& lookup = target.lookups[host];
+    if (!lookup.valid()) lookup = start_lookup(host);
+    timer.expires_after(kLookupCheckInterval);
     error_code ignored;
-    co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+    co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
     if (lookup.wait_for(std::chrono::seconds(0)) == std::future_status::ready) co_return lookup.get();
   }
   co_return fail(errors::PeerNameLookupUnanswered{});

@@ -26,12 +26,12 @@ struct DialTarget {
 
   const Peer peer;
   // Set by the caller; used only if the node has a host name:
-  IpAddresses guesses;            // where it may be; tried before its name is resolved
-  bool searches_service = false;  // last, try all addresses of service_of_pod()
+  IpAddresses candidate_ips;            // where it may be; tried before its name is resolved
+  bool search_service = false;  // last, try all addresses of headless_service_name()
   bool interrupted = false;       // the running dial() tries no further address
 
   // Set by dial():
-  asio::ip::address tried;  // the current or last address
+  asio::ip::address current_ip;  // the current or last address
   NodeSocket* node_socket = nullptr;
   bool in_handshake = false;                                        // the running dial() has its TCP connection
   std::map<std::string, std::future<Result<IpAddresses>>> lookups;  // unfinished ones, by host name
@@ -39,27 +39,27 @@ struct DialTarget {
 
 class Dialer {
  public:
-  using Channel = Result<std::unique_ptr<SecureChannel>>;
+  using ChannelResult = Result<std::unique_ptr<SecureChannel>>;
 
   // `tls` may be replaced later. All references must stay valid.
-  Dialer(asio::io_context& io, NodeSockets& node_sockets, const TlsContextPtr& tls, std::string secret,
+  Dialer(asio::io_context& io, NodeSocketRegistry& node_sockets, const TlsContextPtr& tls, std::string secret,
          std::chrono::milliseconds timeout);
 
   // Tries one address after the other, until the node accepts. Otherwise returns the outcome at an address of its name,
   // which may be a channel with a refusal or to another node. unavailable, timeout: the node was not reached. Other
   // errors: the node rejects this one. Messages are whole sentences.
-  Task<Channel> dial(DialTarget& whom, Purpose purpose, Hello self);
+  Task<ChannelResult> dial(DialTarget& target, ConnectionPurpose purpose, Hello hello);
 
  private:
   struct Attempt;
 
-  Task<Channel> dial_by_name(Attempt& attempt, std::string host);
-  Task<bool> try_each(Attempt& attempt, IpAddresses addresses);
-  Task<Channel> try_address(Attempt& attempt, asio::ip::address address);
-  Task<Result<IpAddresses>> look_up(DialTarget& whom, std::string host);
+  Task<ChannelResult> dial_by_name(Attempt& attempt, std::string host);
+  Task<bool> try_addresses(Attempt& attempt, IpAddresses addresses);
+  Task<ChannelResult> try_address(Attempt& attempt, asio::ip::address address);
+  Task<Result<IpAddresses>> resolve(DialTarget& target, std::string host);
 
   asio::io_context& io_;
-  NodeSockets& node_sockets_;
+  NodeSocketRegistry& node_sockets_;
   const TlsContextPtr& tls_;
   const std::string secret_;
   const std::chrono::milliseconds timeout_;
@@ -69,9 +69,9 @@ bool has_host_name(const Peer& peer);  // false: its address has an IP address
 
 // The headless Service in the name of a pod of a StatefulSet: "peers" for "node-0.peers", "peers.shop.svc" for
 // "node-0.peers.shop.svc". Empty for other names.
-std::string_view service_of_pod(std::string_view host);
+std::string_view headless_service_name(std::string_view host);
 
 // "node 2 at 10.0.0.2:7848"
-Phrase phrase_of(const Peer& peer);
+LocalizedMessage describe_peer(const Peer& peer);
 
 }  // namespace cc::consensus

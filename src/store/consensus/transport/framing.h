@@ -19,31 +19,31 @@ namespace cc::consensus {
 enum class RecordType : std::uint8_t {
   // These five contain messages of proto/peer.proto:
   hello = 1,
-  refusal = 2,  // an Error; the connection ends
+  rejection = 2,  // an Error; the connection ends
   message = 3,
-  ping = 4,  // is answered by pong. Their contents compare the clocks (GroupClock)
+  ping = 4,  // is answered by pong. Their contents compare the clocks (SynchronizedClock)
   pong = 5,  // also without a ping: the sender is receiving data, behind which pings may wait
   // For file transfers:
-  name = 6,   // of the requested file
-  chunk = 7,  // the next bytes of the file
-  end = 8,    // size of the file: 8 bytes, little-endian
+  file_name = 6,   // of the requested file
+  file_chunk = 7,  // the next bytes of the file
+  file_end = 8,    // size of the file: 8 bytes, little-endian
 };
-inline bool is_of_later_release(RecordType type) {
-  return type > RecordType::end;
+inline bool is_unknown_record_type(RecordType type) {
+  return type > RecordType::file_end;
 }
 
-inline constexpr std::size_t kLargestMessage = 160u << 20;
-inline constexpr std::size_t kLargestChunk = 512u << 10;
-inline constexpr std::size_t kLargestControl = 8u << 10;  // maximum size of all other records
-inline constexpr std::size_t kRecordHeader = 5;
+inline constexpr std::size_t kMaxMessageBytes = 160u << 20;
+inline constexpr std::size_t kMaxChunkBytes = 512u << 10;
+inline constexpr std::size_t kMaxControlRecordBytes = 8u << 10;  // maximum size of all other records
+inline constexpr std::size_t kRecordHeaderBytes = 5;
 
 struct Record {
   RecordType type = RecordType::ping;
   std::string content;
 };
 
-void append_record_header(RecordType type, std::size_t size, std::string& to);
-void append_record(RecordType type, std::string_view content, std::string& to);
+void append_record_header(RecordType type, std::size_t size, std::string& out);
+void append_record(RecordType type, std::string_view content, std::string& out);
 
 class RecordReader {
  public:
@@ -52,22 +52,22 @@ class RecordReader {
   // The next complete record; corruption when the stream is invalid or a record is too long.
   Result<std::optional<Record>> next();
   // After next() has returned no record: whether a part of a message has arrived.
-  bool is_within_message() const { return record_ && record_->type == RecordType::message; }
+  bool has_partial_message() const { return record_ && record_->type == RecordType::message; }
 
  private:
   std::string input_;
-  std::size_t at_ = 0;            // position in input_
+  std::size_t offset_ = 0;            // position in input_
   std::optional<Record> record_;  // an incomplete record
-  std::size_t missing_ = 0;       // number of missing bytes of its content
+  std::size_t remaining_bytes_ = 0;       // number of missing bytes of its content
 };
 
 // The first record of each side, repeated when its content changes.
 struct Hello {
   NodeInfo info;
-  std::string instance;          // random id of this process: distinguishes two processes with one node id
-  bool wanted = false;           // this node was configured to connect to the other one
-  std::optional<Error> refusal;  // this node has read the other's hello, and rejects it
-  NodeId to{};                   // the node for which the connection is meant; empty: unknown
+  std::string process_id;          // random id of this process: distinguishes two processes with one node id
+  bool is_configured_peer = false;           // this node was configured to connect to the other one
+  std::optional<Error> rejection;  // this node has read the other's hello, and rejects it
+  NodeId target_node{};                   // the node for which the connection is meant; empty: unknown
   // The IP addresses at which this node is connected to nodes that have host names; kMaxReportedAddresses at most.
   std::map<NodeId, std::string> addresses{};
 };

@@ -12,15 +12,15 @@ namespace {
 using ::testing::HasSubstr;
 
 TEST(Records, AreParsedFromAStreamSplitAtAnyByte) {
-  std::vector<std::string> said;
+  std::vector<std::string> sent;
   std::string stream;
   for (const std::size_t size : {0u, 1u, 7u, 5000u, 0u, 300u}) {
-    said.push_back(random_bytes(size));
-    append_record(RecordType::message, said.back(), stream);
+    sent.push_back(random_bytes(size));
+    append_record(RecordType::message, sent.back(), stream);
   }
   for (const std::size_t step : {1u, 3u, 5u, 4096u, 100'000u}) {
     RecordReader reader;
-    std::vector<std::string> heard;
+    std::vector<std::string> decoded;
     for (std::size_t at = 0; at < stream.size(); at += step) {
       reader.input() += stream.substr(at, step);
       for (;;) {
@@ -28,81 +28,81 @@ TEST(Records, AreParsedFromAStreamSplitAtAnyByte) {
         ASSERT_TRUE(record);
         if (!*record) break;
         EXPECT_EQ((*record)->type, RecordType::message);
-        heard.push_back((*record)->content);
+        decoded.push_back((*record)->content);
       }
     }
-    EXPECT_EQ(heard, said) << step;
+    EXPECT_EQ(decoded, sent) << step;
   }
 }
 
 TEST(Records, AreRejectedEarlyIfInvalidOrTooLong) {
-  const auto refused = [](std::string_view stream) {
+  const auto rejected = [](std::string_view stream) {
     RecordReader reader;
     reader.input() = stream;
     const auto record = reader.next();
     return !record && record.error().code == Code::corruption;
   };
-  EXPECT_TRUE(refused(std::string(5, '\0')));
-  EXPECT_TRUE(refused("\x09\x01\x01\x01\x01"));
+  EXPECT_TRUE(rejected(std::string(5, '\0')));
+  EXPECT_TRUE(rejected("\x09\x01\x01\x01\x01"));
   for (const auto& [type, limit] :
-       std::vector<std::pair<RecordType, std::size_t>>{{RecordType::message, kLargestMessage},
-                                                       {RecordType::chunk, kLargestChunk},
-                                                       {RecordType::name, kLargestControl}}) {
+       std::vector<std::pair<RecordType, std::size_t>>{{RecordType::message, kMaxMessageBytes},
+                                                       {RecordType::file_chunk, kMaxChunkBytes},
+                                                       {RecordType::file_name, kMaxControlRecordBytes}}) {
     std::string fits, too_long;
     append_record_header(type, limit, fits);
     append_record_header(type, limit + 1, too_long);
-    EXPECT_FALSE(refused(fits));
-    EXPECT_TRUE(refused(too_long));
+    EXPECT_FALSE(rejected(fits));
+    EXPECT_TRUE(rejected(too_long));
   }
 }
 
 TEST(Hello, RoundTripsAllNodeInformation) {
-  const Hello said{.info = {.node = NodeId::of("node-a"),
-                            .member = ~0ull,
-                            .restored = 3,
+  const Hello sent_hello{.info = {.node = NodeId::from_unchecked("node-a"),
+                            .member_id = ~0ull,
+                            .restore_id = 3,
                             .address = "[::1]:7848",
                             .site = "east",
-                            .group = "g\"\n",
-                            .formed = true,
-                            .founders = "1,2",
-                            .founder_ids = {4, 0},
-                            .versions = {.known = 7, .used = 5},
-                            .settings_id = "s",
-                            .lacks_state = true,
-                            .first_entry = 17,
+                            .cluster_id = "g\"\n",
+                            .bootstrapped = true,
+                            .initial_members = "1,2",
+                            .initial_member_ids = {4, 0},
+                            .versions = {.supported = 7, .active = 5},
+                            .encryption_public_key = "s",
+                            .missing_state = true,
+                            .first_index = 17,
                             .join_as = Membership::observer,
-                            .restores = true,
-                            .survivor = Survivor{.votes = true, .end = {.term = 8, .index = 9}}},
-                   .instance = "abc",
-                   .wanted = true,
-                   .refusal = Error{Code::conflict, "node 2 is taken"},
-                   .to = 2,
+                            .restoring = true,
+                            .survivor = SurvivorInfo{.is_voter = true, .last_entry = {.term = 8, .index = 9}}},
+                   .process_id = "abc",
+                   .is_configured_peer = true,
+                   .rejection = Error{Code::conflict, "node 2 is taken"},
+                   .target_node = 2,
                    .addresses = {{3, "10.0.0.3"}}};
-  const auto heard = decode_hello(encode(said));
-  ASSERT_TRUE(heard);
-  EXPECT_EQ(heard->info.node, said.info.node);
-  EXPECT_EQ(heard->info.member, said.info.member);
-  EXPECT_EQ(heard->info.address, said.info.address);
-  EXPECT_EQ(heard->info.group, said.info.group);
-  EXPECT_TRUE(heard->info.formed);
-  EXPECT_EQ(heard->info.versions, (StateMachine::Versions{.known = 7, .used = 5}));
-  EXPECT_TRUE(heard->info.lacks_state);
-  EXPECT_EQ(heard->info.first_entry, 17u);
-  EXPECT_EQ(heard->info.restored, 3u);
-  EXPECT_EQ(heard->info.site, "east");
-  EXPECT_EQ(heard->info.founders, "1,2");
-  EXPECT_EQ(heard->info.founder_ids, said.info.founder_ids);
-  EXPECT_EQ(heard->info.settings_id, "s");
-  EXPECT_EQ(heard->info.join_as, Membership::observer);
-  EXPECT_TRUE(heard->info.restores);
-  EXPECT_EQ(heard->info.survivor, said.info.survivor);
-  EXPECT_EQ(heard->to, 2);
-  EXPECT_EQ(heard->addresses, said.addresses);
-  EXPECT_EQ(heard->instance, "abc");
-  EXPECT_TRUE(heard->wanted);
-  ASSERT_TRUE(heard->refusal);
-  EXPECT_EQ(heard->refusal->code, Code::conflict);
-  EXPECT_EQ(heard->refusal->message, "node 2 is taken");
+  const auto decoded = decode_hello(encode(sent_hello));
+  ASSERT_TRUE(decoded);
+  EXPECT_EQ(decoded->info.node, sent_hello.info.node);
+  EXPECT_EQ(decoded->info.member_id, sent_hello.info.member_id);
+  EXPECT_EQ(decoded->info.address, sent_hello.info.address);
+  EXPECT_EQ(decoded->info.cluster_id, sent_hello.info.cluster_id);
+  EXPECT_TRUE(decoded->info.bootstrapped);
+  EXPECT_EQ(decoded->info.versions, (StateMachine::CommandVersions{.supported = 7, .active = 5}));
+  EXPECT_TRUE(decoded->info.missing_state);
+  EXPECT_EQ(decoded->info.first_index, 17u);
+  EXPECT_EQ(decoded->info.restore_id, 3u);
+  EXPECT_EQ(decoded->info.site, "east");
+  EXPECT_EQ(decoded->info.initial_members, "1,2");
+  EXPECT_EQ(decoded->info.initial_member_ids, sent_hello.info.initial_member_ids);
+  EXPECT_EQ(decoded->info.encryption_public_key, "s");
+  EXPECT_EQ(decoded->info.join_as, Membership::observer);
+  EXPECT_TRUE(decoded->info.restoring);
+  EXPECT_EQ(decoded->info.survivor, sent_hello.info.survivor);
+  EXPECT_EQ(decoded->target_node, 2);
+  EXPECT_EQ(decoded->addresses, sent_hello.addresses);
+  EXPECT_EQ(decoded->process_id, "abc");
+  EXPECT_TRUE(decoded->is_configured_peer);
+  ASSERT_TRUE(decoded->rejection);
+  EXPECT_EQ(decoded->rejection->code, Code::conflict);
+  EXPECT_EQ(decoded->rejection->message, "node 2 is taken");
 }
 
 TEST(Hello, IgnoresFieldsAndValuesOfALaterRelease) {
@@ -110,9 +110,9 @@ TEST(Hello, IgnoresFieldsAndValuesOfALaterRelease) {
   peer::Hello later;
   later.set_node("2");
   later.set_join_as(static_cast<peer::Hello::JoinAs>(9));
-  const auto heard = decode_hello(later.SerializeAsString() + unknown);
-  ASSERT_TRUE(heard);
-  EXPECT_EQ(encode(*heard), encode(Hello{.info = {.node = 2}}));
+  const auto decoded = decode_hello(later.SerializeAsString() + unknown);
+  ASSERT_TRUE(decoded);
+  EXPECT_EQ(encode(*decoded), encode(Hello{.info = {.node = 2}}));
   EXPECT_EQ(decode_error(encode(Error{Code::conflict, "taken"}) + unknown).value().message, "taken");
 }
 
@@ -127,10 +127,10 @@ TEST(Hello, RejectsInvalidContents) {
 
 TEST(Rejection, CannotInjectLogLines) {
   const Error forged{Code::conflict, "a\nb\x1b[2J" + std::string(5000, 'x')};
-  const auto heard = decode_error(to_wire(forged).SerializeAsString());
-  ASSERT_TRUE(heard);
-  EXPECT_THAT(heard->message, HasSubstr("a\\x0Ab\\x1B[2J"));
-  EXPECT_LT(heard->message.size(), 1100u);
+  const auto decoded = decode_error(to_wire(forged).SerializeAsString());
+  ASSERT_TRUE(decoded);
+  EXPECT_THAT(decoded->message, HasSubstr("a\\x0Ab\\x1B[2J"));
+  EXPECT_LT(decoded->message.size(), 1100u);
 }
 
 }  // namespace

@@ -15,28 +15,28 @@
 
 namespace cc::consensus {
 
-class KnownAddresses {
+class PeerAddressCache {
  public:
   // An older file is ignored. DNS has the addresses by then, and a copy of the data folder must not find the nodes of
   // the original.
   static constexpr std::chrono::minutes kFileLifetime{5};
 
   // `file` empty: nothing is stored. A file that cannot be read or written is no error: DNS still works.
-  explicit KnownAddresses(Path file);
+  explicit PeerAddressCache(Path file);
 
-  std::optional<boost::asio::ip::address> of(const Peer& peer) const;
-  void reached(const Peer& peer, const boost::asio::ip::address& at);
+  std::optional<boost::asio::ip::address> find(const Peer& peer) const;
+  void update(const Peer& peer, const boost::asio::ip::address& ip);
 
  private:
-  struct Known {
+  struct CacheEntry {
     std::string address;  // Peer::address
-    boost::asio::ip::address at;
+    boost::asio::ip::address ip;
   };
   void load();
-  void store() const;
+  void save() const;
 
   const Path file_;
-  std::map<std::string, Known> known_;  // by node id
+  std::map<std::string, CacheEntry> entries_;  // by node id
 };
 
 }  // namespace cc::consensus

@@ -32,32 +32,32 @@
 namespace cc::consensus {
 
 // What a member has left after most voters have lost their data folders.
-struct Survivor {
-  bool votes = false;
-  Log::LastEntry end;
-  friend auto operator<=>(const Survivor&, const Survivor&) = default;
+struct SurvivorInfo {
+  bool is_voter = false;
+  Log::EntryId last_entry;
+  friend auto operator<=>(const SurvivorInfo&, const SurvivorInfo&) = default;
 };
 
 // The data that a node reports about itself on each connection.
 struct NodeInfo {
   NodeId node;
-  MemberId member = 0;  // member id of its data folder
+  MemberId member_id = 0;  // member id of its data folder
   // Distinguishes folders that were restored from the same backup, and so have the same member id; 0: not restored.
-  std::uint64_t restored = 0;
+  std::uint64_t restore_id = 0;
   std::string address;  // address for the other nodes
   std::string site{};   // Options::site
-  std::string group;    // StateMachine::group()
-  bool formed = false;  // it has the log of an existing group
+  std::string cluster_id;    // StateMachine::cluster_id()
+  bool bootstrapped = false;  // it has the log of an existing group
   // Before a group is formed: its initial members, and the ids of their data folders as far as known to this node.
-  std::string founders;
-  std::vector<MemberId> founder_ids;
-  StateMachine::Versions versions;
-  std::string settings_id;              // Options::settings_id
-  bool lacks_state = false;             // RaftNode::lacks_state()
-  Index first_entry = 0;                // of its log, while it lacks the state; otherwise 0
+  std::string initial_members;
+  std::vector<MemberId> initial_member_ids;
+  StateMachine::CommandVersions versions;
+  std::string encryption_public_key;              // Options::encryption_public_key
+  bool missing_state = false;             // RaftNode::missing_state()
+  Index first_index = 0;                // of its log, while it lacks the state; otherwise 0
   std::optional<Membership> join_as{};  // Options::join_as, until it has the log of a group
-  bool restores = false;                // Options::restore, likewise
-  std::optional<Survivor> survivor{};   // set while it sees that the majority is lost
+  bool restoring = false;                // Options::restore, likewise
+  std::optional<SurvivorInfo> survivor{};   // set while it sees that the majority is lost
   bool observer_only = false;           // Options::observer_only, or the receiver sees OU=observer in its certificate
 };
 
@@ -67,19 +67,19 @@ class Network {
   class Receiver {
    public:
     virtual ~Receiver() = default;
-    virtual void received(NodeId from, std::string message) = 0;
+    virtual void on_message(NodeId from, std::string message) = 0;
     // A long message of this node is arriving, and is not complete yet: the messages behind it have to wait. Called
     // several times within the timeout, as long as new bytes of it arrive.
-    virtual void receiving(NodeId from) = 0;
+    virtual void on_partial_message(NodeId from) = 0;
     // A node has authenticated itself on a new connection, or has sent new data about itself. From then on send() may
     // reach it.
-    virtual void hello_received(const NodeInfo& info) = 0;
+    virtual void on_hello(const NodeInfo& info) = 0;
     // The connection to the node has ended.
-    virtual void connection_lost(NodeId node) = 0;
+    virtual void on_disconnected(NodeId node) = 0;
     // The process of the node has probably ended: its connections in both directions have closed, and it accepts no new
     // one. An interrupted network can look the same. Not called for a node that stops answering without closing its
     // connections.
-    virtual void process_ended(NodeId node) = 0;
+    virtual void on_peer_exited(NodeId node) = 0;
     // The other node rejects this one, for this reason. The connection is retried every five seconds.
     //   conflict           the nodes belong to different groups (both are informed), or the node id is in use
     //   not_found          another node has this address
@@ -88,49 +88,49 @@ class Network {
     //
     // Only a conflict certainly comes from a node that knows the secret. The other errors could also be caused by an
     // attacker on the network.
-    virtual void refused(const Peer& by, const Error& why) = 0;
+    virtual void on_rejected(const Peer& peer, const Error& error) = 0;
   };
 
   virtual ~Network() = default;  // stops all connections and waits for it; no calls follow
 
   // Any thread. Sets the nodes to which this node keeps connections. Other connections are closed, except to nodes that
   // keep one to this node: these are always connected in both directions. This node itself may be in the list.
-  virtual void connect_to(std::vector<Peer> peers) = 0;
+  virtual void set_peers(std::vector<Peer> peers) = 0;
   // Any thread. Sets the data about this node; connected nodes get it.
-  virtual void set_info(NodeInfo self) = 0;
-  // Any thread. Closes the connections with a node and sends the reason: Receiver::refused() is called there. The node
+  virtual void set_local_info(NodeInfo self) = 0;
+  // Any thread. Closes the connections with a node and sends the reason: Receiver::on_rejected() is called there. The node
   // tries again.
-  virtual void refuse(NodeId node, Error why) = 0;
+  virtual void reject(NodeId node, Error error) = 0;
   // Any thread; cheap, does not block. The message is dropped when the node is not connected, or its queue is full
   // (send_queues.h). At most 160 MiB.
   virtual void send(NodeId to, std::string message) = 0;
-  // Any thread. Fetches the file `name` from the offered folder of another node to the new file `into`, which is
-  // synced. Runs `then` once on the network thread, at the latest when the network ends. After an error there is no
-  // such file. not_found: the other node has none; already_exists: `into` exists; timeout: no progress for four times
+  // Any thread. Fetches the file `name` from the offered folder of another node to the new file `destination`, which is
+  // synced. Runs `callback` once on the network thread, at the latest when the network ends. After an error there is no
+  // such file. not_found: the other node has none; already_exists: `destination` exists; timeout: no progress for four times
   // the timeout.
-  virtual void fetch(const Peer& from, std::string name, Path into, std::move_only_function<void(Result<>)> then) = 0;
+  virtual void fetch_file(const Peer& from, std::string name, Path destination, std::move_only_function<void(Result<>)> callback) = 0;
   // Any thread. Reads the TLS files again, for new connections. On an error the old files stay in use.
   virtual Result<> reload_tls() = 0;
   // Any thread. When this node's own certificate expires; nullopt without TLS.
-  virtual std::optional<Wall> certificate_expires() const = 0;
+  virtual std::optional<Timestamp> certificate_expiry() const = 0;
 };
 
 struct NetworkOptions {
-  std::string listen;                                    // host:port
+  std::string listen_address;                                    // host:port
   std::string secret;                                    // at least 32 random characters
   std::string previous_secret{};                         // also accepted from nodes that connect; empty: none
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // all three or none
-  Path files;  // the folder that is offered; only plain files whose names are 1 to 20 digits
+  Path snapshot_dir;  // the folder that is offered; only plain files whose names are 1 to 20 digits
   // A node that neither acknowledges nor sends data for this time is disconnected. Also the limit for connecting.
   std::chrono::milliseconds timeout{1000};
-  GroupClock* clock = nullptr;  // is told the clocks of the connected nodes; null: they are not compared
+  SynchronizedClock* clock = nullptr;  // is told the clocks of the connected nodes; null: they are not compared
   Path addresses_file{};        // see known_addresses.h; empty: none
-  // If `listen` has a host name that does not resolve to this machine, listen on all addresses instead of failing.
-  bool may_listen_everywhere = false;
+  // If `listen_address` has a host name that does not resolve to this machine, listen on all addresses instead of failing.
+  bool allow_wildcard_fallback = false;
 };
 
 // Over TCP, on its own thread. Listens immediately: unavailable when the address cannot be used, invalid_argument for
 // an invalid TLS file or an empty secret. `receiver` must outlive the network.
-Result<std::unique_ptr<Network>> listen_on_tcp(NetworkOptions options, NodeInfo self, Network::Receiver& receiver);
+Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo self, Network::Receiver& receiver);
 
 }  // namespace cc::consensus

@@ -10,11 +10,11 @@ struct AddressesTest : NetworkFixture {
   // It listens on 127.0.0.1, and tells the others a name that does not resolve.
   std::unique_ptr<TestNode> unknown_to_dns(NodeId id) {
     NetworkOptions with = options();
-    with.addresses_file = folder.path() / ("addresses-" + id.text());
-    auto made = node(id, with);
-    std::string& address = made->info.address;
+    with.addresses_file = temp_dir.path() / ("addresses-" + id.text());
+    auto result = make_node(id, with);
+    std::string& address = result->info.address;
     address = "node.invalid" + address.substr(address.find(':'));
-    return made;
+    return result;
   }
   std::unique_ptr<TestNode> started(std::unique_ptr<TestNode> node) {
     node->start();
@@ -23,75 +23,75 @@ struct AddressesTest : NetworkFixture {
 };
 
 TEST_F(AddressesTest, NodeIsDialedWhereItConnectsFrom) {
-  const auto one = node(1), moved = unknown_to_dns(2);
-  start_and_connect(*one, *moved);
-  EXPECT_TRUE(connected(*one, *moved));
+  const auto node1 = make_node(1), moved = unknown_to_dns(2);
+  start_and_connect(*node1, *moved);
+  EXPECT_TRUE(are_connected(*node1, *moved));
 }
 
 TEST_F(AddressesTest, NodeFindsTheOthersAfterARestart) {
-  const auto one = node(1), moved = unknown_to_dns(2);
-  one->options().addresses_file = folder.path() / "addresses";
-  start_and_connect(*one, *moved);
-  ASSERT_TRUE(connected(*one, *moved));
-  (*moved)->connect_to({});  // it cannot find the other one any more
-  one->stop();
-  one->start();
-  (*one)->connect_to({moved->peer()});
-  EXPECT_TRUE(moved->hears(*one, "back"));
+  const auto node1 = make_node(1), moved = unknown_to_dns(2);
+  node1->options().addresses_file = temp_dir.path() / "addresses";
+  start_and_connect(*node1, *moved);
+  ASSERT_TRUE(are_connected(*node1, *moved));
+  (*moved)->set_peers({});  // it cannot find the other one any more
+  node1->stop();
+  node1->start();
+  (*node1)->set_peers({moved->peer()});
+  EXPECT_TRUE(moved->wait_for_message(*node1, "back"));
 }
 
 TEST_F(AddressesTest, NodesThatHaveBothMovedFindEachOtherThroughAThird) {
-  const auto third = started(node(1)), a = started(unknown_to_dns(2)), b = started(unknown_to_dns(3));
-  for (TestNode* each : {third.get(), a.get(), b.get()})
-    (*each)->connect_to({third->peer(), a->peer(), b->peer()});
-  EXPECT_TRUE(connected(*a, *b));
+  const auto third = started(make_node(1)), a = started(unknown_to_dns(2)), b = started(unknown_to_dns(3));
+  for (TestNode* test_node : {third.get(), a.get(), b.get()})
+    (*test_node)->set_peers({third->peer(), a->peer(), b->peer()});
+  EXPECT_TRUE(are_connected(*a, *b));
 }
 
 TEST_F(AddressesTest, SnapshotIsFetchedFromANodeThatHasMoved) {
-  const auto one = node(1), moved = unknown_to_dns(2);
-  start_and_connect(*one, *moved);
-  ASSERT_TRUE(connected(*one, *moved));
-  ASSERT_TRUE(write_file(folder.path() / "1", "content"));
-  EXPECT_TRUE(one->fetch(moved->peer(), "1", folder.path() / "fetched"));
+  const auto node1 = make_node(1), moved = unknown_to_dns(2);
+  start_and_connect(*node1, *moved);
+  ASSERT_TRUE(are_connected(*node1, *moved));
+  ASSERT_TRUE(write_file(temp_dir.path() / "1", "content"));
+  EXPECT_TRUE(node1->fetch(moved->peer(), "1", temp_dir.path() / "fetched"));
 }
 
 TEST_F(AddressesTest, NodeAtTheOldAddressOfAnotherKeepsItsConnections) {
-  const auto one = node(1), two = node(2);
-  start_and_connect(*one, *two);
-  ASSERT_TRUE(connected(*one, *two));
-  (*one)->connect_to({two->peer(), {3, two->peer().address}});
-  EXPECT_EQ(one->refusal().second.code, Code::not_found);
-  EXPECT_TRUE(two->hears(*one, "afterwards"));
-  EXPECT_EQ(one->look([&] { return one->losses[2]; }), 0);
+  const auto node1 = make_node(1), node2 = make_node(2);
+  start_and_connect(*node1, *node2);
+  ASSERT_TRUE(are_connected(*node1, *node2));
+  (*node1)->set_peers({node2->peer(), {3, node2->peer().address}});
+  EXPECT_EQ(node1->wait_for_rejection().second.code, Code::not_found);
+  EXPECT_TRUE(node2->wait_for_message(*node1, "afterwards"));
+  EXPECT_EQ(node1->with_lock([&] { return node1->disconnect_counts[2]; }), 0);
 }
 
 TEST_F(AddressesTest, NodeWhoseNameDoesNotResolveListensEverywhereIfItMay) {
-  const auto one = started(node(1)), moved = unknown_to_dns(2);
-  moved->options().listen = moved->info.address;
-  EXPECT_FALSE(listen_on_tcp(moved->options(), moved->info, *moved));
-  moved->options().may_listen_everywhere = true;
+  const auto node1 = started(make_node(1)), moved = unknown_to_dns(2);
+  moved->options().listen_address = moved->info.address;
+  EXPECT_FALSE(make_tcp_network(moved->options(), moved->info, *moved));
+  moved->options().allow_wildcard_fallback = true;
   moved->start();
   ASSERT_TRUE(moved->network);
-  connect(*one, *moved);
-  EXPECT_TRUE(connected(*one, *moved));
+  connect(*node1, *moved);
+  EXPECT_TRUE(are_connected(*node1, *moved));
 }
 
 TEST_F(AddressesTest, StoredAddressesHoldForOneNameAndAShortTime) {
-  const Path file = folder.path() / "addresses";
+  const Path file = temp_dir.path() / "addresses";
   const Peer peer{1, "a.example:7848"};
   const auto address = asio::ip::make_address("fd00::7");
-  KnownAddresses(file).reached(peer, address);
-  EXPECT_TRUE(KnownAddresses(file).of(peer) == address);
-  EXPECT_FALSE(KnownAddresses(file).of({1, "b.example:7848"}));
-  std::filesystem::last_write_time(file, std::filesystem::last_write_time(file) - 2 * KnownAddresses::kFileLifetime);
-  EXPECT_FALSE(KnownAddresses(file).of(peer));
+  PeerAddressCache(file).update(peer, address);
+  EXPECT_TRUE(PeerAddressCache(file).find(peer) == address);
+  EXPECT_FALSE(PeerAddressCache(file).find({1, "b.example:7848"}));
+  std::filesystem::last_write_time(file, std::filesystem::last_write_time(file) - 2 * PeerAddressCache::kFileLifetime);
+  EXPECT_FALSE(PeerAddressCache(file).find(peer));
 }
 
 TEST(ServiceOfPod, IsOnlyFoundInNamesOfStatefulSets) {
-  EXPECT_EQ(service_of_pod("cc-0.peers"), "peers");
-  EXPECT_EQ(service_of_pod("cc-12.peers.shop.svc.cluster.local"), "peers.shop.svc.cluster.local");
+  EXPECT_EQ(headless_service_name("cc-0.peers"), "peers");
+  EXPECT_EQ(headless_service_name("cc-12.peers.shop.svc.cluster.local"), "peers.shop.svc.cluster.local");
   for (const char* other : {"cc-0", "cc-a.peers", "cc-.peers", "cc-0.example.com", "cc-0.eu.example.com", "10.0.0.1"})
-    EXPECT_EQ(service_of_pod(other), "") << other;
+    EXPECT_EQ(headless_service_name(other), "") << other;
 }
 
 }  // namespace

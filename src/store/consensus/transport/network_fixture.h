@@ -26,13 +26,13 @@ using std::chrono::milliseconds;
 class TestNode final : public Network::Receiver {
  public:
   TestNode(NodeId id, std::string address, NetworkOptions options) : options_(std::move(options)) {
-    options_.listen = address;
-    info = {.node = id, .address = std::move(address), .versions = {.known = 1, .used = 1}};
+    options_.listen_address = address;
+    info = {.node = id, .address = std::move(address), .versions = {.supported = 1, .active = 1}};
   }
   ~TestNode() override { stop(); }
 
   void start() {
-    auto listening = listen_on_tcp(options_, info, *this);
+    auto listening = make_tcp_network(options_, info, *this);
     ASSERT_TRUE(listening) << listening.error().message;
     network = *std::move(listening);
   }
@@ -42,82 +42,82 @@ class TestNode final : public Network::Receiver {
   Network* operator->() { return network.get(); }
   NetworkOptions& options() { return options_; }
 
-  void received(NodeId from, std::string message) override {
-    change([&] { messages[from].push_back(std::move(message)); });
+  void on_message(NodeId from, std::string message) override {
+    update([&] { messages[from].push_back(std::move(message)); });
   }
-  void receiving(NodeId from) override {
-    change([&] { ++receivings[from]; });
+  void on_partial_message(NodeId from) override {
+    update([&] { ++partial_message_counts[from]; });
   }
-  void hello_received(const NodeInfo& other) override {
-    change([&] {
-      greetings.push_back(other);
-      ++mets[other.node];
+  void on_hello(const NodeInfo& other) override {
+    update([&] {
+      hellos.push_back(other);
+      ++hello_counts[other.node];
     });
   }
-  void connection_lost(NodeId node) override {
-    change([&] { ++losses[node]; });
+  void on_disconnected(NodeId node) override {
+    update([&] { ++disconnect_counts[node]; });
   }
-  void process_ended(NodeId node) override {
-    change([&] { ++ends[node]; });
+  void on_peer_exited(NodeId node) override {
+    update([&] { ++exit_counts[node]; });
   }
-  void refused(const Peer& by, const Error& why) override {
-    change([&] { refusals.emplace_back(by, why); });
+  void on_rejected(const Peer& sender, const Error& error) override {
+    update([&] { rejections.emplace_back(sender, error); });
   }
 
   // Waits for a condition. The limit only ends tests that have failed.
   template <class Condition>
-  bool until(Condition condition) {
+  bool wait_until(Condition condition) {
     std::unique_lock lock(mutex);
     return changed.wait_for(lock, std::chrono::seconds(60), condition);
   }
   template <class Condition>
-  bool until_soon(Condition condition) {
+  bool wait_briefly_until(Condition condition) {
     std::unique_lock lock(mutex);
     return changed.wait_for(lock, milliseconds(20), condition);
   }
-  template <class Look>
-  auto look(Look look) {
+  template <class Function>
+  auto with_lock(Function function) {
     const std::lock_guard lock(mutex);
-    return look();
+    return function();
   }
   // Waits for a message with this text, which the other node repeats until then.
-  bool hears(TestNode& other, const std::string& text) {
+  bool wait_for_message(TestNode& other, const std::string& text) {
     for (int i = 0; i < 6000; ++i) {
       other->send(id(), text);
       std::unique_lock lock(mutex);
-      if (changed.wait_for(lock, milliseconds(10), [&] { return has(other.id(), text); })) return true;
+      if (changed.wait_for(lock, milliseconds(10), [&] { return has_message(other.id(), text); })) return true;
     }
     return false;
   }
   // The same for a large text. It is only repeated if it was lost: a short message that was sent later has arrived.
-  bool hears_large(TestNode& other, const std::string& text) {
+  bool wait_for_large_message(TestNode& other, const std::string& text) {
     for (int attempt = 0; attempt < 100; ++attempt) {
       other->send(id(), text);
-      if (!hears(other, "after attempt " + std::to_string(attempt))) return false;
-      if (look([&] { return has(other.id(), text); })) return true;
+      if (!wait_for_message(other, "after attempt " + std::to_string(attempt))) return false;
+      if (with_lock([&] { return has_message(other.id(), text); })) return true;
     }
     return false;
   }
-  // All received messages, except those of connected().
-  std::vector<std::string> heard(NodeId from) {
-    return look([&] {
-      std::vector<std::string> all = messages[from];
-      std::erase(all, "hello");
-      return all;
+  // All received messages, except those of are_connected().
+  std::vector<std::string> received_messages(NodeId from) {
+    return with_lock([&] {
+      std::vector<std::string> result = messages[from];
+      std::erase(result, "hello");
+      return result;
     });
   }
   // Waits for the first refusal.
-  std::pair<Peer, Error> refusal() {
-    if (!until([&] { return !refusals.empty(); })) ADD_FAILURE() << "node " << id().text() << " was not refused";
-    return look([&] { return refusals.empty() ? std::pair<Peer, Error>{} : refusals.front(); });
+  std::pair<Peer, Error> wait_for_rejection() {
+    if (!wait_until([&] { return !rejections.empty(); })) ADD_FAILURE() << "node " << id().text() << " was not refused";
+    return with_lock([&] { return rejections.empty() ? std::pair<Peer, Error>{} : rejections.front(); });
   }
-  bool has(NodeId from, const std::string& text) const {  // mutex is held
+  bool has_message(NodeId from, const std::string& text) const {  // mutex is held
     const auto found = messages.find(from);
     return found != messages.end() && std::ranges::find(found->second, text) != found->second.end();
   }
-  Result<> fetch(const Peer& from, std::string name, const Path& into) {
+  Result<> fetch(const Peer& from, std::string name, const Path& destination) {
     std::promise<Result<>> done;
-    network->fetch(from, std::move(name), into, [&](Result<> how) { done.set_value(std::move(how)); });
+    network->fetch_file(from, std::move(name), destination, [&](Result<> result) { done.set_value(std::move(result)); });
     return done.get_future().get();
   }
 
@@ -126,17 +126,17 @@ class TestNode final : public Network::Receiver {
   std::condition_variable changed;
   // guarded by mutex:
   std::map<NodeId, std::vector<std::string>> messages;
-  std::vector<NodeInfo> greetings;
-  std::map<NodeId, int> mets, losses, ends, receivings;
-  std::vector<std::pair<Peer, Error>> refusals;
+  std::vector<NodeInfo> hellos;
+  std::map<NodeId, int> hello_counts, disconnect_counts, exit_counts, partial_message_counts;
+  std::vector<std::pair<Peer, Error>> rejections;
 
   std::unique_ptr<Network> network;
 
  private:
-  template <class Change>
-  void change(Change how) {
+  template <class Function>
+  void update(Function function) {
     const std::lock_guard lock(mutex);
-    how();
+    function();
     changed.notify_all();
   }
   NetworkOptions options_;
@@ -147,26 +147,26 @@ class NetworkFixture : public testing::Test {
   NetworkOptions options() const {
     NetworkOptions options;
     options.secret = "the secret of all nodes of the group";
-    options.files = folder.path();
+    options.snapshot_dir = temp_dir.path();
     options.timeout = milliseconds(1000);
     return options;
   }
-  std::unique_ptr<TestNode> node(NodeId id) { return node(id, options()); }
-  std::unique_ptr<TestNode> node(NodeId id, NetworkOptions options) {
-    return std::make_unique<TestNode>(id, free_address(), std::move(options));
+  std::unique_ptr<TestNode> make_node(NodeId id) { return make_node(id, options()); }
+  std::unique_ptr<TestNode> make_node(NodeId id, NetworkOptions options) {
+    return std::make_unique<TestNode>(id, reserve_loopback_endpoint(), std::move(options));
   }
   static void connect(TestNode& a, TestNode& b) {
-    a->connect_to({a.peer(), b.peer()});
-    b->connect_to({a.peer(), b.peer()});
+    a->set_peers({a.peer(), b.peer()});
+    b->set_peers({a.peer(), b.peer()});
   }
   static void start_and_connect(TestNode& a, TestNode& b) {
     a.start();
     b.start();
     connect(a, b);
   }
-  static bool connected(TestNode& a, TestNode& b) { return a.hears(b, "hello") && b.hears(a, "hello"); }
+  static bool are_connected(TestNode& a, TestNode& b) { return a.wait_for_message(b, "hello") && b.wait_for_message(a, "hello"); }
 
-  TempDirectory folder;
+  TempDirectory temp_dir;
 };
 
 }  // namespace cc::consensus

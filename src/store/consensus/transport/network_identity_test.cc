@@ -9,143 +9,143 @@ namespace {
 using ::testing::HasSubstr;
 
 struct IdentityTest : NetworkFixture {
-  std::unique_ptr<TestNode> twin_of(const TestNode& node) {
-    return std::make_unique<TestNode>(node.info.node, free_address(), options());
+  std::unique_ptr<TestNode> make_twin(const TestNode& node) {
+    return std::make_unique<TestNode>(node.info.node, reserve_loopback_endpoint(), options());
   }
 };
 
 TEST_F(IdentityTest, NodesOfTwoGroupsRejectEachOtherWithTheReason) {
-  const auto one = node(1), two = node(2);
-  one->info.group = "apples";
-  two->info.group = "pears";
-  start_and_connect(*one, *two);
-  for (auto [each, other] : {std::pair{one.get(), two.get()}, std::pair{two.get(), one.get()}}) {
-    const auto [by, why] = each->refusal();
-    EXPECT_EQ(why.code, Code::conflict);
-    EXPECT_THAT(why.message, HasSubstr("apples"));
-    EXPECT_THAT(why.message, HasSubstr("pears"));
-    EXPECT_THAT(why.message, HasSubstr("raft.peers"));
-    EXPECT_EQ(by, other->peer());
-    EXPECT_TRUE(each->look([&] { return each->mets.empty(); }));
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->info.cluster_id = "apples";
+  node2->info.cluster_id = "pears";
+  start_and_connect(*node1, *node2);
+  for (auto [test_node, other] : {std::pair{node1.get(), node2.get()}, std::pair{node2.get(), node1.get()}}) {
+    const auto [peer, error] = test_node->wait_for_rejection();
+    EXPECT_EQ(error.code, Code::conflict);
+    EXPECT_THAT(error.message, HasSubstr("apples"));
+    EXPECT_THAT(error.message, HasSubstr("pears"));
+    EXPECT_THAT(error.message, HasSubstr("raft.peers"));
+    EXPECT_EQ(peer, other->peer());
+    EXPECT_TRUE(test_node->with_lock([&] { return test_node->hello_counts.empty(); }));
   }
 }
 
 TEST_F(IdentityTest, NodeWithoutAGroupTalksToAll) {
-  const auto one = node(1), two = node(2);
-  one->info.group = "apples";
-  start_and_connect(*one, *two);
-  EXPECT_TRUE(connected(*one, *two));
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->info.cluster_id = "apples";
+  start_and_connect(*node1, *node2);
+  EXPECT_TRUE(are_connected(*node1, *node2));
 }
 
 TEST_F(IdentityTest, NodeThatTurnsOutToBeInAnotherGroupIsRejected) {
-  const auto one = node(1), two = node(2);
-  one->info.group = "apples";
-  start_and_connect(*one, *two);
-  ASSERT_TRUE(connected(*one, *two));
-  two->info.group = "pears";
-  (*two)->set_info(two->info);
-  EXPECT_EQ(one->refusal().second.code, Code::conflict);
-  EXPECT_EQ(two->refusal().second.code, Code::conflict);
-  EXPECT_TRUE(one->until([&] { return one->losses[2] > 0; }));
-  EXPECT_TRUE(two->until([&] { return two->losses[1] > 0; }));
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->info.cluster_id = "apples";
+  start_and_connect(*node1, *node2);
+  ASSERT_TRUE(are_connected(*node1, *node2));
+  node2->info.cluster_id = "pears";
+  (*node2)->set_local_info(node2->info);
+  EXPECT_EQ(node1->wait_for_rejection().second.code, Code::conflict);
+  EXPECT_EQ(node2->wait_for_rejection().second.code, Code::conflict);
+  EXPECT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
+  EXPECT_TRUE(node2->wait_until([&] { return node2->disconnect_counts[1] > 0; }));
 }
 
 TEST_F(IdentityTest, RejectedNodeReconnectsOnceTheReasonIsGone) {
-  const auto one = node(1), two = node(2);
-  one->info.group = "apples";
-  two->info.group = "pears";
-  start_and_connect(*one, *two);
-  ASSERT_EQ(one->refusal().second.code, Code::conflict);
-  two->info.group = "apples";
-  (*two)->set_info(two->info);
-  EXPECT_TRUE(connected(*one, *two));
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->info.cluster_id = "apples";
+  node2->info.cluster_id = "pears";
+  start_and_connect(*node1, *node2);
+  ASSERT_EQ(node1->wait_for_rejection().second.code, Code::conflict);
+  node2->info.cluster_id = "apples";
+  (*node2)->set_local_info(node2->info);
+  EXPECT_TRUE(are_connected(*node1, *node2));
 }
 
 TEST_F(IdentityTest, OthersRejectASecondNodeWithTheSameId) {
-  const auto one = node(1), two = node(2), twin = twin_of(*two);
-  start_and_connect(*one, *two);
-  ASSERT_TRUE(connected(*one, *two));
+  const auto node1 = make_node(1), node2 = make_node(2), twin = make_twin(*node2);
+  start_and_connect(*node1, *node2);
+  ASSERT_TRUE(are_connected(*node1, *node2));
   twin->start();
-  (*twin)->connect_to({one->peer()});
-  const auto [by, why] = twin->refusal();
-  EXPECT_EQ(why.code, Code::conflict);
-  EXPECT_THAT(why, HasReason("node_id_taken", {{"node", 2}}));
-  EXPECT_THAT(why.message, HasSubstr(two->peer().address));
-  EXPECT_EQ(by, one->peer());
-  EXPECT_TRUE(connected(*one, *two));
-  EXPECT_EQ(one->look([&] { return one->losses[2]; }), 0);
+  (*twin)->set_peers({node1->peer()});
+  const auto [peer, error] = twin->wait_for_rejection();
+  EXPECT_EQ(error.code, Code::conflict);
+  EXPECT_THAT(error, HasReason("node_id_taken", {{"node", 2}}));
+  EXPECT_THAT(error.message, HasSubstr(node2->peer().address));
+  EXPECT_EQ(peer, node1->peer());
+  EXPECT_TRUE(are_connected(*node1, *node2));
+  EXPECT_EQ(node1->with_lock([&] { return node1->disconnect_counts[2]; }), 0);
 }
 
 TEST_F(IdentityTest, OthersRejectASecondNodeWithTheSameIdThatTheyDial) {
-  const auto one = node(1), two = node(2), twin = twin_of(*two);
-  one->start();
-  two->start();
+  const auto node1 = make_node(1), node2 = make_node(2), twin = make_twin(*node2);
+  node1->start();
+  node2->start();
   twin->start();
-  (*two)->connect_to({one->peer()});
-  ASSERT_TRUE(connected(*one, *two));
-  (*one)->connect_to({twin->peer()});
-  const Error why = twin->refusal().second;
-  EXPECT_EQ(why.code, Code::conflict);
-  EXPECT_THAT(why, HasReason("node_id_taken"));
+  (*node2)->set_peers({node1->peer()});
+  ASSERT_TRUE(are_connected(*node1, *node2));
+  (*node1)->set_peers({twin->peer()});
+  const Error error = twin->wait_for_rejection().second;
+  EXPECT_EQ(error.code, Code::conflict);
+  EXPECT_THAT(error, HasReason("node_id_taken"));
 }
 
 TEST_F(IdentityTest, IdOfAStoppedNodeCanBeUsedAgain) {
-  const auto one = node(1), two = node(2), next = twin_of(*two);
-  start_and_connect(*one, *two);
-  ASSERT_TRUE(connected(*one, *two));
-  two->stop();
+  const auto node1 = make_node(1), node2 = make_node(2), next = make_twin(*node2);
+  start_and_connect(*node1, *node2);
+  ASSERT_TRUE(are_connected(*node1, *node2));
+  node2->stop();
   next->start();
-  (*next)->connect_to({one->peer()});
-  EXPECT_TRUE(one->hears(*next, "here"));
-  EXPECT_TRUE(next->look([&] { return next->refusals.empty(); }));
+  (*next)->set_peers({node1->peer()});
+  EXPECT_TRUE(node1->wait_for_message(*next, "here"));
+  EXPECT_TRUE(next->with_lock([&] { return next->rejections.empty(); }));
 }
 
 // Simulates a power failure of the machine or of the network: no connection is closed.
 TEST_F(IdentityTest, IdOfASilentNodeCanBeUsedAgain) {
-  const auto one = node(1), two = node(2), next = twin_of(*two);
-  const std::string between = free_address(), back = free_address();
-  Proxy there(between, one->peer().address), and_back(back, two->peer().address);
-  two->info.address = back;
-  one->start();
-  two->start();
-  (*two)->connect_to({{1, between}});
-  ASSERT_TRUE(connected(*one, *two));
-  there.silent = and_back.silent = true;
+  const auto node1 = make_node(1), node2 = make_node(2), next = make_twin(*node2);
+  const std::string between = reserve_loopback_endpoint(), back = reserve_loopback_endpoint();
+  Proxy outbound(between, node1->peer().address), inbound(back, node2->peer().address);
+  node2->info.address = back;
+  node1->start();
+  node2->start();
+  (*node2)->set_peers({{1, between}});
+  ASSERT_TRUE(are_connected(*node1, *node2));
+  outbound.paused = inbound.paused = true;
   next->start();
-  (*next)->connect_to({one->peer()});
-  EXPECT_TRUE(one->hears(*next, "here"));
-  EXPECT_TRUE(next->look([&] { return next->refusals.empty(); }));
+  (*next)->set_peers({node1->peer()});
+  EXPECT_TRUE(node1->wait_for_message(*next, "here"));
+  EXPECT_TRUE(next->with_lock([&] { return next->rejections.empty(); }));
 }
 
 TEST_F(IdentityTest, NodeRejectsAnotherWithItsOwnId) {
-  const auto one = node(1), twin = twin_of(*one);
-  one->start();
+  const auto node1 = make_node(1), twin = make_twin(*node1);
+  node1->start();
   twin->start();
-  (*twin)->connect_to({{2, one->peer().address}});
-  const Error why = twin->refusal().second;
-  EXPECT_EQ(why.code, Code::conflict);
-  EXPECT_THAT(why, HasReason("node_id_already_running"));
-  EXPECT_TRUE(one->look([&] { return one->mets.empty(); }));
+  (*twin)->set_peers({{2, node1->peer().address}});
+  const Error error = twin->wait_for_rejection().second;
+  EXPECT_EQ(error.code, Code::conflict);
+  EXPECT_THAT(error, HasReason("node_id_already_running"));
+  EXPECT_TRUE(node1->with_lock([&] { return node1->hello_counts.empty(); }));
 }
 
 TEST_F(IdentityTest, DetectsAnAddressOfTheNodeItself) {
-  const auto one = node(1);
-  one->start();
-  (*one)->connect_to({{2, one->peer().address}});
-  const Error why = one->refusal().second;
-  EXPECT_EQ(why.code, Code::conflict);
-  EXPECT_THAT(why, HasReason("node_connected_to_itself"));
+  const auto node1 = make_node(1);
+  node1->start();
+  (*node1)->set_peers({{2, node1->peer().address}});
+  const Error error = node1->wait_for_rejection().second;
+  EXPECT_EQ(error.code, Code::conflict);
+  EXPECT_THAT(error, HasReason("node_connected_to_itself"));
 }
 
 TEST_F(IdentityTest, DetectsAnAddressOfAnotherNode) {
-  const auto one = node(1), two = node(2);
-  one->start();
-  two->start();
-  (*one)->connect_to({{3, two->peer().address}});
-  const Error why = one->refusal().second;
-  EXPECT_EQ(why.code, Code::not_found);
-  EXPECT_THAT(why, HasReason("other_node_at_address", {{"found", 2}, {"expected", 3}}));
-  EXPECT_TRUE(two->look([&] { return two->refusals.empty(); }));
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->start();
+  node2->start();
+  (*node1)->set_peers({{3, node2->peer().address}});
+  const Error error = node1->wait_for_rejection().second;
+  EXPECT_EQ(error.code, Code::not_found);
+  EXPECT_THAT(error, HasReason("other_node_at_address", {{"found", 2}, {"expected", 3}}));
+  EXPECT_TRUE(node2->with_lock([&] { return node2->rejections.empty(); }));
 }
 
 }  // namespace

@@ -11,106 +11,106 @@ using ::testing::HasSubstr;
 struct UnauthenticatedTest : NetworkFixture {};
 
 TEST_F(UnauthenticatedTest, DisconnectsOtherProtocolsWithoutAResponse) {
-  const auto one = node(1), two = node(2);
-  one->start();
-  two->start();
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->start();
+  node2->start();
   for (const std::string& words :
        {std::string("GET / HTTP/1.1\r\n\r\n"), std::string(10, '\0'), std::string(1u << 20, 'x'),
         std::string("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11)}) {
-    Intruder stranger(one->peer().address);
-    stranger.say(words);
-    EXPECT_EQ(stranger.hear(), "");
+    RawClient stranger(node1->peer().address);
+    stranger.send(words);
+    EXPECT_EQ(stranger.read_until_closed(), "");
   }
-  connect(*one, *two);
-  EXPECT_TRUE(connected(*one, *two));
+  connect(*node1, *node2);
+  EXPECT_TRUE(are_connected(*node1, *node2));
 }
 
 TEST_F(UnauthenticatedTest, EndsTheHandshakeOfAClientWithAnotherSecret) {
-  const auto one = node(1);
-  one->start();
+  const auto node1 = make_node(1);
+  node1->start();
   const TlsContextPtr guessed = load_tls({}, {}, {}, "guessed").value();
-  Intruder stranger(one->peer().address);
-  EXPECT_TRUE(stranger.shake_hands(*guessed, "cc-messages/2"));
-  EXPECT_TRUE(one->look([&] { return one->mets.empty(); }));
+  RawClient stranger(node1->peer().address);
+  EXPECT_TRUE(stranger.handshake(*guessed, "cc-messages/2"));
+  EXPECT_TRUE(node1->with_lock([&] { return node1->hello_counts.empty(); }));
 }
 
 TEST_F(UnauthenticatedTest, DisconnectsSilentClientsAfterATimeout) {
-  const auto one = node(1);
-  one->start();
-  const TlsContextPtr tls = load_tls({}, {}, {}, one->options().secret).value();
-  Intruder without_proof(one->peer().address);
-  ASSERT_FALSE(without_proof.shake_hands(*tls, "cc-messages/2"));
-  Intruder silent(one->peer().address), half(one->peer().address);
-  half.say("\x16\x03\x01");
-  EXPECT_EQ(silent.hear(), "");
-  EXPECT_EQ(half.hear(), "");
-  EXPECT_EQ(without_proof.hear(), "");
+  const auto node1 = make_node(1);
+  node1->start();
+  const TlsContextPtr tls = load_tls({}, {}, {}, node1->options().secret).value();
+  RawClient without_proof(node1->peer().address);
+  ASSERT_FALSE(without_proof.handshake(*tls, "cc-messages/2"));
+  RawClient silent(node1->peer().address), half(node1->peer().address);
+  half.send("\x16\x03\x01");
+  EXPECT_EQ(silent.read_until_closed(), "");
+  EXPECT_EQ(half.read_until_closed(), "");
+  EXPECT_EQ(without_proof.read_until_closed(), "");
 }
 
 TEST_F(UnauthenticatedTest, KeepsConnectionsOfNodesDuringAFlood) {
-  const auto one = node(1), two = node(2);
-  one->start();
-  two->start();
-  std::list<Intruder> flood;
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->start();
+  node2->start();
+  std::list<RawClient> flood;
   for (int i = 0; i < 200; ++i)
-    flood.emplace_back(one->peer().address);
-  (*two)->connect_to({one->peer()});
-  EXPECT_TRUE(one->hears(*two, "here"));
+    flood.emplace_back(node1->peer().address);
+  (*node2)->set_peers({node1->peer()});
+  EXPECT_TRUE(node1->wait_for_message(*node2, "here"));
   // The first connections are already closed, before their time limit.
-  EXPECT_EQ(flood.front().hear(), "");
+  EXPECT_EQ(flood.front().read_until_closed(), "");
 }
 
 TEST_F(UnauthenticatedTest, TellsANodeThatItsSecretIsWrong) {
   NetworkOptions other = options();
   other.secret = "the secret of another group";
-  const auto one = node(1), two = node(2, other);
-  start_and_connect(*one, *two);
-  for (TestNode* each : {one.get(), two.get()}) {
-    const auto [by, why] = each->refusal();
-    EXPECT_EQ(by, each == one.get() ? two->peer() : one->peer());
-    EXPECT_EQ(why.code, Code::permission_denied);
-    EXPECT_THAT(why.message, HasSubstr("raft.secret"));
-    EXPECT_TRUE(each->look([&] { return each->mets.empty(); }));
+  const auto node1 = make_node(1), node2 = make_node(2, other);
+  start_and_connect(*node1, *node2);
+  for (TestNode* test_node : {node1.get(), node2.get()}) {
+    const auto [peer, error] = test_node->wait_for_rejection();
+    EXPECT_EQ(peer, test_node == node1.get() ? node2->peer() : node1->peer());
+    EXPECT_EQ(error.code, Code::permission_denied);
+    EXPECT_THAT(error.message, HasSubstr("raft.secret"));
+    EXPECT_TRUE(test_node->with_lock([&] { return test_node->hello_counts.empty(); }));
   }
 }
 
 TEST_F(UnauthenticatedTest, RejectsReplayedMessages) {
-  const auto one = node(1), two = node(2);
-  one->start();
-  two->start();
-  const std::string between = free_address();
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->start();
+  node2->start();
+  const std::string between = reserve_loopback_endpoint();
   std::mutex mutex;
   std::string recorded;
   {
-    Proxy proxy(between, two->peer().address, [&](bool from_dialer, std::string& bytes) {
+    Proxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
       const std::lock_guard lock(mutex);
       if (from_dialer) recorded += bytes;
       return true;
     });
-    (*one)->connect_to({{2, between}});
-    ASSERT_TRUE(two->hears(*one, "once"));
-    (*one)->send(two->id(), "the end");  // nothing follows
-    ASSERT_TRUE(two->until([&] { return two->has(one->id(), "the end"); }));
-    one->stop();
+    (*node1)->set_peers({{2, between}});
+    ASSERT_TRUE(node2->wait_for_message(*node1, "once"));
+    (*node1)->send(node2->id(), "the end");  // nothing follows
+    ASSERT_TRUE(node2->wait_until([&] { return node2->has_message(node1->id(), "the end"); }));
+    node1->stop();
   }
-  two->look([&] {
-    two->mets.clear();
-    two->messages.clear();
+  node2->with_lock([&] {
+    node2->hello_counts.clear();
+    node2->messages.clear();
   });
-  Intruder stranger(two->peer().address);
-  stranger.say(recorded);
-  stranger.hear();
-  EXPECT_TRUE(two->look([&] { return two->mets.empty() && two->messages.empty(); }));
+  RawClient stranger(node2->peer().address);
+  stranger.send(recorded);
+  stranger.read_until_closed();
+  EXPECT_TRUE(node2->with_lock([&] { return node2->hello_counts.empty() && node2->messages.empty(); }));
 }
 
 // After a modified byte, the node ignores the rest of the connection, and connects again.
 TEST_F(UnauthenticatedTest, RejectsAlteredMessages) {
-  const auto one = node(1), two = node(2);
-  one->start();
-  two->start();
-  const std::string between = free_address();
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->start();
+  node2->start();
+  const std::string between = reserve_loopback_endpoint();
   std::atomic<std::size_t> at = 0, passed = 0;
-  Proxy proxy(between, two->peer().address, [&](bool from_dialer, std::string& bytes) {
+  Proxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
     if (!from_dialer || at == 0) return true;
     const std::size_t begin = passed.fetch_add(bytes.size());
     if (begin <= at && at < begin + bytes.size()) {
@@ -119,58 +119,58 @@ TEST_F(UnauthenticatedTest, RejectsAlteredMessages) {
     }
     return true;
   });
-  (*one)->connect_to({{2, between}});
-  ASSERT_TRUE(two->hears(*one, "hello"));
+  (*node1)->set_peers({{2, between}});
+  ASSERT_TRUE(node2->wait_for_message(*node1, "hello"));
   for (const std::size_t where : {1u, 30u, 77u, 1000u, 70'000u}) {
-    const int before = one->look([&] { return one->losses[2]; });
+    const int before = node1->with_lock([&] { return node1->disconnect_counts[2]; });
     passed = 0;
     at = where;
-    while (!one->until_soon([&] { return one->losses[2] > before; }))
-      (*one)->send(2, std::string(20'000, 'm'));
-    ASSERT_TRUE(two->hears(*one, "again " + std::to_string(where)));
+    while (!node1->wait_briefly_until([&] { return node1->disconnect_counts[2] > before; }))
+      (*node1)->send(2, std::string(20'000, 'm'));
+    ASSERT_TRUE(node2->wait_for_message(*node1, "again " + std::to_string(where)));
   }
-  for (const std::string& message : two->look([&] { return two->messages[1]; }))
+  for (const std::string& message : node2->with_lock([&] { return node2->messages[1]; }))
     EXPECT_TRUE(message == std::string(20'000, 'm') || message == "hello" || message.starts_with("again "));
 }
 
 TEST_F(UnauthenticatedTest, DropsATruncatedMessage) {
-  const auto one = node(1), two = node(2);
-  one->start();
-  two->start();
-  const std::string between = free_address();
+  const auto node1 = make_node(1), node2 = make_node(2);
+  node1->start();
+  node2->start();
+  const std::string between = reserve_loopback_endpoint();
   std::atomic<bool> cut = false;
-  Proxy proxy(between, two->peer().address, [&](bool from_dialer, std::string& bytes) {
+  Proxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
     if (!from_dialer || !cut || bytes.size() < 1000) return true;
     bytes.resize(bytes.size() / 2);
     cut = false;
     return false;
   });
-  (*one)->connect_to({{2, between}});
-  ASSERT_TRUE(two->hears(*one, "hello"));
+  (*node1)->set_peers({{2, between}});
+  ASSERT_TRUE(node2->wait_for_message(*node1, "hello"));
   cut = true;
-  (*one)->send(2, std::string(1u << 20, 'm'));
-  ASSERT_TRUE(one->until([&] { return one->losses[2] > 0; }));
-  ASSERT_TRUE(two->hears(*one, "again"));
-  EXPECT_TRUE(std::ranges::all_of(two->look([&] { return two->messages[1]; }),
+  (*node1)->send(2, std::string(1u << 20, 'm'));
+  ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
+  ASSERT_TRUE(node2->wait_for_message(*node1, "again"));
+  EXPECT_TRUE(std::ranges::all_of(node2->with_lock([&] { return node2->messages[1]; }),
                                   [](const std::string& message) { return message == "hello" || message == "again"; }));
 }
 
 TEST_F(UnauthenticatedTest, ReconnectsToANodeThatStoppedReading) {
   NetworkOptions impatient = options();
   impatient.timeout = milliseconds(300);
-  const auto one = node(1, impatient), two = node(2, impatient);
-  one->start();
-  two->start();
-  const std::string between = free_address();
-  Proxy proxy(between, two->peer().address);
-  (*one)->connect_to({{2, between}});
-  ASSERT_TRUE(two->hears(*one, "hello"));
-  proxy.silent = true;
+  const auto node1 = make_node(1, impatient), node2 = make_node(2, impatient);
+  node1->start();
+  node2->start();
+  const std::string between = reserve_loopback_endpoint();
+  Proxy proxy(between, node2->peer().address);
+  (*node1)->set_peers({{2, between}});
+  ASSERT_TRUE(node2->wait_for_message(*node1, "hello"));
+  proxy.paused = true;
   for (int i = 0; i < 20; ++i)
-    (*one)->send(2, std::string(1u << 20, 'm'));
-  ASSERT_TRUE(one->until([&] { return one->losses[2] > 0; }));
-  proxy.silent = false;
-  EXPECT_TRUE(two->hears(*one, "again"));
+    (*node1)->send(2, std::string(1u << 20, 'm'));
+  ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
+  proxy.paused = false;
+  EXPECT_TRUE(node2->wait_for_message(*node1, "again"));
 }
 
 }  // namespace

@@ -20,10 +20,10 @@ using boost::system::error_code;
 namespace ssl = asio::ssl;
 
 // TCP sends a lost packet again after 200 ms at the earliest.
-constexpr std::chrono::milliseconds kShortestTcpTimeout{400};
+constexpr std::chrono::milliseconds kMinTcpTimeout{400};
 // TCP_USER_TIMEOUT is so many times the timeout, and at least a minute.
 constexpr int kKernelTimeoutFactor = 30;
-constexpr std::chrono::milliseconds kShortestKernelTimeout{60'000};
+constexpr std::chrono::milliseconds kMinKernelTimeout{60'000};
 
 // The beginning of `tcp_info` of the kernel. The C library lacks the later members, and its header conflicts with that
 // of the kernel.
@@ -43,7 +43,7 @@ static_assert(offsetof(KernelTcpInfo, unacked) == offsetof(tcp_info, tcpi_unacke
               offsetof(KernelTcpInfo, rtt) == offsetof(tcp_info, tcpi_rtt) &&
               offsetof(KernelTcpInfo, bytes_acked) == 120 && offsetof(KernelTcpInfo, delivered) == 192);
 
-auto into(error_code& error) {
+auto capture_error(error_code& error) {
   return asio::redirect_error(asio::use_awaitable, error);
 }
 
@@ -53,7 +53,7 @@ bool is_alert(const error_code& error) {
 }
 
 // The other side does not trust this node's certificate, or requires one.
-bool is_refused_certificate(const error_code& error) {
+bool is_certificate_rejection(const error_code& error) {
   if (error.category() != asio::error::get_ssl_category()) return false;
   const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
   return reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED || reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||
@@ -62,30 +62,30 @@ bool is_refused_certificate(const error_code& error) {
 }
 
 // This side or the other one has found no common ALPN name.
-bool is_other_protocol(const error_code& error) {
+bool is_protocol_mismatch(const error_code& error) {
   const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
   return reason == SSL_R_NO_APPLICATION_PROTOCOL || reason == SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL;
 }
 
-Error other_protocol() {
+Error protocol_mismatch_error() {
   return errors::PeerProtocolDiffers{};
 }
 
 }  // namespace
 
-asio::ip::address without_v4_mapping(const asio::ip::address& address) {
+asio::ip::address unmap_ipv4(const asio::ip::address& address) {
   if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address;
   return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
 }
 
 // --- all connections ---
 
-void NodeSockets::check(Mono now) {
+void NodeSocketRegistry::check_timeouts(SteadyTime now) {
   for (NodeSocket* const node_socket : node_sockets_)
-    node_socket->check(now);
+    node_socket->check_timeouts(now);
 }
 
-void NodeSockets::close_all() {
+void NodeSocketRegistry::close_all() {
   closed_ = true;
   for (NodeSocket* const node_socket : node_sockets_)
     node_socket->close();
@@ -93,40 +93,40 @@ void NodeSockets::close_all() {
 
 // --- one connection ---
 // Counts an operation while it runs.
-class NodeSocket::Operation {
+class NodeSocket::OperationGuard {
  public:
-  explicit Operation(NodeSocket& node_socket) : node_socket_(node_socket) {
-    node_socket_.moved_ = Mono::clock::now();
+  explicit OperationGuard(NodeSocket& node_socket) : node_socket_(node_socket) {
+    node_socket_.last_progress_at_ = SteadyTime::clock::now();
     ++node_socket_.operations_;
   }
-  ~Operation() { --node_socket_.operations_; }
-  Operation(const Operation&) = delete;
-  Operation& operator=(const Operation&) = delete;
+  ~OperationGuard() { --node_socket_.operations_; }
+  OperationGuard(const OperationGuard&) = delete;
+  OperationGuard& operator=(const OperationGuard&) = delete;
 
  private:
   NodeSocket& node_socket_;
 };
 
-NodeSocket::NodeSocket(asio::io_context& io, NodeSockets& all, TlsContextPtr tls)
-    : NodeSocket(Socket(io), all, std::move(tls)) {}
+NodeSocket::NodeSocket(asio::io_context& io, NodeSocketRegistry& registry, TlsContextPtr tls)
+    : NodeSocket(Socket(io), registry, std::move(tls)) {}
 
-NodeSocket::NodeSocket(Socket socket, NodeSockets& all, TlsContextPtr tls)
+NodeSocket::NodeSocket(Socket socket, NodeSocketRegistry& registry, TlsContextPtr tls)
     : socket_(std::move(socket)),
       context_(std::move(tls)),
       tls_(socket_, *context_),
-      all_(all),
-      place_(all.node_sockets_.insert(all.node_sockets_.end(), this)) {
-  if (all_.closed_) close();
+      registry_(registry),
+      registry_position_(registry.node_sockets_.insert(registry.node_sockets_.end(), this)) {
+  if (registry_.closed_) close();
 }
 
 NodeSocket::~NodeSocket() {
-  all_.node_sockets_.erase(place_);
+  registry_.node_sockets_.erase(registry_position_);
 }
 
-void NodeSocket::check(Mono now) {
+void NodeSocket::check_timeouts(SteadyTime now) {
   const bool stuck = is_stuck(now);
-  const bool late = limit_ && now >= *limit_;
-  const bool stalled = longest_stall_ && operations_ > 0 && now - moved_ >= *longest_stall_;
+  const bool late = deadline_ && now >= *deadline_;
+  const bool stalled = stall_timeout_ && operations_ > 0 && now - last_progress_at_ >= *stall_timeout_;
   if (!stuck && !late && !stalled) return;
   error_code ignored;
   if (stuck) socket_.set_option(Socket::linger(true, 0), ignored);  // the kernel drops the data, and does not try on
@@ -135,19 +135,19 @@ void NodeSocket::check(Mono now) {
 }
 
 // The kernel counts, so a pause of this process makes no connection look stuck.
-bool NodeSocket::is_stuck(Mono now) {
+bool NodeSocket::is_stuck(SteadyTime now) {
   KernelTcpInfo info{};
   socklen_t size = sizeof info;
   if (!tcp_timeout_ || ::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
   if (size < offsetof(KernelTcpInfo, unused_136)) return false;  // without the byte counters nothing would seem to move
   const std::uint64_t traffic = info.bytes_acked + info.delivered + info.bytes_received;
-  const bool has_moved = std::exchange(traffic_, traffic) != traffic;
-  if (has_moved) moved_ = now;  // a write continues only when a third of the kernel's buffer is free
+  const bool has_progress = std::exchange(traffic_, traffic) != traffic;
+  if (has_progress) last_progress_at_ = now;  // a write continues only when a third of the kernel's buffer is free
   if (info.unacked == 0 && info.notsent_bytes == 0) {
     waiting_since_.reset();
     return false;
   }
-  if (has_moved || !waiting_since_) waiting_since_ = now;
+  if (has_progress || !waiting_since_) waiting_since_ = now;
   return now - *waiting_since_ >= *tcp_timeout_ + std::chrono::microseconds(info.rtt);
 }
 
@@ -165,22 +165,22 @@ std::optional<asio::ip::address> NodeSocket::peer_address() const {
   error_code error;
   const asio::ip::address address = socket_.remote_endpoint(error).address();
   if (error) return std::nullopt;
-  return without_v4_mapping(address);
+  return unmap_ipv4(address);
 }
 
-void NodeSocket::set_tcp_timeout(std::chrono::milliseconds after) {
+void NodeSocket::set_tcp_timeout(std::chrono::milliseconds timeout) {
   error_code ignored;
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
-  tcp_timeout_ = std::max(after, kShortestTcpTimeout);
-  const std::chrono::milliseconds fallback = kKernelTimeoutFactor * after;
-  const auto in_ms = static_cast<unsigned>(std::max(fallback, kShortestKernelTimeout).count());
-  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &in_ms, sizeof in_ms);
+  tcp_timeout_ = std::max(timeout, kMinTcpTimeout);
+  const std::chrono::milliseconds fallback = kKernelTimeoutFactor * timeout;
+  const auto timeout_ms = static_cast<unsigned>(std::max(fallback, kMinKernelTimeout).count());
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
 }
 
-Error NodeSocket::failure(const error_code& error) {
+Error NodeSocket::translate_error(const error_code& error) {
   if (expired_) return errors::PeerTimedOut{};
   if (error.category() == asio::error::get_ssl_category()) {
-    if (is_other_protocol(error)) return other_protocol();
+    if (is_protocol_mismatch(error)) return protocol_mismatch_error();
     if (!handshake_done_ && !has_certificate(*context_)) {
       return errors::PeerSecretOrCertificatesDiffer{};
     }
@@ -190,7 +190,7 @@ Error NodeSocket::failure(const error_code& error) {
       verified != X509_V_OK && has_certificate(*context_)) {
     return errors::PeerCertificateNotTrusted{.cause = X509_verify_cert_error_string(verified)};
   }
-  if (is_refused_certificate(error)) {
+  if (is_certificate_rejection(error)) {
     return errors::PeerDistrustsCertificate{.cause = error.message()};
   }
   if (error == asio::error::operation_aborted || error == asio::error::bad_descriptor)
@@ -201,41 +201,41 @@ Error NodeSocket::failure(const error_code& error) {
   return {Code::unavailable, error.message()};
 }
 
-Task<Result<>> NodeSocket::connect(asio::ip::tcp::endpoint to) {
-  if (all_.closed_) co_return fail(errors::PeerNetworkShuttingDown{});
-  const Operation operation(*this);
+Task<Result<>> NodeSocket::connect(asio::ip::tcp::endpoint endpoint) {
+  if (registry_.closed_) co_return fail(errors::PeerNetworkShuttingDown{});
+  const OperationGuard operation(*this);
   error_code error;
-  co_await socket_.async_connect(to, into(error));
-  if (error) co_return fail(failure(error));
+  co_await socket_.async_connect(endpoint, capture_error(error));
+  if (error) co_return fail(translate_error(error));
   co_return Result<>{};
 }
 
 Task<Result<bool>> NodeSocket::is_tls() {
   constexpr char kHandshakeRecord = 0x16;
-  const Operation operation(*this);
+  const OperationGuard operation(*this);
   char first = 0;
   error_code error;
-  co_await socket_.async_receive(asio::buffer(&first, 1), Socket::message_peek, into(error));
-  if (error) co_return fail(failure(error));
+  co_await socket_.async_receive(asio::buffer(&first, 1), Socket::message_peek, capture_error(error));
+  if (error) co_return fail(translate_error(error));
   co_return first == kHandshakeRecord;
 }
 
-Task<Result<>> NodeSocket::handshake(Side side, Purpose purpose) {
-  if (side == Side::dialer) ask_for(purpose, tls_.native_handle());
-  const Operation operation(*this);
+Task<Result<>> NodeSocket::handshake(ConnectionSide side, ConnectionPurpose purpose) {
+  if (side == ConnectionSide::dialer) set_alpn_purpose(purpose, tls_.native_handle());
+  const OperationGuard operation(*this);
   error_code error;
-  co_await tls_.async_handshake(side == Side::dialer ? ssl::stream_base::client : ssl::stream_base::server,
-                                into(error));
-  if (error) co_return fail(failure(error));
+  co_await tls_.async_handshake(side == ConnectionSide::dialer ? ssl::stream_base::client : ssl::stream_base::server,
+                                capture_error(error));
+  if (error) co_return fail(translate_error(error));
   handshake_done_ = true;
-  const std::optional<Purpose> agreed = agreed_purpose(tls_.native_handle());
-  if (!agreed) co_return fail(other_protocol());
+  const std::optional<ConnectionPurpose> agreed = negotiated_purpose(tls_.native_handle());
+  if (!agreed) co_return fail(protocol_mismatch_error());
   purpose_ = *agreed;
   co_return Result<>{};
 }
 
-std::string NodeSocket::proof_of_secret(std::string_view secret, Side side) {
-  return consensus::proof_of_secret(tls_.native_handle(), secret, side);
+std::string NodeSocket::compute_auth_proof(std::string_view secret, ConnectionSide side) {
+  return consensus::compute_auth_proof(tls_.native_handle(), secret, side);
 }
 
 std::optional<CertificateInfo> NodeSocket::peer_certificate() {
@@ -244,48 +244,48 @@ std::optional<CertificateInfo> NodeSocket::peer_certificate() {
   return certificate == nullptr ? CertificateInfo{} : certificate_info(certificate);
 }
 
-Task<Result<std::size_t>> NodeSocket::read_some(char* to, std::size_t size) {
-  const Operation operation(*this);
+Task<Result<std::size_t>> NodeSocket::read_some(char* out, std::size_t size) {
+  const OperationGuard operation(*this);
   error_code error;
-  const std::size_t got = co_await tls_.async_read_some(asio::buffer(to, size), into(error));
-  if (error) co_return fail(failure(error));
-  co_return got;
+  const std::size_t bytes_read = co_await tls_.async_read_some(asio::buffer(out, size), capture_error(error));
+  if (error) co_return fail(translate_error(error));
+  co_return bytes_read;
 }
 
-Task<Result<>> NodeSocket::read(std::string& to, std::size_t size) {
-  const std::size_t begin = to.size();
-  to.resize(begin + size);
-  for (std::size_t got = 0; got < size;) {
-    CO_TRY(const std::size_t more, co_await read_some(to.data() + begin + got, size - got));
-    got += more;
+Task<Result<>> NodeSocket::read(std::string& out, std::size_t size) {
+  const std::size_t begin = out.size();
+  out.resize(begin + size);
+  for (std::size_t bytes_read = 0; bytes_read < size;) {
+    CO_TRY(const std::size_t more, co_await read_some(out.data() + begin + bytes_read, size - bytes_read));
+    bytes_read += more;
   }
   co_return Result<>{};
 }
 
 Task<Result<>> NodeSocket::write(std::string_view bytes) {
-  const Operation operation(*this);
+  const OperationGuard operation(*this);
   while (!bytes.empty()) {
     error_code error;
     const auto buffer = asio::buffer(bytes.data(), bytes.size());
-    const std::size_t put = co_await tls_.async_write_some(buffer, into(error));
-    if (error) co_return fail(failure(error));
-    bytes.remove_prefix(put);
-    moved_ = Mono::clock::now();
+    const std::size_t written = co_await tls_.async_write_some(buffer, capture_error(error));
+    if (error) co_return fail(translate_error(error));
+    bytes.remove_prefix(written);
+    last_progress_at_ = SteadyTime::clock::now();
   }
   co_return Result<>{};
 }
 
-void NodeSocket::finish(std::chrono::milliseconds timeout) {
-  limit_ = Mono::clock::now() + timeout;
+void NodeSocket::shutdown_send(std::chrono::milliseconds timeout) {
+  deadline_ = SteadyTime::clock::now() + timeout;
   error_code ignored;
   socket_.shutdown(Socket::shutdown_send, ignored);
 }
 
 Task<> NodeSocket::linger(std::chrono::milliseconds timeout) {
-  finish(timeout);
+  shutdown_send(timeout);
   std::array<char, 4096> unread{};
   for (error_code error; !error;)
-    co_await socket_.async_read_some(asio::buffer(unread), into(error));  // below TLS, which may have failed
+    co_await socket_.async_read_some(asio::buffer(unread), capture_error(error));  // below TLS, which may have failed
   close();
 }
 

@@ -24,14 +24,14 @@ namespace cc::consensus {
 using Socket = asio::basic_stream_socket<asio::ip::tcp, asio::io_context::executor_type>;
 
 // 10.0.0.1 for ::ffff:10.0.0.1, as which a socket of IPv6 reports that address.
-asio::ip::address without_v4_mapping(const asio::ip::address& address);
+asio::ip::address unmap_ipv4(const asio::ip::address& address);
 
 class NodeSocket;
 
 // All connections: closes expired ones, and all of them when the network ends.
-class NodeSockets {
+class NodeSocketRegistry {
  public:
-  void check(Mono now);
+  void check_timeouts(SteadyTime now);
   void close_all();  // also closes new connections immediately
 
  private:
@@ -42,31 +42,31 @@ class NodeSockets {
 
 class NodeSocket {
  public:
-  // `io` and `all` must outlive it.
-  NodeSocket(asio::io_context& io, NodeSockets& all, TlsContextPtr tls);
-  NodeSocket(Socket socket, NodeSockets& all, TlsContextPtr tls);
+  // `io` and `registry` must outlive it.
+  NodeSocket(asio::io_context& io, NodeSocketRegistry& registry, TlsContextPtr tls);
+  NodeSocket(Socket socket, NodeSocketRegistry& registry, TlsContextPtr tls);
   ~NodeSocket();
   NodeSocket(const NodeSocket&) = delete;
   NodeSocket& operator=(const NodeSocket&) = delete;
 
   // Errors are half a sentence without the name of the other node, which the caller adds.
-  Task<Result<>> connect(asio::ip::tcp::endpoint to);
+  Task<Result<>> connect(asio::ip::tcp::endpoint endpoint);
   // Whether the other side begins with TLS. Does not consume the data.
   Task<Result<bool>> is_tls();
   // The dialer chooses `purpose`. permission_denied: the other side has another secret, or one side does not trust the
   // certificate of the other. invalid_argument: it uses another version of the protocol.
-  Task<Result<>> handshake(Side side, Purpose purpose = Purpose::messages);
+  Task<Result<>> handshake(ConnectionSide side, ConnectionPurpose purpose = ConnectionPurpose::messages);
   // After handshake() has succeeded:
-  Purpose purpose() const { return purpose_; }
-  std::string proof_of_secret(std::string_view secret, Side side);
+  ConnectionPurpose purpose() const { return purpose_; }
+  std::string compute_auth_proof(std::string_view secret, ConnectionSide side);
   std::optional<CertificateInfo> peer_certificate();  // nothing if the nodes use no certificates
-  Task<Result<std::size_t>> read_some(char* to, std::size_t size);
-  Task<Result<>> read(std::string& to, std::size_t size);  // exactly `size` bytes, appended
+  Task<Result<std::size_t>> read_some(char* out, std::size_t size);
+  Task<Result<>> read(std::string& out, std::size_t size);  // exactly `size` bytes, appended
   Task<Result<>> write(std::string_view bytes);
   // Ends sending. Closing immediately would discard data that the other side has not read yet, so the caller must read
   // until the other side closes, or until the timeout.
-  void finish(std::chrono::milliseconds timeout);
-  Task<> linger(std::chrono::milliseconds timeout);  // calls finish(), and reads until the end
+  void shutdown_send(std::chrono::milliseconds timeout);
+  Task<> linger(std::chrono::milliseconds timeout);  // calls shutdown_send(), and reads until the end
   void close();
   std::optional<asio::ip::address> peer_address() const;
   bool is_open() const { return socket_.is_open(); }
@@ -76,30 +76,30 @@ class NodeSocket {
   // sends any. TCP_USER_TIMEOUT would also end a connection whose data flows: a proxy before a thin link accepts
   // nothing for seconds, until it has passed on a good part of its buffer. So that option gets a much longer time, for
   // kernels that do not report the counters.
-  void set_tcp_timeout(std::chrono::milliseconds after);
+  void set_tcp_timeout(std::chrono::milliseconds timeout);
   // Closes the connection at this time, with `timeout`; nullopt: never.
-  void limit(std::optional<Mono> at) { limit_ = at; }
+  void set_deadline(std::optional<SteadyTime> deadline) { deadline_ = deadline; }
   // The same if an operation makes no progress for this time.
-  void set_stall_timeout(std::chrono::milliseconds longest) { longest_stall_ = longest; }
+  void set_stall_timeout(std::chrono::milliseconds timeout) { stall_timeout_ = timeout; }
 
  private:
-  friend class NodeSockets;
-  class Operation;
-  void check(Mono now);
-  bool is_stuck(Mono now);
-  Error failure(const boost::system::error_code& error);
+  friend class NodeSocketRegistry;
+  class OperationGuard;
+  void check_timeouts(SteadyTime now);
+  bool is_stuck(SteadyTime now);
+  Error translate_error(const boost::system::error_code& error);
 
   Socket socket_;
   const TlsContextPtr context_;
   asio::ssl::stream<Socket&> tls_;
-  Purpose purpose_ = Purpose::messages;
-  NodeSockets& all_;
-  std::list<NodeSocket*>::iterator place_;
-  std::optional<Mono> limit_;
-  std::optional<std::chrono::milliseconds> tcp_timeout_, longest_stall_;
+  ConnectionPurpose purpose_ = ConnectionPurpose::messages;
+  NodeSocketRegistry& registry_;
+  std::list<NodeSocket*>::iterator registry_position_;
+  std::optional<SteadyTime> deadline_;
+  std::optional<std::chrono::milliseconds> tcp_timeout_, stall_timeout_;
   std::uint64_t traffic_ = 0;          // grows when the other side acknowledges or sends data
-  std::optional<Mono> waiting_since_;  // data waits, and traffic_ has not grown
-  Mono moved_{};                       // start or last progress of the current operation
+  std::optional<SteadyTime> waiting_since_;  // data waits, and traffic_ has not grown
+  SteadyTime last_progress_at_{};                       // start or last progress of the current operation
   int operations_ = 0;                 // number of running operations
   bool expired_ = false;
   bool handshake_done_ = false;

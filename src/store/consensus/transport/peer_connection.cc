@@ -10,93 +10,93 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::size_t kOneWrite = 256u << 10;
+constexpr std::size_t kMaxWriteBytes = 256u << 10;
 constexpr std::chrono::seconds kCloseTimeout{2};  // time for the other node to read the reason
 // Parts of the timeout.
-constexpr int kReceivingInterval = 8;
-constexpr int kSignOfLifeInterval = 3;  // longer than that of pings, whose answers are usually enough
+constexpr int kProgressReportsPerTimeout = 8;
+constexpr int kKeepalivesPerTimeout = 3;  // longer than that of pings, whose answers are usually enough
 
 }  // namespace
 
-PeerConnection::PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello said, Owner& owner,
+PeerConnection::PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello, Delegate& delegate,
                                SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue,
-                               std::chrono::milliseconds timeout, GroupClock* clock)
+                               std::chrono::milliseconds timeout, SynchronizedClock* clock)
     : channel_(std::move(channel)),
-      said_(encode(said)),
-      owner_(owner),
+      sent_hello_(encode(sent_hello)),
+      delegate_(delegate),
       queues_(queues),
       queue_(std::move(queue)),
       timeout_(timeout),
       clock_(clock),
-      something_to_say_(io, Mono::max()) {}
+      send_signal_(io, SteadyTime::max()) {}
 
 // --- receiving ---
 
 Task<> PeerConnection::run_receive(std::shared_ptr<PeerConnection> self) {
-  Result<> going_on = self->take_arrived();  // what has come with the hello
-  while (going_on && self->channel_->node_socket().is_open()) {
-    going_on = co_await self->channel_->receive();
-    if (going_on) going_on = self->take_arrived();
+  Result<> result = self->process_input();  // what has come with the hello
+  while (result && self->channel_->node_socket().is_open()) {
+    result = co_await self->channel_->receive();
+    if (result) result = self->process_input();
   }
-  if (!going_on) self->end(going_on.error());
-  self->end();
+  if (!result) self->close(result.error());
+  self->close();
 }
 
-Result<> PeerConnection::take_arrived() {
+Result<> PeerConnection::process_input() {
   while (channel_->node_socket().is_open()) {
-    TRY(auto record, channel_->received());
+    TRY(auto record, channel_->pop_record());
     if (!record) break;
-    within_message_.reset();
-    TRYV(take(*std::move(record)));
+    partial_message_since_.reset();
+    TRYV(handle_record(*std::move(record)));
   }
-  if (!refusing_ && !ended_) report_arrival();
+  if (!rejecting_ && !closed_) report_progress();
   return {};
 }
 
 // On a thin link, heartbeats and pings wait behind a long message for minutes. Its bytes take their place.
-void PeerConnection::report_arrival() {
-  const Mono now = heard();
-  if (!queue_ && to_say_.empty() && now - said_at_ >= timeout_ / kSignOfLifeInterval) say(RecordType::pong, {});
-  if (!channel_->is_within_message()) return;
-  if (!within_message_) within_message_ = now;
-  if (now - *within_message_ < timeout_ / kReceivingInterval) return;
-  within_message_ = now;
-  owner_.receiving(*this);
+void PeerConnection::report_progress() {
+  const SteadyTime now = last_contact();
+  if (!queue_ && control_buffer_.empty() && now - last_control_sent_at_ >= timeout_ / kKeepalivesPerTimeout) enqueue_record(RecordType::pong, {});
+  if (!channel_->has_partial_message()) return;
+  if (!partial_message_since_) partial_message_since_ = now;
+  if (now - *partial_message_since_ < timeout_ / kProgressReportsPerTimeout) return;
+  partial_message_since_ = now;
+  delegate_.on_partial_message(*this);
 }
 
-Result<> PeerConnection::take(Record record) {
-  if (refusing_ || ended_) return {};  // keeps reading, so that the other node can read the reason
+Result<> PeerConnection::handle_record(Record record) {
+  if (rejecting_ || closed_) return {};  // keeps reading, so that the other node can read the reason
   switch (record.type) {
     case RecordType::message:
-      owner_.received(*this, std::move(record.content));
+      delegate_.on_message(*this, std::move(record.content));
       return {};
     case RecordType::hello: {
-      TRY(Hello other, decode_hello(record.content));
-      if (other.info.node != node() || other.instance != this->other().instance)
+      TRY(Hello hello, decode_hello(record.content));
+      if (hello.info.node != node() || hello.process_id != this->peer_hello().process_id)
         return fail(errors::PeerIdentityChanged{});
-      other.info.observer_only = this->other().info.observer_only;
+      hello.info.observer_only = this->peer_hello().info.observer_only;
       // The owner repeats requests after a new hello. That is not needed if only addresses of other nodes are new.
-      channel_->other().addresses = other.addresses;
-      if (encode(other) == encode(this->other())) return {};
-      channel_->other() = std::move(other);
-      if (auto fine = owner_.hello_changed(*this); !fine) refuse(fine.error());
+      channel_->peer_hello().addresses = hello.addresses;
+      if (encode(hello) == encode(this->peer_hello())) return {};
+      channel_->peer_hello() = std::move(hello);
+      if (auto accepted = delegate_.on_hello_changed(*this); !accepted) reject(accepted.error());
       return {};
     }
-    case RecordType::refusal: {
-      TRY(const Error why, decode_error(record.content));
-      was_refused_ = true;
-      owner_.refused(*this, why);
-      return fail(why);
+    case RecordType::rejection: {
+      TRY(const Error error, decode_error(record.content));
+      was_rejected_ = true;
+      delegate_.on_rejected(*this, error);
+      return fail(error);
     }
     case RecordType::ping:
-      if (to_say_.size() >= kOneWrite) return {};  // the other node does not read
-      say(RecordType::pong, clock_ == nullptr ? std::string() : clock_->pong(record.content));
+      if (control_buffer_.size() >= kMaxWriteBytes) return {};  // the other node does not read
+      enqueue_record(RecordType::pong, clock_ == nullptr ? std::string() : clock_->make_pong(record.content));
       return {};
     case RecordType::pong:
-      if (clock_ != nullptr) clock_->pong_received(node(), record.content);
+      if (clock_ != nullptr) clock_->on_pong(node(), record.content);
       return {};
     default:
-      if (is_of_later_release(record.type)) return {};
+      if (is_unknown_record_type(record.type)) return {};
       return fail(errors::PeerSentUnexpectedData{});
   }
 }
@@ -105,36 +105,36 @@ Result<> PeerConnection::take(Record record) {
 
 Task<> PeerConnection::run_send(std::shared_ptr<PeerConnection> self) {
   std::vector<std::string> messages;
-  while (!self->ended_) {
-    const bool last = self->refusing_;
-    if (self->queue_ && !last) self->queues_.take(*self->queue_, messages);
-    if (self->to_say_.empty() && messages.empty()) {
+  while (!self->closed_) {
+    const bool last = self->rejecting_;
+    if (self->queue_ && !last) self->queues_.drain(*self->queue_, messages);
+    if (self->control_buffer_.empty() && messages.empty()) {
       boost::system::error_code ignored;
-      co_await self->something_to_say_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+      co_await self->send_signal_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
       continue;
     }
     if (auto sent = co_await self->send(messages); !sent) {
-      self->end(sent.error());
+      self->close(sent.error());
       co_return;
     }
     if (last) {
-      self->channel_->node_socket().finish(kCloseTimeout);
+      self->channel_->node_socket().shutdown_send(kCloseTimeout);
       co_return;
     }
   }
 }
 
 Task<Result<>> PeerConnection::send(std::vector<std::string>& messages) {
-  unsent_ += std::exchange(to_say_, {});
+  unsent_ += std::exchange(control_buffer_, {});
   for (std::string& message : messages) {
     append_record_header(RecordType::message, message.size(), unsent_);
     for (std::string_view rest = message; !rest.empty();) {
-      const std::string_view part = rest.substr(0, kOneWrite);
+      const std::string_view part = rest.substr(0, kMaxWriteBytes);
       unsent_ += part;
       rest.remove_prefix(part.size());
-      if (unsent_.size() >= kOneWrite) CO_TRYV(co_await write());
+      if (unsent_.size() >= kMaxWriteBytes) CO_TRYV(co_await write());
     }
-    unsent_load_.add(message.size());
+    unsent_usage_.add(message.size());
     std::string().swap(message);
   }
   messages.clear();
@@ -144,53 +144,53 @@ Task<Result<>> PeerConnection::send(std::vector<std::string>& messages) {
 Task<Result<>> PeerConnection::write() {
   auto written = co_await channel_->node_socket().write(unsent_);
   unsent_.clear();
-  if (queue_) queues_.sent(*queue_, std::exchange(unsent_load_, {}));
+  if (queue_) queues_.mark_sent(*queue_, std::exchange(unsent_usage_, {}));
   co_return written;
 }
 
-void PeerConnection::say(RecordType type, std::string_view content) {
-  append_record(type, content, to_say_);
-  said_at_ = mono_now();
+void PeerConnection::enqueue_record(RecordType type, std::string_view content) {
+  append_record(type, content, control_buffer_);
+  last_control_sent_at_ = steady_now();
   wake();
 }
 
 void PeerConnection::wake() {
-  something_to_say_.cancel();
+  send_signal_.cancel();
 }
 
-void PeerConnection::send_hello(const Hello& self) {
-  std::string text = encode(self);
-  if (text == said_ || refusing_ || ended_) return;
-  said_ = std::move(text);
-  say(RecordType::hello, said_);
+void PeerConnection::send_hello(const Hello& hello) {
+  std::string text = encode(hello);
+  if (text == sent_hello_ || rejecting_ || closed_) return;
+  sent_hello_ = std::move(text);
+  enqueue_record(RecordType::hello, sent_hello_);
 }
 
 void PeerConnection::ping() {
-  if (!to_say_.empty() || refusing_ || ended_) return;
-  say(RecordType::ping, clock_ == nullptr ? std::string() : clock_->ping());
+  if (!control_buffer_.empty() || rejecting_ || closed_) return;
+  enqueue_record(RecordType::ping, clock_ == nullptr ? std::string() : clock_->make_ping());
 }
 
-void PeerConnection::refuse(const Error& why) {
-  if (refusing_ || ended_) return;
-  say(RecordType::refusal, encode(why));
-  refusing_ = was_refused_ = true;
-  if (why_.empty()) why_ = why.message;
+void PeerConnection::reject(const Error& error) {
+  if (rejecting_ || closed_) return;
+  enqueue_record(RecordType::rejection, encode(error));
+  rejecting_ = was_rejected_ = true;
+  if (close_reason_.empty()) close_reason_ = error.message;
 }
 
-void PeerConnection::end(const Error& why) {
-  if (why_.empty()) why_ = why.message;
-  end();
+void PeerConnection::close(const Error& error) {
+  if (close_reason_.empty()) close_reason_ = error.message;
+  close();
 }
 
-void PeerConnection::end() {
-  ended_ = true;
+void PeerConnection::close() {
+  closed_ = true;
   channel_->node_socket().close();
   wake();
 }
 
-void PeerConnection::end_if_silent_for(std::chrono::milliseconds longest, Mono now) {
-  const bool silent = now - heard() >= longest;
-  if (silent && silent_) end(errors::PeerSilent{});
+void PeerConnection::close_if_idle(std::chrono::milliseconds timeout, SteadyTime now) {
+  const bool silent = now - last_contact() >= timeout;
+  if (silent && silent_) close(errors::PeerSilent{});
   silent_ = silent;
 }
 

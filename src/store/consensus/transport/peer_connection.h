@@ -18,69 +18,69 @@ namespace cc::consensus {
 
 class PeerConnection {
  public:
-  class Owner {
+  class Delegate {
    public:
-    virtual void received(PeerConnection& connection, std::string message) = 0;
-    virtual void receiving(PeerConnection& connection) = 0;  // as Network::Receiver::receiving()
+    virtual void on_message(PeerConnection& connection, std::string message) = 0;
+    virtual void on_partial_message(PeerConnection& connection) = 0;  // as Network::Receiver::on_partial_message()
     // The other node has sent a new hello. After an error the connection is closed, and the node gets the error.
-    virtual Result<> hello_changed(PeerConnection& connection) = 0;
+    virtual Result<> on_hello_changed(PeerConnection& connection) = 0;
     // The other node closes the connection, with this reason.
-    virtual void refused(PeerConnection& connection, const Error& why) = 0;
+    virtual void on_rejected(PeerConnection& connection, const Error& error) = 0;
 
    protected:
-    ~Owner() = default;
+    ~Delegate() = default;
   };
 
-  // `queue` is null for an acceptor. `said`: the hello that this node has sent. `timeout`, `clock`: see NetworkOptions.
-  PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello said, Owner& owner,
+  // `queue` is null for an acceptor. `sent_hello`: the hello that this node has sent. `timeout`, `clock`: see NetworkOptions.
+  PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello, Delegate& delegate,
                  SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, std::chrono::milliseconds timeout,
-                 GroupClock* clock);
+                 SynchronizedClock* clock);
 
   // Both run concurrently until the connection ends.
   static Task<> run_receive(std::shared_ptr<PeerConnection> self);
   static Task<> run_send(std::shared_ptr<PeerConnection> self);
 
   void wake();                         // the queue is not empty any more
-  void send_hello(const Hello& self);  // only if it has changed
+  void send_hello(const Hello& hello);  // only if it has changed
   void ping();
-  void refuse(const Error& why);  // sends the reason, then closes
-  void end();                     // nothing is received afterwards
+  void reject(const Error& error);  // sends the reason, then closes
+  void close();                     // nothing is received afterwards
   // Requires two checks in a row: after a pause of this process, data that has arrived is not read yet.
-  void end_if_silent_for(std::chrono::milliseconds longest, Mono now);
+  void close_if_idle(std::chrono::milliseconds timeout, SteadyTime now);
 
-  const Hello& other() { return channel_->other(); }
-  NodeId node() { return other().info.node; }
+  const Hello& peer_hello() { return channel_->peer_hello(); }
+  NodeId node() { return peer_hello().info.node; }
   std::optional<asio::ip::address> peer_address() { return channel_->node_socket().peer_address(); }
-  Mono heard() const { return channel_->heard(); }
-  bool ended() const { return ended_; }
-  bool was_refused() const { return was_refused_; }  // by either side
-  const std::string& why() const { return why_; }    // why it ended, as half a sentence
+  SteadyTime last_contact() const { return channel_->last_contact(); }
+  bool is_closed() const { return closed_; }
+  bool was_rejected() const { return was_rejected_; }  // by either side
+  const std::string& close_reason() const { return close_reason_; }    // why it ended, as half a sentence
 
  private:
-  Result<> take_arrived();
-  Result<> take(Record record);
-  void report_arrival();
+  Result<> process_input();
+  Result<> handle_record(Record record);
+  void report_progress();
   Task<Result<>> send(std::vector<std::string>& messages);
   Task<Result<>> write();
-  void say(RecordType type, std::string_view content);
-  void end(const Error& why);
+  void enqueue_record(RecordType type, std::string_view content);
+  void close(const Error& error);
 
   std::unique_ptr<SecureChannel> channel_;
-  std::string said_;
-  Owner& owner_;
+  std::string sent_hello_;
+  Delegate& delegate_;
   SendQueues& queues_;
   const std::shared_ptr<SendQueues::SendQueue> queue_;
   const std::chrono::milliseconds timeout_;
-  GroupClock* const clock_;
-  asio::steady_timer something_to_say_;  // cancelled when there is data to send
-  std::string to_say_;                   // records that are sent before the next message
+  SynchronizedClock* const clock_;
+  asio::steady_timer send_signal_;  // cancelled when there is data to send
+  std::string control_buffer_;                   // records that are sent before the next message
   std::string unsent_;                   // data being sent
-  SendQueues::Load unsent_load_;         // the messages of the queue that end in unsent_
-  Mono said_at_ = mono_now();            // the last record about the connection
-  std::optional<Mono> within_message_;   // since the incomplete message began to arrive, or was last reported
-  std::string why_;
+  SendQueues::Usage unsent_usage_;         // the messages of the queue that end in unsent_
+  SteadyTime last_control_sent_at_ = steady_now();            // the last record about the connection
+  std::optional<SteadyTime> partial_message_since_;   // since the incomplete message began to arrive, or was last reported
+  std::string close_reason_;
   bool silent_ = false;
-  bool refusing_ = false, was_refused_ = false, ended_ = false;
+  bool rejecting_ = false, was_rejected_ = false, closed_ = false;
 };
 
 }  // namespace cc::consensus

@@ -15,60 +15,60 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds kFirstRedial{50}, kLastRedial{1000}, kDelayWhenRefused{5000};
+constexpr milliseconds kMinRedialDelay{50}, kMaxRedialDelay{1000}, kRejectedRedialDelay{5000};
 constexpr milliseconds kDialTimeout{100};  // after which a new attempt replaces one without a TCP connection
-constexpr std::chrono::seconds kLongestCloseTimeout{2};
-constexpr std::chrono::minutes kComplaint{1};
+constexpr std::chrono::seconds kMaxCloseTimeout{2};
+constexpr std::chrono::minutes kDialWarningInterval{1};
 // DNS keeps the first answer for the name of a Service, so that should be asked only when it has the new pods.
-constexpr std::chrono::seconds kBeforeServiceSearch{3};
-constexpr std::size_t kMaxGuesses = 4;  // each wrong one can take the whole timeout
-constexpr int kRedialTime = 8;          // part of the timeout in which a running node accepts a new connection
-constexpr int kPings = 4;               // within the timeout
-constexpr int kSilence = 4;             // multiple of the timeout after which a silent node is disconnected
+constexpr std::chrono::seconds kServiceSearchDelay{3};
+constexpr std::size_t kMaxCandidateIps = 4;  // each wrong one can take the whole timeout
+constexpr int kRedialTimeoutDivisor = 8;          // part of the timeout in which a running node accepts a new connection
+constexpr int kPingsPerTimeout = 4;               // within the timeout
+constexpr int kIdleTimeoutFactor = 4;             // multiple of the timeout after which a silent node is disconnected
 
 Task<> wait_for(asio::steady_timer& timer) {
   boost::system::error_code ignored;
   co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
 }
 
-// The reason why `refuses` rejects `refused`.
-Error group_mismatch(const NodeInfo& refuses, const NodeInfo& refused) {
-  return errors::PeerOfOtherCluster{.peer = refuses.node.text(),
-                                    .address = refuses.address,
-                                    .peer_group = refuses.group,
-                                    .node = refused.node.text(),
-                                    .group = refused.group};
+// The reason why `rejecter` rejects `rejected`.
+Error cluster_mismatch_error(const NodeInfo& rejecter, const NodeInfo& rejected) {
+  return errors::PeerOfOtherCluster{.peer = rejecter.node.text(),
+                                    .address = rejecter.address,
+                                    .peer_group = rejecter.cluster_id,
+                                    .node = rejected.node.text(),
+                                    .group = rejected.cluster_id};
 }
 
-Error too_old(const NodeInfo& node, const StateMachine::Versions& group) {
-  return errors::NodeTooOldForCluster{.used = group.used, .node = node.node.text(), .known = node.versions.known};
+Error version_too_old_error(const NodeInfo& node, const StateMachine::CommandVersions& cluster_versions) {
+  return errors::NodeTooOldForCluster{.used = cluster_versions.active, .node = node.node.text(), .known = node.versions.supported};
 }
 
 }  // namespace
 
-struct PeerConnections::Outgoing {
-  Outgoing(asio::io_context& io, const Peer& peer, bool wanted_) : dialed(peer), wanted(wanted_), pause(io) {}
-  NodeId node() const { return dialed.peer.id; }
+struct PeerConnectionManager::OutboundPeer {
+  OutboundPeer(asio::io_context& io, const Peer& peer, bool configured) : target(peer), is_configured(configured), redial_timer(io) {}
+  NodeId node() const { return target.peer.id; }
 
-  DialTarget dialed;
-  bool wanted;  // false: only because the other node has connected to this one
-  bool over = false;
-  bool at_once = false;  // dial again without a pause
-  asio::steady_timer pause;
-  milliseconds delay = kFirstRedial;
-  Mono began{};                // start of the last attempt
-  Mono warned{};               // the last warning that it cannot be reached
-  unsigned denied = 0;         // number of consecutive attempts with permission_denied
-  std::optional<Mono> lost;    // when the connection ended; reset by a new one, or by Receiver::process_ended()
+  DialTarget target;
+  bool is_configured;  // false: only because the other node has connected to this one
+  bool stopped = false;
+  bool redial_immediately = false;  // dial again without a pause
+  asio::steady_timer redial_timer;
+  milliseconds delay = kMinRedialDelay;
+  SteadyTime started_at{};                // start of the last attempt
+  SteadyTime warned_at{};               // the last warning that it cannot be reached
+  unsigned denied_count = 0;         // number of consecutive attempts with permission_denied
+  std::optional<SteadyTime> disconnected_at;    // when the connection ended; reset by a new one, or by Receiver::on_peer_exited()
   bool redial_failed = false;  // an attempt since then has failed
-  Mono unconnected_since = mono_now();
-  std::optional<asio::ip::address> wrong_source;  // the node connects from there, but does not listen: a proxy, or NAT
+  SteadyTime unconnected_since = steady_now();
+  std::optional<asio::ip::address> unreachable_source;  // the node connects from there, but does not listen: a proxy, or NAT
   std::shared_ptr<PeerConnection> connection;
 };
 
-PeerConnections::PeerConnections(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
+PeerConnectionManager::PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
                                  UnauthenticatedConnections& unauthenticated, NodeInfo self,
-                                 Network::Receiver& receiver, milliseconds timeout, GroupClock* clock,
+                                 Network::Receiver& receiver, milliseconds timeout, SynchronizedClock* clock,
                                  Path addresses_file)
     : io_(io),
       tasks_(tasks),
@@ -79,134 +79,134 @@ PeerConnections::PeerConnections(asio::io_context& io, TaskGroup& tasks, Dialer&
       receiver_(receiver),
       timeout_(timeout),
       clock_(clock),
-      instance_(to_hex(random_bytes(16))),
-      known_(std::move(addresses_file)) {}
+      process_id_(to_hex(random_bytes(16))),
+      address_cache_(std::move(addresses_file)) {}
 
-PeerConnections::~PeerConnections() = default;
+PeerConnectionManager::~PeerConnectionManager() = default;
 
 // --- which nodes to connect ---
 
-void PeerConnections::connect_to(const std::vector<Peer>& peers) {
+void PeerConnectionManager::set_peers(const std::vector<Peer>& peers) {
   for (const auto& [node, out] : std::map(outgoing_)) {
-    const auto still = std::ranges::find(peers, node, &Peer::id);
-    out->wanted = still != peers.end();
-    if (out->wanted && still->address != out->dialed.peer.address) disconnect(node);
+    const auto it = std::ranges::find(peers, node, &Peer::id);
+    out->is_configured = it != peers.end();
+    if (out->is_configured && it->address != out->target.peer.address) disconnect(node);
     update_dial_back(node);
   }
   for (const Peer& peer : peers) {
     if (peer.id == self_.node) continue;
     const auto known = outgoing_.find(peer.id);
-    if (known != outgoing_.end() && known->second->wanted) continue;
+    if (known != outgoing_.end() && known->second->is_configured) continue;
     if (known != outgoing_.end()) disconnect(peer.id);
     dial(peer, true);
   }
-  send_hello_to_all();
+  broadcast_hello();
 }
 
-void PeerConnections::set_info(NodeInfo self) {
+void PeerConnectionManager::set_local_info(NodeInfo self) {
   self_ = std::move(self);
   for (const auto& [node, connection] : incoming_) {
-    if (auto fine = accepts(connection->other()); !fine) connection->refuse(fine.error());
+    if (auto accepted = validate_hello(connection->peer_hello()); !accepted) connection->reject(accepted.error());
   }
   for (const auto& [node, out] : outgoing_) {
     if (!out->connection) continue;
-    if (auto fine = accepts(out->connection->other()); !fine) out->connection->refuse(fine.error());
+    if (auto accepted = validate_hello(out->connection->peer_hello()); !accepted) out->connection->reject(accepted.error());
   }
-  send_hello_to_all();
+  broadcast_hello();
 }
 
-void PeerConnections::refuse(const NodeId& node, const Error& why) {
-  if (const auto in = incoming_.find(node); in != incoming_.end()) in->second->refuse(why);
+void PeerConnectionManager::reject(const NodeId& node, const Error& error) {
+  if (const auto in = incoming_.find(node); in != incoming_.end()) in->second->reject(error);
   const auto out = outgoing_.find(node);
-  if (out != outgoing_.end() && out->second->connection) out->second->connection->refuse(why);
+  if (out != outgoing_.end() && out->second->connection) out->second->connection->reject(error);
 }
 
-void PeerConnections::send_hello_to_all() {
+void PeerConnectionManager::broadcast_hello() {
   for (const auto& [node, connection] : incoming_)
-    connection->send_hello(hello_to(node));
+    connection->send_hello(make_hello(node));
   for (const auto& [node, out] : outgoing_) {
-    if (out->connection) out->connection->send_hello(hello_to(node));
+    if (out->connection) out->connection->send_hello(make_hello(node));
   }
 }
 
-void PeerConnections::dial(const Peer& peer, bool wanted) {
-  const auto out = std::make_shared<Outgoing>(io_, peer, wanted);
+void PeerConnectionManager::dial(const Peer& peer, bool is_configured) {
+  const auto out = std::make_shared<OutboundPeer>(io_, peer, is_configured);
   outgoing_[peer.id] = out;
-  tasks_.spawn("keep a connection to a node", keep_connected(out));
+  tasks_.spawn("keep a connection to a node", run_dial_loop(out));
 }
 
-void PeerConnections::disconnect(const NodeId& node) {
+void PeerConnectionManager::disconnect(const NodeId& node) {
   const auto found = outgoing_.find(node);
   if (found == outgoing_.end()) return;
   const auto out = std::move(found->second);
   outgoing_.erase(found);
-  out->over = true;
-  out->pause.cancel();
-  out->dialed.cancel_dial();
-  if (out->connection) out->connection->end();
+  out->stopped = true;
+  out->redial_timer.cancel();
+  out->target.cancel_dial();
+  if (out->connection) out->connection->close();
 }
 
-void PeerConnections::update_dial_back(const NodeId& node) {
+void PeerConnectionManager::update_dial_back(const NodeId& node) {
   const auto out = outgoing_.find(node);
-  if (out != outgoing_.end() && out->second->wanted) return;
+  if (out != outgoing_.end() && out->second->is_configured) return;
   const auto in = incoming_.find(node);
-  const bool wants_us = in != incoming_.end() && in->second->other().wanted && !in->second->ended();
-  const std::string address = wants_us ? in->second->other().info.address : "";
-  if (out != outgoing_.end() && out->second->dialed.peer.address != address) disconnect(node);
+  const bool needs_dial_back = in != incoming_.end() && in->second->peer_hello().is_configured_peer && !in->second->is_closed();
+  const std::string address = needs_dial_back ? in->second->peer_hello().info.address : "";
+  if (out != outgoing_.end() && out->second->target.peer.address != address) disconnect(node);
   if (!address.empty() && !outgoing_.contains(node)) dial({node, address}, false);
 }
 
-void PeerConnections::redial_now(const NodeId& node) {
+void PeerConnectionManager::redial_now(const NodeId& node) {
   const auto found = outgoing_.find(node);
   if (found == outgoing_.end() || found->second->connection) return;
-  Outgoing& out = *found->second;
-  out.at_once = true;
-  out.delay = kFirstRedial;
-  out.pause.cancel();
-  const auto source = source_of(out.dialed.peer);
-  const bool has_moved = source && *source != out.dialed.tried;
-  if (has_moved) out.dialed.interrupted = true;
+  OutboundPeer& out = *found->second;
+  out.redial_immediately = true;
+  out.delay = kMinRedialDelay;
+  out.redial_timer.cancel();
+  const auto source = find_source_ip(out.target.peer);
+  const bool has_moved = source && *source != out.target.current_ip;
+  if (has_moved) out.target.interrupted = true;
   // Two distant nodes that dial each other at the same time would otherwise cancel their handshakes again and again.
-  if (!out.dialed.in_handshake && (has_moved || mono_now() - out.began > kDialTimeout)) out.dialed.cancel_dial();
+  if (!out.target.in_handshake && (has_moved || steady_now() - out.started_at > kDialTimeout)) out.target.cancel_dial();
 }
 
 // --- identity ---
 
-Hello PeerConnections::hello_to(const NodeId& node) const {
+Hello PeerConnectionManager::make_hello(const NodeId& node) const {
   const auto out = outgoing_.find(node);
   Hello hello{.info = self_,
-              .instance = instance_,
-              .wanted = out != outgoing_.end() && out->second->wanted,
-              .refusal = std::nullopt,
-              .to = node};
-  for (const auto& [other, each] : outgoing_) {
-    if (other == node || !each->connection || hello.addresses.size() == kMaxReportedAddresses) continue;
-    if (const auto address = known_.of(each->dialed.peer)) hello.addresses[other] = address->to_string();
+              .process_id = process_id_,
+              .is_configured_peer = out != outgoing_.end() && out->second->is_configured,
+              .rejection = std::nullopt,
+              .target_node = node};
+  for (const auto& [remote, outbound] : outgoing_) {
+    if (remote == node || !outbound->connection || hello.addresses.size() == kMaxReportedAddresses) continue;
+    if (const auto address = address_cache_.find(outbound->target.peer)) hello.addresses[remote] = address->to_string();
   }
   return hello;
 }
 
-Result<> PeerConnections::accepts(const Hello& other) const {
-  const Phrase us = phrase_of({self_.node, self_.address});
-  if (other.instance == instance_) {
-    return fail(errors::NodeConnectedToItself{.node = us});
+Result<> PeerConnectionManager::validate_hello(const Hello& remote) const {
+  const LocalizedMessage local = describe_peer({self_.node, self_.address});
+  if (remote.process_id == process_id_) {
+    return fail(errors::NodeConnectedToItself{.node = local});
   }
-  if (other.info.node == self_.node) {
-    return fail(errors::NodeIdAlreadyRunning{.node = us});
+  if (remote.info.node == self_.node) {
+    return fail(errors::NodeIdAlreadyRunning{.node = local});
   }
-  if (is_group_mismatch(other.info)) return fail(group_mismatch(self_, other.info));
-  if (other.info.versions.known < self_.versions.used) return fail(too_old(other.info, self_.versions));
-  if (self_.versions.known < other.info.versions.used) return fail(too_old(self_, other.info.versions));
+  if (is_cluster_mismatch(remote.info)) return fail(cluster_mismatch_error(self_, remote.info));
+  if (remote.info.versions.supported < self_.versions.active) return fail(version_too_old_error(remote.info, self_.versions));
+  if (self_.versions.supported < remote.info.versions.active) return fail(version_too_old_error(self_, remote.info.versions));
   return {};
 }
 
-bool PeerConnections::is_group_mismatch(const NodeInfo& other) const {
-  return !other.group.empty() && !self_.group.empty() && other.group != self_.group;
+bool PeerConnectionManager::is_cluster_mismatch(const NodeInfo& remote) const {
+  return !remote.cluster_id.empty() && !self_.cluster_id.empty() && remote.cluster_id != self_.cluster_id;
 }
 
-bool PeerConnections::has_other_instance(const NodeId& node, std::string_view instance, Mono heard_since) {
-  const auto is_another = [&](const std::shared_ptr<PeerConnection>& one) {
-    return one && !one->ended() && one->other().instance != instance && one->heard() >= heard_since;
+bool PeerConnectionManager::has_other_process(const NodeId& node, std::string_view process_id, SteadyTime active_since) {
+  const auto is_another = [&](const std::shared_ptr<PeerConnection>& connection) {
+    return connection && !connection->is_closed() && connection->peer_hello().process_id != process_id && connection->last_contact() >= active_since;
   };
   const auto in = incoming_.find(node);
   const auto out = outgoing_.find(node);
@@ -216,77 +216,77 @@ bool PeerConnections::has_other_instance(const NodeId& node, std::string_view in
 
 // Whether another process uses this node id. The end of a killed process may not have been noticed yet, so only a
 // process that sends something during this check counts.
-Task<bool> PeerConnections::is_node_id_taken(NodeId node, std::string instance) {
-  const Mono until = mono_now() + timeout_;
+Task<bool> PeerConnectionManager::is_node_id_taken(NodeId node, std::string process_id) {
+  const SteadyTime deadline = steady_now() + timeout_;
   asio::steady_timer timer(io_);
-  while (!stopping_ && has_other_instance(node, instance, Mono::min())) {
-    if (mono_now() >= until) co_return has_other_instance(node, instance, until - timeout_ / 2);
-    timer.expires_after(timeout_ / (4 * kPings));
+  while (!stopping_ && has_other_process(node, process_id, SteadyTime::min())) {
+    if (steady_now() >= deadline) co_return has_other_process(node, process_id, deadline - timeout_ / 2);
+    timer.expires_after(timeout_ / (4 * kPingsPerTimeout));
     co_await wait_for(timer);
   }
   co_return false;
 }
 
-Error PeerConnections::node_id_taken(const Hello& other) {
-  const NodeId node = other.info.node;
+Error PeerConnectionManager::node_id_taken_error(const Hello& remote) {
+  const NodeId node = remote.info.node;
   const auto in = incoming_.find(node);
   const auto out = outgoing_.find(node);
-  const PeerConnection* const one = in != incoming_.end() ? in->second.get() : nullptr;
-  const ErrorValue where = one != nullptr           ? ErrorValue(in->second->other().info.address)
-                           : out != outgoing_.end() ? ErrorValue(out->second->dialed.peer.address)
+  const PeerConnection* const connection = in != incoming_.end() ? in->second.get() : nullptr;
+  const ErrorValue address = connection != nullptr           ? ErrorValue(in->second->peer_hello().info.address)
+                           : out != outgoing_.end() ? ErrorValue(out->second->target.peer.address)
                                                     : ErrorValue(errors::PeerAnotherAddress{});
   return errors::NodeIdTaken{
-      .node = node.text(), .address = where, .connected_to = phrase_of({self_.node, self_.address})};
+      .node = node.text(), .address = address, .connected_to = describe_peer({self_.node, self_.address})};
 }
 
 // Either node may have the wrong settings, so both report it.
-void PeerConnections::report_group_mismatch(const NodeInfo& other) {
-  if (is_group_mismatch(other)) receiver_.refused({other.node, other.address}, group_mismatch(other, self_));
+void PeerConnectionManager::report_cluster_mismatch(const NodeInfo& remote) {
+  if (is_cluster_mismatch(remote)) receiver_.on_rejected({remote.node, remote.address}, cluster_mismatch_error(remote, self_));
 }
 
 // --- incoming connections ---
 
-Task<> PeerConnections::accepted(std::unique_ptr<SecureChannel> channel, std::string address) {
-  const NodeId node = channel->other().info.node;
-  channel->node_socket().limit(mono_now() + timeout_ + kLongestCloseTimeout);
-  Hello self = hello_to(node);
+Task<> PeerConnectionManager::serve_incoming(std::unique_ptr<SecureChannel> channel, std::string address) {
+  const NodeId node = channel->peer_hello().info.node;
+  channel->node_socket().set_deadline(steady_now() + timeout_ + kMaxCloseTimeout);
+  Hello self = make_hello(node);
   // This node has the former address of another one. The connection must not replace the right one.
-  const bool is_for_other = !channel->other().to.empty() && channel->other().to != self_.node;
-  if (auto fine = accepts(channel->other()); !fine) {
-    self.refusal = std::move(fine).error();
-    report_group_mismatch(channel->other().info);
-  } else if (!is_for_other && co_await is_node_id_taken(node, channel->other().instance)) {
-    self.refusal = node_id_taken(channel->other());
+  const bool is_for_other = !channel->peer_hello().target_node.empty() && channel->peer_hello().target_node != self_.node;
+  if (auto accepted = validate_hello(channel->peer_hello()); !accepted) {
+    self.rejection = std::move(accepted).error();
+    report_cluster_mismatch(channel->peer_hello().info);
+  } else if (!is_for_other && co_await is_node_id_taken(node, channel->peer_hello().process_id)) {
+    self.rejection = node_id_taken_error(channel->peer_hello());
   }
-  if (stopping_ || !co_await channel->answer(self)) co_return;
-  if (self.refusal || is_for_other) {
-    if (!is_for_other) unauthenticated_.warn(address, self.refusal->message, mono_now());
-    co_await channel->node_socket().linger(kLongestCloseTimeout);
+  if (stopping_ || !co_await channel->send_hello(self)) co_return;
+  if (self.rejection || is_for_other) {
+    if (!is_for_other) unauthenticated_.warn_throttled(address, self.rejection->message, steady_now());
+    co_await channel->node_socket().linger(kMaxCloseTimeout);
     co_return;
   }
-  channel->node_socket().limit(std::nullopt);
+  channel->node_socket().set_deadline(std::nullopt);
 
   const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(self), *this, queues_,
                                                            nullptr, timeout_, clock_);
   // Messages of the node's previous connection must not arrive after new ones.
-  if (const auto former = incoming_.find(node); former != incoming_.end()) former->second->end();
+  if (const auto former = incoming_.find(node); former != incoming_.end()) former->second->close();
   incoming_[node] = connection;
   const auto out = outgoing_.find(node);
   if (out != outgoing_.end() && out->second->connection &&
-      out->second->connection->other().instance != connection->other().instance) {
-    out->second->connection->end();
-    out->second->at_once = true;
+      out->second->connection->peer_hello().process_id != connection->peer_hello().process_id) {
+    out->second->connection->close();
+    out->second->redial_immediately = true;
   }
-  if (!stopping_) receiver_.hello_received(connection->other().info);
+  if (!stopping_) receiver_.on_hello(connection->peer_hello().info);
   update_dial_back(node);
   redial_now(node);
-  connection->send_hello(hello_to(node));
+  connection->send_hello(make_hello(node));
   tasks_.spawn("send to a connected node", PeerConnection::run_send(connection));
   co_await PeerConnection::run_receive(connection);
-  log.debug("a node's connection ended", {{"node", node.text()}, {"address", address}, {"reason", connection->why()}});
-  if (const auto still = incoming_.find(node); still != incoming_.end() && still->second == connection) {
-    incoming_.erase(still);
-    if (const auto other = outgoing_.find(node); other != outgoing_.end()) report_if_ended(*other->second, mono_now());
+  log.debug("a node's connection ended", {{"node", node.text()}, {"address", address}, {"reason", connection->close_reason()}});
+  if (const auto it = incoming_.find(node); it != incoming_.end() && it->second == connection) {
+    incoming_.erase(it);
+    if (const auto remote = outgoing_.find(node); remote != outgoing_.end()) report_if_exited(*remote->second, steady_now());
     if (!stopping_) update_dial_back(node);
   }
 }
@@ -294,198 +294,198 @@ Task<> PeerConnections::accepted(std::unique_ptr<SecureChannel> channel, std::st
 // --- outgoing connections ---
 
 // The address from which a node with a host name is connected, unless it is known not to listen there.
-std::optional<asio::ip::address> PeerConnections::source_of(const Peer& peer) const {
+std::optional<asio::ip::address> PeerConnectionManager::find_source_ip(const Peer& peer) const {
   const auto in = incoming_.find(peer.id);
   if (in == incoming_.end() || !has_host_name(peer)) return std::nullopt;
   const auto source = in->second->peer_address();
   const auto out = outgoing_.find(peer.id);
-  return out != outgoing_.end() && out->second->wrong_source == source ? std::nullopt : source;
+  return out != outgoing_.end() && out->second->unreachable_source == source ? std::nullopt : source;
 }
 
-IpAddresses PeerConnections::guesses_for(const Peer& peer) const {
-  IpAddresses guesses;
+IpAddresses PeerConnectionManager::candidate_ips(const Peer& peer) const {
+  IpAddresses candidates;
   const auto add = [&](const std::optional<asio::ip::address>& address) {
-    if (address && guesses.size() < kMaxGuesses && std::ranges::count(guesses, *address) == 0)
-      guesses.push_back(*address);
+    if (address && candidates.size() < kMaxCandidateIps && std::ranges::count(candidates, *address) == 0)
+      candidates.push_back(*address);
   };
-  add(source_of(peer));
-  add(known_.of(peer));
+  add(find_source_ip(peer));
+  add(address_cache_.find(peer));
   for (const auto& [node, connection] : incoming_) {
-    const Hello& hello = connection->other();
+    const Hello& hello = connection->peer_hello();
     const auto reported = hello.addresses.find(peer.id);
     if (reported == hello.addresses.end() || hello.info.observer_only) continue;
     boost::system::error_code invalid;
     if (const auto address = asio::ip::make_address(reported->second, invalid); !invalid) add(address);
   }
-  return guesses;
+  return candidates;
 }
 
-void PeerConnections::remember_address(Outgoing& out) {
-  const DialTarget& dialed = out.dialed;
-  if (!has_host_name(dialed.peer)) return;
-  known_.reached(dialed.peer, dialed.tried);
-  if (const auto source = source_of(dialed.peer); source && *source != dialed.tried) out.wrong_source = source;
+void PeerConnectionManager::cache_address(OutboundPeer& out) {
+  const DialTarget& target = out.target;
+  if (!has_host_name(target.peer)) return;
+  address_cache_.update(target.peer, target.current_ip);
+  if (const auto source = find_source_ip(target.peer); source && *source != target.current_ip) out.unreachable_source = source;
 }
 
-Task<> PeerConnections::keep_connected(std::shared_ptr<Outgoing> out) {
-  while (!out->over && !stopping_) {
-    out->began = mono_now();
-    out->at_once = false;
-    Hello said = hello_to(out->node());
-    out->dialed.guesses = guesses_for(out->dialed.peer);
-    out->dialed.searches_service = out->began - out->unconnected_since >= kBeforeServiceSearch;
-    auto channel = co_await dialer_.dial(out->dialed, Purpose::messages, said);
-    if (out->over || stopping_) break;
-    bool refused = false;
+Task<> PeerConnectionManager::run_dial_loop(std::shared_ptr<OutboundPeer> out) {
+  while (!out->stopped && !stopping_) {
+    out->started_at = steady_now();
+    out->redial_immediately = false;
+    Hello sent_hello = make_hello(out->node());
+    out->target.candidate_ips = candidate_ips(out->target.peer);
+    out->target.search_service = out->started_at - out->unconnected_since >= kServiceSearchDelay;
+    auto channel = co_await dialer_.dial(out->target, ConnectionPurpose::messages, sent_hello);
+    if (out->stopped || stopping_) break;
+    bool rejected = false;
     if (channel) {
-      out->denied = 0;
-      out->delay = kFirstRedial;
-      const Mono connected = mono_now();
-      refused = co_await run_connection(out, *std::move(channel), std::move(said));
-      out->began = mono_now();
+      out->denied_count = 0;
+      out->delay = kMinRedialDelay;
+      const SteadyTime connected = steady_now();
+      rejected = co_await run_connection(out, *std::move(channel), std::move(sent_hello));
+      out->started_at = steady_now();
       // The next attempt shows whether the process has ended.
-      if (!refused && out->began - connected >= kLastRedial) continue;
-    } else if (!out->at_once) {
-      refused = report(*out, channel.error());
+      if (!rejected && out->started_at - connected >= kMaxRedialDelay) continue;
+    } else if (!out->redial_immediately) {
+      rejected = report_dial_failure(*out, channel.error());
       out->redial_failed = true;
-      report_if_ended(*out, mono_now());
+      report_if_exited(*out, steady_now());
     }
-    if (out->at_once) continue;
-    out->pause.expires_at(out->began + (refused ? kDelayWhenRefused : out->delay));
-    out->delay = std::min(2 * out->delay, kLastRedial);
-    if (!out->over && !stopping_) co_await wait_for(out->pause);
+    if (out->redial_immediately) continue;
+    out->redial_timer.expires_at(out->started_at + (rejected ? kRejectedRedialDelay : out->delay));
+    out->delay = std::min(2 * out->delay, kMaxRedialDelay);
+    if (!out->stopped && !stopping_) co_await wait_for(out->redial_timer);
   }
 }
 
 // Reports a failed attempt. True when the other node rejects this one.
-bool PeerConnections::report(Outgoing& out, const Error& why) {
-  const bool unreachable = why.code == Code::unavailable || why.code == Code::timeout;
-  out.denied = unreachable ? 0 : out.denied + 1;
-  if (unreachable && mono_now() - out.warned >= kComplaint) {
-    out.warned = mono_now();
-    log.warn("cannot connect to a node", {{"error", why}});
+bool PeerConnectionManager::report_dial_failure(OutboundPeer& out, const Error& error) {
+  const bool unreachable = error.code == Code::unavailable || error.code == Code::timeout;
+  out.denied_count = unreachable ? 0 : out.denied_count + 1;
+  if (unreachable && steady_now() - out.warned_at >= kDialWarningInterval) {
+    out.warned_at = steady_now();
+    log.warn("cannot connect to a node", {{"error", error}});
   }
   // A node that stops during the handshake can look as if it rejected the secret, but not twice in a row.
-  if (unreachable || (why.code == Code::permission_denied && out.denied < 2)) return false;
-  receiver_.refused(out.dialed.peer, why);
+  if (unreachable || (error.code == Code::permission_denied && out.denied_count < 2)) return false;
+  receiver_.on_rejected(out.target.peer, error);
   return true;
 }
 
-void PeerConnections::report_if_ended(Outgoing& out, Mono now) {
-  if (!out.lost || stopping_ || incoming_.contains(out.node())) return;
-  if (!out.redial_failed && now - *out.lost < timeout_ / kRedialTime) return;
-  out.lost.reset();
-  receiver_.process_ended(out.node());
+void PeerConnectionManager::report_if_exited(OutboundPeer& out, SteadyTime now) {
+  if (!out.disconnected_at || stopping_ || incoming_.contains(out.node())) return;
+  if (!out.redial_failed && now - *out.disconnected_at < timeout_ / kRedialTimeoutDivisor) return;
+  out.disconnected_at.reset();
+  receiver_.on_peer_exited(out.node());
 }
 
 // Runs until the connection ends. True when one side rejects the other.
-Task<bool> PeerConnections::run_connection(std::shared_ptr<Outgoing> out, std::unique_ptr<SecureChannel> channel,
-                                           Hello said) {
-  const Peer& peer = out->dialed.peer;
-  const Hello& other = channel->other();
-  if (other.refusal) {
-    receiver_.refused({other.info.node, peer.address}, *other.refusal);
+Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> out, std::unique_ptr<SecureChannel> channel,
+                                           Hello sent_hello) {
+  const Peer& peer = out->target.peer;
+  const Hello& remote = channel->peer_hello();
+  if (remote.rejection) {
+    receiver_.on_rejected({remote.info.node, peer.address}, *remote.rejection);
     co_return true;
   }
-  if (other.info.node != peer.id) {
-    receiver_.refused(peer, errors::OtherNodeAtAddress{
-                                .address = peer.address, .found = other.info.node.text(), .expected = peer.id.text()});
+  if (remote.info.node != peer.id) {
+    receiver_.on_rejected(peer, errors::OtherNodeAtAddress{
+                                .address = peer.address, .found = remote.info.node.text(), .expected = peer.id.text()});
     co_return true;
   }
-  auto fine = accepts(other);
-  if (fine && co_await is_node_id_taken(peer.id, other.instance)) fine = fail(node_id_taken(other));
-  if (out->over || stopping_) co_return false;
+  auto accepted = validate_hello(remote);
+  if (accepted && co_await is_node_id_taken(peer.id, remote.process_id)) accepted = fail(node_id_taken_error(remote));
+  if (out->stopped || stopping_) co_return false;
 
-  const auto queue = fine ? queues_.open(peer.id) : nullptr;
-  const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(said), *this, queues_,
+  const auto queue = accepted ? queues_.open(peer.id) : nullptr;
+  const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(sent_hello), *this, queues_,
                                                            queue, timeout_, clock_);
   tasks_.spawn("speak to a node", PeerConnection::run_send(connection));
-  if (!fine) {
-    report_group_mismatch(other.info);
-    connection->refuse(fine.error());
+  if (!accepted) {
+    report_cluster_mismatch(remote.info);
+    connection->reject(accepted.error());
     co_await PeerConnection::run_receive(connection);
     co_return true;
   }
   out->connection = connection;
-  out->lost.reset();
-  remember_address(*out);
+  out->disconnected_at.reset();
+  cache_address(*out);
   // The connection of the node's previous process, if it was restarted.
   if (const auto in = incoming_.find(peer.id);
-      in != incoming_.end() && in->second->other().instance != connection->other().instance) {
-    in->second->end();
+      in != incoming_.end() && in->second->peer_hello().process_id != connection->peer_hello().process_id) {
+    in->second->close();
   }
-  out->warned = {};
+  out->warned_at = {};
   log.info("connected to a node", {{"node", peer.id.text()}, {"address", peer.address}});
-  receiver_.hello_received(connection->other().info);
-  send_hello_to_all();
+  receiver_.on_hello(connection->peer_hello().info);
+  broadcast_hello();
   connection->ping();
   co_await PeerConnection::run_receive(connection);
 
   queues_.close(peer.id, queue);
   out->connection.reset();
-  out->unconnected_since = mono_now();
+  out->unconnected_since = steady_now();
   if (stopping_) co_return false;
   const auto newer = outgoing_.find(peer.id);
   if (newer == outgoing_.end() || !newer->second->connection) {
     log.info("lost the connection to a node",
-             {{"node", peer.id.text()}, {"address", peer.address}, {"reason", connection->why()}});
-    receiver_.connection_lost(peer.id);
+             {{"node", peer.id.text()}, {"address", peer.address}, {"reason", connection->close_reason()}});
+    receiver_.on_disconnected(peer.id);
   }
-  if (!connection->was_refused()) {
-    out->lost = mono_now();
+  if (!connection->was_rejected()) {
+    out->disconnected_at = steady_now();
     out->redial_failed = false;
   }
-  co_return connection->was_refused();
+  co_return connection->was_rejected();
 }
 
 // --- PeerConnection::Owner ---
 
-void PeerConnections::received(PeerConnection& from, std::string message) {
-  if (!stopping_) receiver_.received(from.node(), std::move(message));
+void PeerConnectionManager::on_message(PeerConnection& from, std::string message) {
+  if (!stopping_) receiver_.on_message(from.node(), std::move(message));
 }
 
-void PeerConnections::receiving(PeerConnection& from) {
-  if (!stopping_) receiver_.receiving(from.node());
+void PeerConnectionManager::on_partial_message(PeerConnection& from) {
+  if (!stopping_) receiver_.on_partial_message(from.node());
 }
 
-Result<> PeerConnections::hello_changed(PeerConnection& by) {
+Result<> PeerConnectionManager::on_hello_changed(PeerConnection& connection) {
   if (stopping_) return {};
-  TRYV(accepts(by.other()));
-  receiver_.hello_received(by.other().info);
-  update_dial_back(by.node());
+  TRYV(validate_hello(connection.peer_hello()));
+  receiver_.on_hello(connection.peer_hello().info);
+  update_dial_back(connection.node());
   return {};
 }
 
-void PeerConnections::refused(PeerConnection& by, const Error& why) {
-  if (!stopping_) receiver_.refused({by.node(), by.other().info.address}, why);
+void PeerConnectionManager::on_rejected(PeerConnection& connection, const Error& error) {
+  if (!stopping_) receiver_.on_rejected({connection.node(), connection.peer_hello().info.address}, error);
 }
 
 // --- all connections ---
 
-void PeerConnections::send_queued() {
+void PeerConnectionManager::send_queued() {
   for (const auto& [node, out] : outgoing_) {
     if (out->connection) out->connection->wake();
   }
 }
 
-void PeerConnections::check(Mono at) {
-  if (at - pinged_ >= timeout_ / kPings) {
-    pinged_ = at;
+void PeerConnectionManager::tick(SteadyTime now) {
+  if (now - last_ping_at_ >= timeout_ / kPingsPerTimeout) {
+    last_ping_at_ = now;
     for (const auto& [node, out] : outgoing_) {
       if (out->connection) out->connection->ping();
     }
   }
   for (const auto& [node, connection] : incoming_)
-    connection->end_if_silent_for(kSilence * timeout_, at);
+    connection->close_if_idle(kIdleTimeoutFactor * timeout_, now);
   for (const auto& [node, out] : outgoing_)
-    report_if_ended(*out, at);
+    report_if_exited(*out, now);
 }
 
-void PeerConnections::stop() {
+void PeerConnectionManager::stop() {
   stopping_ = true;
   for (const auto& [node, out] : outgoing_) {
-    out->pause.cancel();
-    out->dialed.cancel_dial();
+    out->redial_timer.cancel();
+    out->target.cancel_dial();
   }
 }
 

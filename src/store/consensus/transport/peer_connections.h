@@ -25,54 +25,54 @@
 
 namespace cc::consensus {
 
-class PeerConnections final : public PeerConnection::Owner {
+class PeerConnectionManager final : public PeerConnection::Delegate {
  public:
   // All references must stay valid, and `tasks` must have ended before this is destroyed.
-  PeerConnections(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
+  PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
                   UnauthenticatedConnections& unauthenticated, NodeInfo self, Network::Receiver& receiver,
-                  std::chrono::milliseconds timeout, GroupClock* clock, Path addresses_file);
-  ~PeerConnections();
+                  std::chrono::milliseconds timeout, SynchronizedClock* clock, Path addresses_file);
+  ~PeerConnectionManager();
 
-  void connect_to(const std::vector<Peer>& peers);
-  void set_info(NodeInfo self);
-  void refuse(const NodeId& node, const Error& why);
+  void set_peers(const std::vector<Peer>& peers);
+  void set_local_info(NodeInfo self);
+  void reject(const NodeId& node, const Error& error);
   // Serves an authenticated incoming connection until it ends.
-  Task<> accepted(std::unique_ptr<SecureChannel> channel, std::string address);
+  Task<> serve_incoming(std::unique_ptr<SecureChannel> channel, std::string address);
 
   // The hello for that node, which may contain a refusal.
-  Hello hello_to(const NodeId& node) const;
-  Result<> accepts(const Hello& other) const;
-  IpAddresses guesses_for(const Peer& peer) const;  // DialTarget::guesses
+  Hello make_hello(const NodeId& node) const;
+  Result<> validate_hello(const Hello& remote) const;
+  IpAddresses candidate_ips(const Peer& peer) const;  // DialTarget::candidate_ips
 
   void send_queued();
-  void check(Mono now);  // called regularly: sends pings, closes silent connections
+  void tick(SteadyTime now);  // called regularly: sends pings, closes silent connections
   void stop();           // the tasks end
 
  private:
-  struct Outgoing;
+  struct OutboundPeer;
 
-  // PeerConnection::Owner
-  void received(PeerConnection& from, std::string message) override;
-  void receiving(PeerConnection& from) override;
-  Result<> hello_changed(PeerConnection& by) override;
-  void refused(PeerConnection& by, const Error& why) override;
+  // PeerConnection::Delegate
+  void on_message(PeerConnection& from, std::string message) override;
+  void on_partial_message(PeerConnection& from) override;
+  Result<> on_hello_changed(PeerConnection& connection) override;
+  void on_rejected(PeerConnection& connection, const Error& error) override;
 
-  void dial(const Peer& peer, bool wanted);
+  void dial(const Peer& peer, bool is_configured);
   void disconnect(const NodeId& node);
   void update_dial_back(const NodeId& node);  // decides whether to dial back
-  void send_hello_to_all();
+  void broadcast_hello();
   void redial_now(const NodeId& node);
-  Task<> keep_connected(std::shared_ptr<Outgoing> out);
-  Task<bool> run_connection(std::shared_ptr<Outgoing> out, std::unique_ptr<SecureChannel> channel, Hello said);
-  std::optional<asio::ip::address> source_of(const Peer& peer) const;
-  void remember_address(Outgoing& out);
-  bool report(Outgoing& out, const Error& why);
-  void report_if_ended(Outgoing& out, Mono now);
-  Task<bool> is_node_id_taken(NodeId node, std::string instance);
-  bool is_group_mismatch(const NodeInfo& other) const;
-  void report_group_mismatch(const NodeInfo& other);
-  bool has_other_instance(const NodeId& node, std::string_view instance, Mono heard_since);
-  Error node_id_taken(const Hello& other);
+  Task<> run_dial_loop(std::shared_ptr<OutboundPeer> out);
+  Task<bool> run_connection(std::shared_ptr<OutboundPeer> out, std::unique_ptr<SecureChannel> channel, Hello sent_hello);
+  std::optional<asio::ip::address> find_source_ip(const Peer& peer) const;
+  void cache_address(OutboundPeer& out);
+  bool report_dial_failure(OutboundPeer& out, const Error& error);
+  void report_if_exited(OutboundPeer& out, SteadyTime now);
+  Task<bool> is_node_id_taken(NodeId node, std::string process_id);
+  bool is_cluster_mismatch(const NodeInfo& remote) const;
+  void report_cluster_mismatch(const NodeInfo& remote);
+  bool has_other_process(const NodeId& node, std::string_view process_id, SteadyTime active_since);
+  Error node_id_taken_error(const Hello& remote);
 
   asio::io_context& io_;
   TaskGroup& tasks_;
@@ -82,12 +82,12 @@ class PeerConnections final : public PeerConnection::Owner {
   NodeInfo self_;
   Network::Receiver& receiver_;
   const std::chrono::milliseconds timeout_;
-  GroupClock* const clock_;
-  const std::string instance_;
-  KnownAddresses known_;
+  SynchronizedClock* const clock_;
+  const std::string process_id_;
+  PeerAddressCache address_cache_;
   bool stopping_ = false;
-  Mono pinged_{};
-  std::map<NodeId, std::shared_ptr<Outgoing>> outgoing_;
+  SteadyTime last_ping_at_{};
+  std::map<NodeId, std::shared_ptr<OutboundPeer>> outgoing_;
   std::map<NodeId, std::shared_ptr<PeerConnection>> incoming_;
 };
 

@@ -26,28 +26,28 @@
 namespace cc::consensus {
 
 // A connection to a node, from a client that is not a node.
-class Intruder {
+class RawClient {
  public:
   using tcp = boost::asio::ip::tcp;
-  explicit Intruder(const std::string& address) {
-    const auto at = parse_host_and_port(address).value();
+  explicit RawClient(const std::string& address) {
+    const auto host_port = parse_host_and_port(address).value();
     boost::system::error_code error;
-    socket_.connect({boost::asio::ip::make_address(at.host), at.port}, error);
+    socket_.connect({boost::asio::ip::make_address(host_port.host), host_port.port}, error);
     EXPECT_FALSE(error) << error.message();
   }
-  void say(std::string_view bytes) { ::send(socket_.native_handle(), bytes.data(), bytes.size(), MSG_NOSIGNAL); }
+  void send(std::string_view bytes) { ::send(socket_.native_handle(), bytes.data(), bytes.size(), MSG_NOSIGNAL); }
   // All data until the node closes the connection.
-  std::string hear() {
-    std::string all;
+  std::string read_until_closed() {
+    std::string data;
     for (;;) {
-      char piece[4096];
-      const ssize_t got = ::recv(socket_.native_handle(), piece, sizeof piece, 0);
-      if (got <= 0) return all;
-      all.append(piece, static_cast<std::size_t>(got));
+      char chunk[4096];
+      const ssize_t bytes_read = ::recv(socket_.native_handle(), chunk, sizeof chunk, 0);
+      if (bytes_read <= 0) return data;
+      data.append(chunk, static_cast<std::size_t>(bytes_read));
     }
   }
   // Begins TLS on this connection, and asks for `protocol` by ALPN; empty: without ALPN.
-  boost::system::error_code shake_hands(TlsContext& context, std::string_view protocol) {
+  boost::system::error_code handshake(TlsContext& context, std::string_view protocol) {
     tls_.emplace(socket_, context);
     const std::string list = static_cast<char>(protocol.size()) + std::string(protocol);
     if (!protocol.empty()) {
@@ -58,7 +58,7 @@ class Intruder {
     tls_->handshake(boost::asio::ssl::stream_base::client, error);
     return error;
   }
-  boost::asio::ssl::stream<tcp::socket&>& tls() { return *tls_; }  // requires: shake_hands()
+  boost::asio::ssl::stream<tcp::socket&>& tls() { return *tls_; }  // requires: handshake()
 
  private:
   boost::asio::io_context io_;
@@ -70,66 +70,66 @@ class Proxy {
  public:
   using tcp = boost::asio::ip::tcp;
   // Called with all data in both directions, and may change it. Returns false to close the connection after this data.
-  using Look = std::function<bool(bool from_dialer, std::string& bytes)>;
+  using Interceptor = std::function<bool(bool from_dialer, std::string& bytes)>;
 
-  Proxy(std::string listen, std::string to, Look look = {}) : to_(std::move(to)), look_(std::move(look)) {
-    const auto at = parse_host_and_port(listen).value();
-    const tcp::endpoint endpoint(boost::asio::ip::make_address(at.host), at.port);
+  Proxy(std::string listen, std::string upstream, Interceptor interceptor = {}) : upstream_(std::move(upstream)), interceptor_(std::move(interceptor)) {
+    const auto host_port = parse_host_and_port(listen).value();
+    const tcp::endpoint endpoint(boost::asio::ip::make_address(host_port.host), host_port.port);
     acceptor_.open(endpoint.protocol());
     acceptor_.set_option(tcp::acceptor::reuse_address(true));
     acceptor_.bind(endpoint);
     acceptor_.listen();
-    accepting_ = std::jthread([this](std::stop_token stop) {
+    accept_thread_ = std::jthread([this](std::stop_token stop) {
       std::list<std::jthread> threads;
       while (!stop.stop_requested()) {
         pollfd waiting{.fd = acceptor_.native_handle(), .events = POLLIN, .revents = 0};
         if (::poll(&waiting, 1, 10) <= 0) continue;
         auto dialer = std::make_shared<tcp::socket>(acceptor_.accept());
-        threads.emplace_back([this, dialer](std::stop_token stop_one) { pass(*dialer, stop_one); });
+        threads.emplace_back([this, dialer](std::stop_token relay_stop) { relay(*dialer, relay_stop); });
       }
     });
   }
 
-  std::atomic<bool> silent = false;  // forwards and receives nothing
+  std::atomic<bool> paused = false;  // forwards and receives nothing
 
  private:
-  void pass(tcp::socket& dialer, std::stop_token stop) {
-    const auto at = parse_host_and_port(to_).value();
+  void relay(tcp::socket& dialer, std::stop_token stop) {
+    const auto host_port = parse_host_and_port(upstream_).value();
     boost::asio::io_context io;
     tcp::socket node(io);
     boost::system::error_code error;
-    node.connect({boost::asio::ip::make_address(at.host), at.port}, error);
+    node.connect({boost::asio::ip::make_address(host_port.host), host_port.port}, error);
     while (!error && !stop.stop_requested()) {
-      pollfd both[2] = {{.fd = dialer.native_handle(), .events = POLLIN, .revents = 0},
+      pollfd fds[2] = {{.fd = dialer.native_handle(), .events = POLLIN, .revents = 0},
                         {.fd = node.native_handle(), .events = POLLIN, .revents = 0}};
-      if (silent) {
+      if (paused) {
         ::poll(nullptr, 0, 5);
         continue;
       }
-      if (::poll(both, 2, 5) <= 0 || silent) continue;
+      if (::poll(fds, 2, 5) <= 0 || paused) continue;
       for (const bool from_dialer : {true, false}) {
-        if (both[from_dialer ? 0 : 1].revents == 0) continue;
-        char piece[16384];
-        const ssize_t got = ::recv(both[from_dialer ? 0 : 1].fd, piece, sizeof piece, 0);
-        if (got <= 0) return;
-        std::string bytes(piece, static_cast<std::size_t>(got));
-        const bool go_on = !look_ || look_(from_dialer, bytes);
-        const int other = both[from_dialer ? 1 : 0].fd;
+        if (fds[from_dialer ? 0 : 1].revents == 0) continue;
+        char chunk[16384];
+        const ssize_t bytes_read = ::recv(fds[from_dialer ? 0 : 1].fd, chunk, sizeof chunk, 0);
+        if (bytes_read <= 0) return;
+        std::string bytes(chunk, static_cast<std::size_t>(bytes_read));
+        const bool keep_open = !interceptor_ || interceptor_(from_dialer, bytes);
+        const int other = fds[from_dialer ? 1 : 0].fd;
         for (std::string_view rest = bytes; !rest.empty();) {
-          const ssize_t put = ::send(other, rest.data(), rest.size(), MSG_NOSIGNAL);
-          if (put <= 0) return;
-          rest.remove_prefix(static_cast<std::size_t>(put));
+          const ssize_t written = ::send(other, rest.data(), rest.size(), MSG_NOSIGNAL);
+          if (written <= 0) return;
+          rest.remove_prefix(static_cast<std::size_t>(written));
         }
-        if (!go_on) return;
+        if (!keep_open) return;
       }
     }
   }
 
-  const std::string to_;
-  const Look look_;
+  const std::string upstream_;
+  const Interceptor interceptor_;
   boost::asio::io_context io_;
   tcp::acceptor acceptor_{io_};
-  std::jthread accepting_;
+  std::jthread accept_thread_;
 };
 
 }  // namespace cc::consensus

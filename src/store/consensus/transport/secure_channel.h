@@ -19,37 +19,37 @@ class SecureChannel {
   //   invalid_argument      it uses another version of the protocol
   //   unavailable, timeout  there was no answer, or not that of a node
   static Task<Result<std::unique_ptr<SecureChannel>>> dial(std::unique_ptr<NodeSocket> node_socket, std::string secret,
-                                                           Purpose purpose, Hello self);
+                                                           ConnectionPurpose purpose, Hello hello);
   // Stores no data of the other side until it is authenticated. permission_denied: it has neither secret, or is not a
-  // node. invalid_argument: it uses another version of the protocol. After success the caller must call answer().
+  // node. invalid_argument: it uses another version of the protocol. After success the caller must call send_hello().
   static Task<Result<std::unique_ptr<SecureChannel>>> accept(std::unique_ptr<NodeSocket> node_socket,
                                                              std::string secret, std::string previous_secret);
   // Sends this node's hello; after a refusal the channel cannot be used.
-  Task<Result<>> answer(const Hello& self);
+  Task<Result<>> send_hello(const Hello& hello);
 
-  Purpose purpose() const { return node_socket_->purpose(); }
-  Hello& other() { return other_; }
+  ConnectionPurpose purpose() const { return node_socket_->purpose(); }
+  Hello& peer_hello() { return peer_hello_; }
   NodeSocket& node_socket() { return *node_socket_; }
-  Mono heard() const { return heard_; }  // when data last arrived
+  SteadyTime last_contact() const { return last_contact_; }  // when data last arrived
 
-  Task<Result<Record>> next();
-  Task<Result<>> say(RecordType type, std::string_view content);  // requires: content.size() <= kLargestControl
+  Task<Result<Record>> read_record();
+  Task<Result<>> write_record(RecordType type, std::string_view content);  // requires: content.size() <= kMaxControlRecordBytes
 
   // next() in steps, for callers that handle the records on another thread. One at a time.
   Task<Result<>> receive();  // waits for bytes
-  Result<std::optional<Record>> received() {
+  Result<std::optional<Record>> pop_record() {
     return records_.next();
   }  // a complete record, if there is one. Any thread
-  bool is_within_message() const { return records_.is_within_message(); }
+  bool has_partial_message() const { return records_.has_partial_message(); }
 
  private:
   SecureChannel(std::unique_ptr<NodeSocket> node_socket, std::string proof);
-  Task<Result<>> take_hello();
+  Task<Result<>> read_hello();
 
   std::unique_ptr<NodeSocket> node_socket_;
   std::string proof_;  // authentication of this node, until it is sent
-  Hello other_;
-  Mono heard_;
+  Hello peer_hello_;
+  SteadyTime last_contact_;
   std::unique_ptr<char[]> buffer_;
   RecordReader records_;
 };

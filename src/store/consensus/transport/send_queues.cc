@@ -6,29 +6,29 @@
 
 namespace cc::consensus {
 
-void SendQueues::Load::add(std::size_t size) {
-  (size < kLargeFrom ? small_bytes : large_bytes) += size;
+void SendQueues::Usage::add(std::size_t size) {
+  (size < kLargeMessageBytes ? small_bytes : large_bytes) += size;
   ++messages;
 }
 
-bool SendQueues::Load::has_room_for(std::size_t size) const {
-  return messages < kMaxMessages && (size < kLargeFrom ? small_bytes < kMaxSmallBytes : large_bytes < kMaxLargeBytes);
+bool SendQueues::Usage::has_capacity_for(std::size_t size) const {
+  return messages < kMaxMessages && (size < kLargeMessageBytes ? small_bytes < kMaxSmallBytes : large_bytes < kMaxLargeBytes);
 }
 
-bool SendQueues::put(const NodeId& to, std::string message) {
+bool SendQueues::enqueue(const NodeId& to, std::string message) {
   const std::lock_guard lock(mutex_);
   const auto found = queues_.find(to);
   if (found == queues_.end()) return false;
   SendQueue& queue = *found->second;
-  if (!queue.unsent.has_room_for(message.size())) return false;
+  if (!queue.unsent.has_capacity_for(message.size())) return false;
   queue.unsent.add(message.size());
   queue.waiting.push_back(std::move(message));
-  return !std::exchange(something_new_, true);
+  return !std::exchange(wakeup_pending_, true);
 }
 
-void SendQueues::looked() {
+void SendQueues::clear_wakeup() {
   const std::lock_guard lock(mutex_);
-  something_new_ = false;
+  wakeup_pending_ = false;
 }
 
 std::shared_ptr<SendQueues::SendQueue> SendQueues::open(const NodeId& node) {
@@ -44,17 +44,17 @@ void SendQueues::close(const NodeId& node, const std::shared_ptr<SendQueue>& que
   if (found != queues_.end() && found->second == queue) queues_.erase(found);
 }
 
-void SendQueues::take(SendQueue& queue, std::vector<std::string>& to) {
-  CHECK(to.empty(), to.size());
+void SendQueues::drain(SendQueue& queue, std::vector<std::string>& out) {
+  CHECK(out.empty(), out.size());
   const std::lock_guard lock(mutex_);
-  to.swap(queue.waiting);
+  out.swap(queue.waiting);
 }
 
-void SendQueues::sent(SendQueue& queue, const Load& load) {
+void SendQueues::mark_sent(SendQueue& queue, const Usage& usage) {
   const std::lock_guard lock(mutex_);
-  queue.unsent.small_bytes -= load.small_bytes;
-  queue.unsent.large_bytes -= load.large_bytes;
-  queue.unsent.messages -= load.messages;
+  queue.unsent.small_bytes -= usage.small_bytes;
+  queue.unsent.large_bytes -= usage.large_bytes;
+  queue.unsent.messages -= usage.messages;
 }
 
 }  // namespace cc::consensus

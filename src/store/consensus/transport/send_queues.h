@@ -16,37 +16,37 @@ class SendQueues {
  public:
   // Limits for each node. A message is accepted below them, whatever its size. Large messages have a limit of their
   // own: on a thin link one takes minutes, and the heartbeats and entries behind it must not be dropped for that.
-  static constexpr std::size_t kLargeFrom = 4u << 20;
+  static constexpr std::size_t kLargeMessageBytes = 4u << 20;
   static constexpr std::size_t kMaxSmallBytes = 64u << 20, kMaxLargeBytes = 128u << 20, kMaxMessages = 65536;
 
   // Messages, as the limits count them.
-  struct Load {
+  struct Usage {
     std::size_t small_bytes = 0, large_bytes = 0, messages = 0;
     void add(std::size_t size);
-    bool has_room_for(std::size_t size) const;
+    bool has_capacity_for(std::size_t size) const;
   };
 
   // The queue of one connection.
   class SendQueue {
     friend class SendQueues;
     std::vector<std::string> waiting;
-    Load unsent;
+    Usage unsent;
   };
 
   // Any thread. Drops the message if there is no queue for the node, or if it is full. True: the caller must wake the
   // network thread, because it has not checked the queues since the last message.
-  bool put(const NodeId& to, std::string message);
+  bool enqueue(const NodeId& to, std::string message);
 
   // For the network thread.
-  void looked();
+  void clear_wakeup();
   std::shared_ptr<SendQueue> open(const NodeId& node);  // replaces the previous one
   void close(const NodeId& node, const std::shared_ptr<SendQueue>& queue);
-  void take(SendQueue& queue, std::vector<std::string>& to);  // requires: `to` is empty
-  void sent(SendQueue& queue, const Load& load);
+  void drain(SendQueue& queue, std::vector<std::string>& out);  // requires: `out` is empty
+  void mark_sent(SendQueue& queue, const Usage& usage);
 
  private:
   std::mutex mutex_;
-  bool something_new_ = false;  // guarded by mutex_, like the following members and the queues
+  bool wakeup_pending_ = false;  // guarded by mutex_, like the following members and the queues
   std::map<NodeId, std::shared_ptr<SendQueue>> queues_;
 };
 

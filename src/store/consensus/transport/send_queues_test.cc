@@ -9,7 +9,7 @@ struct SendQueuesTest : testing::Test {
   SendQueues queues;
   std::vector<std::string> taken(SendQueues::SendQueue& queue) {
     std::vector<std::string> messages;
-    queues.take(queue, messages);
+    queues.drain(queue, messages);
     return messages;
   }
 };
@@ -17,35 +17,35 @@ struct SendQueuesTest : testing::Test {
 TEST_F(SendQueuesTest, WakesTheThreadOnceForSeveralMessages) {
   queues.open(1);
   queues.open(2);
-  EXPECT_TRUE(queues.put(1, "a"));
-  EXPECT_FALSE(queues.put(1, "b"));
-  EXPECT_FALSE(queues.put(2, "c"));
-  queues.looked();
-  EXPECT_TRUE(queues.put(2, "d"));
+  EXPECT_TRUE(queues.enqueue(1, "a"));
+  EXPECT_FALSE(queues.enqueue(1, "b"));
+  EXPECT_FALSE(queues.enqueue(2, "c"));
+  queues.clear_wakeup();
+  EXPECT_TRUE(queues.enqueue(2, "d"));
 }
 
 TEST_F(SendQueuesTest, DropsMessagesWithoutAReceiver) {
-  EXPECT_FALSE(queues.put(1, "a"));
+  EXPECT_FALSE(queues.enqueue(1, "a"));
   const auto first = queues.open(1), second = queues.open(1);
-  queues.put(1, "b");
+  queues.enqueue(1, "b");
   queues.close(1, first);  // not the queue that is open now
-  queues.put(1, "c");
+  queues.enqueue(1, "c");
   EXPECT_TRUE(taken(*first).empty());
   EXPECT_EQ(taken(*second), (std::vector<std::string>{"b", "c"}));
   queues.close(1, second);
-  EXPECT_FALSE(queues.put(1, "d"));
+  EXPECT_FALSE(queues.enqueue(1, "d"));
   EXPECT_TRUE(taken(*second).empty());
 }
 
 TEST_F(SendQueuesTest, AcceptsMessagesAgainAfterSending) {
   const auto queue = queues.open(1);
   for (std::size_t i = 0; i < SendQueues::kMaxMessages + 5; ++i)
-    queues.put(1, "x");
+    queues.enqueue(1, "x");
   EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxMessages);
-  queues.put(1, "x");
+  queues.enqueue(1, "x");
   EXPECT_TRUE(taken(*queue).empty());  // the taken messages are not sent yet
-  queues.sent(*queue, {.small_bytes = 1, .messages = 1});
-  queues.put(1, "y");
+  queues.mark_sent(*queue, {.small_bytes = 1, .messages = 1});
+  queues.enqueue(1, "y");
   EXPECT_EQ(taken(*queue), std::vector<std::string>{"y"});
 }
 
@@ -53,17 +53,17 @@ TEST_F(SendQueuesTest, LimitsTheBytesOfSmallMessages) {
   const auto queue = queues.open(1);
   constexpr std::size_t kSize = 1u << 20;
   for (std::size_t i = 0; i < SendQueues::kMaxSmallBytes / kSize; ++i)
-    queues.put(1, std::string(kSize, 'x'));
-  queues.put(1, "does not fit");
+    queues.enqueue(1, std::string(kSize, 'x'));
+  queues.enqueue(1, "does not fit");
   EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxSmallBytes / kSize);
 }
 
 TEST_F(SendQueuesTest, LargeMessagesTakeNoRoomFromSmallOnes) {
   const auto queue = queues.open(1);
   for (int i = 0; i < 2; ++i)
-    queues.put(1, std::string(SendQueues::kMaxLargeBytes / 2, 'x'));
-  queues.put(1, std::string(SendQueues::kLargeFrom, 'x'));  // does not fit
-  queues.put(1, "a heartbeat");
+    queues.enqueue(1, std::string(SendQueues::kMaxLargeBytes / 2, 'x'));
+  queues.enqueue(1, std::string(SendQueues::kLargeMessageBytes, 'x'));  // does not fit
+  queues.enqueue(1, "a heartbeat");
   const auto messages = taken(*queue);
   ASSERT_EQ(messages.size(), 3u);
   EXPECT_TRUE(messages.back() == "a heartbeat");

@@ -34,24 +34,24 @@ using asio::ip::tcp;
 using boost::system::error_code;
 using std::chrono::milliseconds;
 using Acceptor = asio::basic_socket_acceptor<tcp, asio::io_context::executor_type>;
-using Then = std::move_only_function<void(Result<>)>;
+using DoneCallback = std::move_only_function<void(Result<>)>;
 
 constexpr std::chrono::seconds kAuthenticationTimeout{2};
 constexpr milliseconds kAcceptPause{100};
 constexpr std::size_t kWorkers = 2;
-constexpr int kStall = 4;  // multiple of the timeout after which a file transfer without progress ends
+constexpr int kStallTimeoutFactor = 4;  // multiple of the timeout after which a file transfer without progress ends
 
-Result<TlsContextPtr> tls_of(const NetworkOptions& options, const NodeId& self) {
+Result<TlsContextPtr> load_node_tls(const NetworkOptions& options, const NodeId& self) {
   TRY(auto tls, load_tls(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret,
                          options.previous_secret));
-  if (const auto own = certificate_info(tls->native_handle()); own && !own->has_name(self.text()))
+  if (const auto certificate = certificate_info(tls->native_handle()); certificate && !certificate->has_name(self.text()))
     return fail(errors::RaftCertificateLacksNodeId{.file = options.tls_certificate_file.string(), .node = self.text()});
   return tls;
 }
 
-// Wall(): never.
-Wall expiry(const TlsContextPtr& tls) {
-  return expiry_of(tls->native_handle()).value_or(Wall());
+// Timestamp(): never.
+Timestamp tls_expiry(const TlsContextPtr& tls) {
+  return certificate_expiry(tls->native_handle()).value_or(Timestamp());
 }
 
 // Everything runs on the network thread, "cc-peers".
@@ -61,7 +61,7 @@ class TcpNetwork final : public Network {
       : options_(std::move(options)),
         node_(self.node),
         tls_(std::move(tls)),
-        expires_(expiry(tls_)),
+        expires_(tls_expiry(tls_)),
         dialer_(io_, node_sockets_, tls_, options_.secret, options_.timeout),
         connections_(io_, tasks_, dialer_, queues_, unauthenticated_, std::move(self), receiver, options_.timeout,
                      options_.clock, options_.addresses_file) {}
@@ -70,34 +70,34 @@ class TcpNetwork final : public Network {
   Result<> listen();
   void start();
 
-  void connect_to(std::vector<Peer> peers) override {
-    inbox_.put([this, peers = std::move(peers)] { connections_.connect_to(peers); });
+  void set_peers(std::vector<Peer> peers) override {
+    inbox_.post([this, peers = std::move(peers)] { connections_.set_peers(peers); });
   }
-  void set_info(NodeInfo self) override {
-    inbox_.put([this, self = std::move(self)]() mutable { connections_.set_info(std::move(self)); });
+  void set_local_info(NodeInfo self) override {
+    inbox_.post([this, self = std::move(self)]() mutable { connections_.set_local_info(std::move(self)); });
   }
-  void refuse(NodeId node, Error why) override {
-    inbox_.put([this, node = std::move(node), why = std::move(why)] { connections_.refuse(node, why); });
+  void reject(NodeId node, Error error) override {
+    inbox_.post([this, node = std::move(node), error = std::move(error)] { connections_.reject(node, error); });
   }
   void send(NodeId to, std::string message) override;
-  void fetch(const Peer& from, std::string name, Path into, Then then) override {
-    inbox_.put([this, from, name = std::move(name), into = std::move(into), then = std::move(then)]() mutable {
-      tasks_.spawn("fetch a file", fetch_and_tell(from, std::move(name), std::move(into), std::move(then)));
+  void fetch_file(const Peer& from, std::string name, Path destination, DoneCallback callback) override {
+    inbox_.post([this, from, name = std::move(name), destination = std::move(destination), callback = std::move(callback)]() mutable {
+      tasks_.spawn("fetch a file", fetch_and_notify(from, std::move(name), std::move(destination), std::move(callback)));
     });
   }
   Result<> reload_tls() override {
-    TRY(auto tls, tls_of(options_, node_));
+    TRY(auto tls, load_node_tls(options_, node_));
     if (has_certificate(*tls)) {
-      auto fine = check_renewed(certificate_expires(), tls->native_handle(), SystemClock().wall());
-      if (!fine) return fail(std::move(fine).error().with_context(options_.tls_certificate_file.string()));
+      auto accepted = validate_renewal_period(certificate_expiry(), tls->native_handle(), SystemClock().wall_time());
+      if (!accepted) return fail(std::move(accepted).error().with_context(options_.tls_certificate_file.string()));
     }
-    expires_ = expiry(tls);
-    inbox_.put([this, tls = std::move(tls)]() mutable { tls_ = std::move(tls); });
+    expires_ = tls_expiry(tls);
+    inbox_.post([this, tls = std::move(tls)]() mutable { tls_ = std::move(tls); });
     return {};
   }
-  std::optional<Wall> certificate_expires() const override {
-    const Wall expires = expires_;
-    return expires == Wall() ? std::nullopt : std::optional(expires);
+  std::optional<Timestamp> certificate_expiry() const override {
+    const Timestamp expires = expires_;
+    return expires == Timestamp() ? std::nullopt : std::optional(expires);
   }
 
  private:
@@ -108,8 +108,8 @@ class TcpNetwork final : public Network {
   Task<> sweep();
   Task<> serve(Socket socket, std::string address);
   Task<> serve_file(std::unique_ptr<SecureChannel> channel);
-  Task<> fetch_and_tell(Peer from, std::string name, Path into, Then then);
-  Task<Result<>> fetch_from(Peer from, std::string name, Path into);
+  Task<> fetch_and_notify(Peer from, std::string name, Path destination, DoneCallback callback);
+  Task<Result<>> fetch_from(Peer from, std::string name, Path destination);
   asio::thread_pool& workers() {
     if (!workers_) workers_.emplace(kWorkers);  // created here, so that they inherit the blocked signals
     return *workers_;
@@ -118,18 +118,18 @@ class TcpNetwork final : public Network {
   const NetworkOptions options_;
   const NodeId node_;
   TlsContextPtr tls_;
-  std::atomic<Wall> expires_;  // expiry of the certificate in tls_
+  std::atomic<Timestamp> expires_;  // expiry of the certificate in tls_
   asio::io_context io_{1};
   asio::executor_work_guard<asio::io_context::executor_type> work_ = asio::make_work_guard(io_);
   TaskGroup tasks_{io_.get_executor()};
   Inbox<std::move_only_function<void()>> inbox_{io_, [](auto job) { job(); }};
-  NodeSockets node_sockets_;
+  NodeSocketRegistry node_sockets_;
   UnauthenticatedConnections unauthenticated_;
   SendQueues queues_;
   Dialer dialer_;
-  PeerConnections connections_;
+  PeerConnectionManager connections_;
   Acceptor acceptor_{io_};
-  asio::steady_timer sweeping_{io_};
+  asio::steady_timer sweep_timer_{io_};
   std::optional<asio::thread_pool> workers_;
   bool stopping_ = false;
   std::thread thread_;
@@ -139,44 +139,44 @@ class TcpNetwork final : public Network {
 
 // "::" includes IPv4, and is only that on a kernel without IPv6.
 error_code TcpNetwork::listen_on(const tcp::endpoint& endpoint) {
-  const bool is_everywhere = endpoint.address() == asio::ip::address_v6::any();
+  const bool is_wildcard = endpoint.address() == asio::ip::address_v6::any();
   error_code error;
   acceptor_.close(error);
   acceptor_.open(endpoint.protocol(), error);
-  if (is_everywhere && error == asio::error::address_family_not_supported)
+  if (is_wildcard && error == asio::error::address_family_not_supported)
     return listen_on({tcp::v4(), endpoint.port()});
   if (!error) acceptor_.set_option(Acceptor::reuse_address(true), error);
-  if (!error && is_everywhere) acceptor_.set_option(asio::ip::v6_only(false), error);
+  if (!error && is_wildcard) acceptor_.set_option(asio::ip::v6_only(false), error);
   if (!error) acceptor_.bind(endpoint, error);
   if (!error) acceptor_.listen(Acceptor::max_listen_connections, error);
   return error;
 }
 
 Result<> TcpNetwork::listen() {
-  TRY(const HostAndPort at, parse_host_and_port(options_.listen));
+  TRY(const HostAndPort host_port, parse_host_and_port(options_.listen_address));
   error_code error;
-  tcp::endpoint endpoint(asio::ip::make_address(at.host, error), at.port);
+  tcp::endpoint endpoint(asio::ip::make_address(host_port.host, error), host_port.port);
   const bool is_name = error.failed();
   if (is_name) {
-    const auto found = tcp::resolver(io_).resolve(at.host, std::to_string(at.port), tcp::resolver::passive, error);
+    const auto found = tcp::resolver(io_).resolve(host_port.host, std::to_string(host_port.port), tcp::resolver::passive, error);
     if (!error && !found.empty()) endpoint = found.begin()->endpoint();
   }
   const bool unresolved = error.failed();
   if (!unresolved) error = listen_on(endpoint);
   // The name of a new pod is unknown, or has its old address, for as long as DNS keeps answers.
-  if (is_name && options_.may_listen_everywhere &&
+  if (is_name && options_.allow_wildcard_fallback &&
       (unresolved || error == boost::system::errc::address_not_available)) {
     log.warn(
         "the name of this node does not resolve to this machine yet; listening on all addresses for the other nodes",
-        {{"address", options_.listen}, {"reason", error.message()}});
-    error = listen_on({tcp::v6(), at.port});
+        {{"address", options_.listen_address}, {"reason", error.message()}});
+    error = listen_on({tcp::v6(), host_port.port});
   }
   if (!error) return {};
-  return fail(errors::RaftListenFailed{.address = options_.listen,
+  return fail(errors::RaftListenFailed{.address = options_.listen_address,
                                        .cause = error.message(),
                                        .remedy = error == asio::error::address_in_use
-                                                     ? Phrase(errors::RaftChooseOtherPort{})
-                                                     : Phrase(errors::RaftUseLocalAddress{})});
+                                                     ? LocalizedMessage(errors::RaftChooseOtherPort{})
+                                                     : LocalizedMessage(errors::RaftUseLocalAddress{})});
 }
 
 void TcpNetwork::start() {
@@ -184,9 +184,9 @@ void TcpNetwork::start() {
 }
 
 void TcpNetwork::run() {
-  sigset_t all;
-  sigfillset(&all);
-  pthread_sigmask(SIG_BLOCK, &all, nullptr);  // signals are for the main thread
+  sigset_t all_signals;
+  sigfillset(&all_signals);
+  pthread_sigmask(SIG_BLOCK, &all_signals, nullptr);  // signals are for the main thread
   pthread_setname_np(pthread_self(), "cc-peers");
   tasks_.spawn("accept nodes", accept());
   tasks_.spawn("look after connections", sweep());
@@ -196,7 +196,7 @@ void TcpNetwork::run() {
 
 TcpNetwork::~TcpNetwork() {
   if (!thread_.joinable()) return;
-  inbox_.put([this] { stop(); });
+  inbox_.post([this] { stop(); });
   thread_.join();
 }
 
@@ -205,33 +205,33 @@ void TcpNetwork::stop() {
   stopping_ = true;
   error_code ignored;
   acceptor_.close(ignored);
-  sweeping_.cancel();
+  sweep_timer_.cancel();
   connections_.stop();
   node_sockets_.close_all();
   work_.reset();
 }
 
 Task<> TcpNetwork::sweep() {
-  const milliseconds often = std::clamp(options_.timeout / 8, milliseconds(10), milliseconds(100));
+  const milliseconds interval = std::clamp(options_.timeout / 8, milliseconds(10), milliseconds(100));
   while (!stopping_) {
-    sweeping_.expires_after(often);
+    sweep_timer_.expires_after(interval);
     error_code ignored;
-    co_await sweeping_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
-    node_sockets_.check(mono_now());
-    connections_.check(mono_now());
+    co_await sweep_timer_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+    node_sockets_.check_timeouts(steady_now());
+    connections_.tick(steady_now());
   }
 }
 
 // --- messages ---
 
 void TcpNetwork::send(NodeId to, std::string message) {
-  if (message.size() > kLargestMessage) {
+  if (message.size() > kMaxMessageBytes) {
     log.error("dropped a message to a node: it is too long", {{"node", to.text()}, {"bytes", message.size()}});
     return;
   }
-  if (!queues_.put(to, std::move(message))) return;
+  if (!queues_.enqueue(to, std::move(message))) return;
   asio::post(io_, [this] {
-    queues_.looked();
+    queues_.clear_wakeup();
     connections_.send_queued();
   });
 }
@@ -246,11 +246,11 @@ Task<> TcpNetwork::accept() {
     co_await acceptor_.async_accept(socket, peer, asio::redirect_error(asio::use_awaitable, error));
     if (stopping_) co_return;
     if (!error) {
-      tasks_.spawn("serve a connection", serve(std::move(socket), without_v4_mapping(peer.address()).to_string()));
+      tasks_.spawn("serve a connection", serve(std::move(socket), unmap_ipv4(peer.address()).to_string()));
       continue;
     }
     if (error == asio::error::connection_aborted) continue;
-    unauthenticated_.warn("any", fmt::format("connections cannot be accepted: {}", error.message()), mono_now());
+    unauthenticated_.warn_throttled("any", fmt::format("connections cannot be accepted: {}", error.message()), steady_now());
     asio::steady_timer pause(io_, kAcceptPause);
     co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, error));
   }
@@ -258,71 +258,71 @@ Task<> TcpNetwork::accept() {
 
 Task<> TcpNetwork::serve(Socket socket, std::string address) {
   auto node_socket = std::make_unique<NodeSocket>(std::move(socket), node_sockets_, tls_);
-  std::optional<UnauthenticatedConnections::Place> place(std::in_place, unauthenticated_, *node_socket, address);
+  std::optional<UnauthenticatedConnections::Slot> slot(std::in_place, unauthenticated_, *node_socket, address);
   node_socket->set_tcp_timeout(options_.timeout);
-  node_socket->limit(mono_now() + kAuthenticationTimeout);
+  node_socket->set_deadline(steady_now() + kAuthenticationTimeout);
   auto channel = co_await SecureChannel::accept(std::move(node_socket), options_.secret, options_.previous_secret);
-  place.reset();
+  slot.reset();
   if (stopping_) co_return;
   if (!channel) {
-    unauthenticated_.warn(address, channel.error().message, mono_now());
-  } else if ((*channel)->purpose() == Purpose::file) {
+    unauthenticated_.warn_throttled(address, channel.error().message, steady_now());
+  } else if ((*channel)->purpose() == ConnectionPurpose::file) {
     co_await serve_file(*std::move(channel));
   } else {
-    co_await connections_.accepted(*std::move(channel), std::move(address));
+    co_await connections_.serve_incoming(*std::move(channel), std::move(address));
   }
 }
 
 // --- files ---
 
 Task<> TcpNetwork::serve_file(std::unique_ptr<SecureChannel> channel) {
-  const NodeId node = channel->other().info.node;
-  Hello self = connections_.hello_to(node);
-  if (auto fine = connections_.accepts(channel->other()); !fine) self.refusal = std::move(fine).error();
-  const bool refused = self.refusal.has_value();
-  if (!co_await channel->answer(self)) co_return;
-  if (refused) {
+  const NodeId node = channel->peer_hello().info.node;
+  Hello self = connections_.make_hello(node);
+  if (auto accepted = connections_.validate_hello(channel->peer_hello()); !accepted) self.rejection = std::move(accepted).error();
+  const bool rejected = self.rejection.has_value();
+  if (!co_await channel->send_hello(self)) co_return;
+  if (rejected) {
     co_await channel->node_socket().linger(kAuthenticationTimeout);
     co_return;
   }
-  channel->node_socket().set_tcp_timeout(kStall * options_.timeout);
-  channel->node_socket().set_stall_timeout(kStall * options_.timeout);
-  channel->node_socket().limit(std::nullopt);
-  if (auto sent = co_await offer_file(*channel, options_.files, workers()); !sent && !stopping_) {
+  channel->node_socket().set_tcp_timeout(kStallTimeoutFactor * options_.timeout);
+  channel->node_socket().set_stall_timeout(kStallTimeoutFactor * options_.timeout);
+  channel->node_socket().set_deadline(std::nullopt);
+  if (auto sent = co_await send_snapshot_file(*channel, options_.snapshot_dir, workers()); !sent && !stopping_) {
     log.warn("sending a file to another node failed", {{"node", node.text()}, {"error", sent.error()}});
   }
 }
 
-Task<> TcpNetwork::fetch_and_tell(Peer from, std::string name, Path into, Then then) {
-  auto done = co_await fetch_from(from, name, std::move(into));
-  if (!done) done = fail(std::move(done).error().with_context(errors::PeerFetchFile{.name = printable(name, 40)}));
-  then(std::move(done));
+Task<> TcpNetwork::fetch_and_notify(Peer from, std::string name, Path destination, DoneCallback callback) {
+  auto result = co_await fetch_from(from, name, std::move(destination));
+  if (!result) result = fail(std::move(result).error().with_context(errors::PeerFetchFile{.name = escape_unprintable(name, 40)}));
+  callback(std::move(result));
 }
 
-Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path into) {
-  if (!is_offered_name(name)) co_return fail(errors::PeerFileNameInvalid{});
-  DialTarget dialed(from);
-  dialed.guesses = connections_.guesses_for(from);
-  CO_TRY(const auto channel, co_await dialer_.dial(dialed, Purpose::file, connections_.hello_to(from.id)));
-  const Hello& other = channel->other();
-  if (other.refusal) co_return std::unexpected(*other.refusal);
-  CO_TRYV(connections_.accepts(other));
-  if (other.info.node != from.id) {
-    co_return fail(errors::FileSourceIsOtherNode{.address = from.address, .node = other.info.node.text()});
+Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path destination) {
+  if (!is_snapshot_file_name(name)) co_return fail(errors::PeerFileNameInvalid{});
+  DialTarget target(from);
+  target.candidate_ips = connections_.candidate_ips(from);
+  CO_TRY(const auto channel, co_await dialer_.dial(target, ConnectionPurpose::file, connections_.make_hello(from.id)));
+  const Hello& remote = channel->peer_hello();
+  if (remote.rejection) co_return std::unexpected(*remote.rejection);
+  CO_TRYV(connections_.validate_hello(remote));
+  if (remote.info.node != from.id) {
+    co_return fail(errors::FileSourceIsOtherNode{.address = from.address, .node = remote.info.node.text()});
   }
-  channel->node_socket().set_stall_timeout(kStall * options_.timeout);
-  auto done = co_await fetch_file(*channel, name, into, options_.timeout, workers());
-  if (!done) co_return fail(std::move(done).error().with_context(phrase_of(from)));
-  co_return done;
+  channel->node_socket().set_stall_timeout(kStallTimeoutFactor * options_.timeout);
+  auto result = co_await receive_snapshot_file(*channel, name, destination, options_.timeout, workers());
+  if (!result) co_return fail(std::move(result).error().with_context(describe_peer(from)));
+  co_return result;
 }
 
 }  // namespace
 
-Result<std::unique_ptr<Network>> listen_on_tcp(NetworkOptions options, NodeInfo self, Network::Receiver& receiver) {
+Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo self, Network::Receiver& receiver) {
   if (options.secret.empty()) {
     return fail(errors::RaftSecretNeeded{});
   }
-  TRY(auto tls, tls_of(options, self.node));
+  TRY(auto tls, load_node_tls(options, self.node));
   auto network = std::make_unique<TcpNetwork>(std::move(options), std::move(tls), std::move(self), receiver);
   TRYV(network->listen());
   network->start();

@@ -16,16 +16,16 @@ using boost::system::error_code;
 
 constexpr std::string_view kIdentity = "config-center";
 // The names for ALPN. Their number is the version of the protocol: nodes with different numbers cannot connect.
-constexpr std::string_view kMessages = "cc-messages/2", kFile = "cc-file/2";
+constexpr std::string_view kMessagesAlpn = "cc-messages/2", kFileAlpn = "cc-file/2";
 // Both use the hash function of the key.
 constexpr const char* kCiphers = "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256";
 constexpr std::array<unsigned char, 2> kAes128GcmSha256{0x13, 0x01};
 
-std::unexpected<Error> useless(const Phrase& what, const Path& file, const error_code& error) {
-  return fail(errors::RaftTlsFileUnreadable{.kind = what, .file = file.string(), .cause = error.message()});
+std::unexpected<Error> tls_file_error(const LocalizedMessage& kind, const Path& file, const error_code& error) {
+  return fail(errors::RaftTlsFileUnreadable{.kind = kind, .file = file.string(), .cause = error.message()});
 }
 
-const unsigned char* data_of(std::string_view text) {
+const unsigned char* as_unsigned_bytes(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
@@ -48,17 +48,17 @@ int keys_index() {
   return index;
 }
 
-const SharedKeys& keys_of(const SSL* tls) {
+const SharedKeys& get_shared_keys(const SSL* tls) {
   return *static_cast<const SharedKeys*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(tls), keys_index()));
 }
 
-SSL_SESSION* session_of_key(SSL* tls, const SharedKey& key) {
+SSL_SESSION* make_psk_session(SSL* tls, const SharedKey& key) {
   const SSL_CIPHER* const cipher = SSL_CIPHER_find(tls, kAes128GcmSha256.data());
   SSL_SESSION* const session = SSL_SESSION_new();
   if (cipher != nullptr && session != nullptr &&
-      SSL_SESSION_set1_master_key(session, data_of(key.bytes), key.bytes.size()) == 1 &&
+      SSL_SESSION_set1_master_key(session, as_unsigned_bytes(key.bytes), key.bytes.size()) == 1 &&
       // Sets the context of this side: otherwise OpenSSL assumes that the session belongs to another program.
-      SSL_SESSION_set1_id_context(session, data_of(kIdentity), kIdentity.size()) == 1 &&
+      SSL_SESSION_set1_id_context(session, as_unsigned_bytes(kIdentity), kIdentity.size()) == 1 &&
       SSL_SESSION_set_cipher(session, cipher) == 1 && SSL_SESSION_set_protocol_version(session, TLS1_3_VERSION) == 1) {
     return session;
   }
@@ -67,45 +67,45 @@ SSL_SESSION* session_of_key(SSL* tls, const SharedKey& key) {
 }
 
 int offer_key(SSL* tls, const EVP_MD* hash, const unsigned char** identity, std::size_t* size, SSL_SESSION** session) {
-  const SharedKey& key = keys_of(tls).front();
-  *session = hash == nullptr || EVP_MD_is_a(hash, "SHA256") == 1 ? session_of_key(tls, key) : nullptr;
-  *identity = data_of(key.identity);
+  const SharedKey& key = get_shared_keys(tls).front();
+  *session = hash == nullptr || EVP_MD_is_a(hash, "SHA256") == 1 ? make_psk_session(tls, key) : nullptr;
+  *identity = as_unsigned_bytes(key.identity);
   *size = key.identity.size();
   return 1;
 }
 
 int find_key(SSL* tls, const unsigned char* identity, std::size_t size, SSL_SESSION** session) {
-  const SharedKeys& keys = keys_of(tls);
-  const std::string_view asked(reinterpret_cast<const char*>(identity), size);
-  const auto key = std::ranges::find(keys, asked, &SharedKey::identity);
-  *session = key != keys.end() ? session_of_key(tls, *key) : nullptr;
+  const SharedKeys& keys = get_shared_keys(tls);
+  const std::string_view requested(reinterpret_cast<const char*>(identity), size);
+  const auto key = std::ranges::find(keys, requested, &SharedKey::identity);
+  *session = key != keys.end() ? make_psk_session(tls, *key) : nullptr;
   return 1;
 }
 
-SharedKey key_of_secret(std::string_view secret) {
+SharedKey derive_shared_key(std::string_view secret) {
   return {.identity = to_hex(hmac_sha256(secret, "config-center: name of the key")).substr(0, 16),
           .bytes = hmac_sha256(secret, "config-center: TLS between nodes")};
 }
 
 // A dialer with two secrets names the one that it uses. kIdentity means the acceptor's own secret.
-void use_secrets(TlsContext& context, std::string_view secret, std::string_view previous_secret) {
-  const SharedKey named = key_of_secret(secret), unnamed{.identity = std::string(kIdentity), .bytes = named.bytes};
+void configure_psk(TlsContext& context, std::string_view secret, std::string_view previous_secret) {
+  const SharedKey named = derive_shared_key(secret), unnamed{.identity = std::string(kIdentity), .bytes = named.bytes};
   SSL_CTX* const native = context.native_handle();
   SSL_CTX_set_ex_data(native, keys_index(),
                       previous_secret.empty() ? new SharedKeys{unnamed, named}
-                                              : new SharedKeys{named, unnamed, key_of_secret(previous_secret)});
+                                              : new SharedKeys{named, unnamed, derive_shared_key(previous_secret)});
   SSL_CTX_set_psk_use_session_callback(native, offer_key);
   SSL_CTX_set_psk_find_session_callback(native, find_key);
   // With a key, certificates are not accepted.
-  SSL_CTX_set_session_id_context(native, data_of(kIdentity), kIdentity.size());
+  SSL_CTX_set_session_id_context(native, as_unsigned_bytes(kIdentity), kIdentity.size());
   context.set_verify_mode(asio::ssl::verify_peer);
 }
 
 // --- purpose of a connection ---
 
-std::optional<Purpose> purpose_called(std::string_view name) {
-  if (name == kMessages) return Purpose::messages;
-  if (name == kFile) return Purpose::file;
+std::optional<ConnectionPurpose> parse_purpose(std::string_view name) {
+  if (name == kMessagesAlpn) return ConnectionPurpose::messages;
+  if (name == kFileAlpn) return ConnectionPurpose::file;
   return std::nullopt;
 }
 
@@ -114,8 +114,8 @@ int choose_purpose(SSL*, const unsigned char** out, unsigned char* size, const u
   std::string_view rest(reinterpret_cast<const char*>(offered), length);
   while (!rest.empty()) {
     const std::string_view name = rest.substr(1, static_cast<unsigned char>(rest[0]));
-    if (purpose_called(name)) {
-      *out = data_of(name);
+    if (parse_purpose(name)) {
+      *out = as_unsigned_bytes(name);
       *size = static_cast<unsigned char>(name.size());
       return SSL_TLSEXT_ERR_OK;
     }
@@ -136,7 +136,7 @@ Result<TlsContextPtr> load_tls(const Path& certificate_file, const Path& key_fil
   SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_alpn_select_cb(native, choose_purpose, nullptr);
   if (certificate_file.empty() && key_file.empty() && ca_file.empty()) {
-    use_secrets(*context, secret, previous_secret);
+    configure_psk(*context, secret, previous_secret);
     return context;
   }
   if (certificate_file.empty() || key_file.empty() || ca_file.empty()) {
@@ -144,11 +144,11 @@ Result<TlsContextPtr> load_tls(const Path& certificate_file, const Path& key_fil
   }
   error_code error;
   context->use_certificate_chain_file(certificate_file.string(), error);
-  if (error) return useless(errors::RaftTlsCertificate{}, certificate_file, error);
+  if (error) return tls_file_error(errors::RaftTlsCertificate{}, certificate_file, error);
   context->use_private_key_file(key_file.string(), TlsContext::pem, error);
-  if (error) return useless(errors::RaftTlsKey{}, key_file, error);
+  if (error) return tls_file_error(errors::RaftTlsKey{}, key_file, error);
   context->load_verify_file(ca_file.string(), error);
-  if (error) return useless(errors::RaftTlsCa{}, ca_file, error);
+  if (error) return tls_file_error(errors::RaftTlsCa{}, ca_file, error);
   context->set_verify_mode(asio::ssl::verify_peer | asio::ssl::verify_fail_if_no_peer_cert);
   return context;
 }
@@ -157,20 +157,20 @@ bool has_certificate(const TlsContext& context) {
   return SSL_CTX_get0_certificate(const_cast<TlsContext&>(context).native_handle()) != nullptr;
 }
 
-void ask_for(Purpose purpose, SSL* tls) {
-  const std::string_view name = purpose == Purpose::file ? kFile : kMessages;
+void set_alpn_purpose(ConnectionPurpose purpose, SSL* tls) {
+  const std::string_view name = purpose == ConnectionPurpose::file ? kFileAlpn : kMessagesAlpn;
   const std::string list = static_cast<char>(name.size()) + std::string(name);
-  SSL_set_alpn_protos(tls, data_of(list), static_cast<unsigned>(list.size()));
+  SSL_set_alpn_protos(tls, as_unsigned_bytes(list), static_cast<unsigned>(list.size()));
 }
 
-std::optional<Purpose> agreed_purpose(const SSL* tls) {
+std::optional<ConnectionPurpose> negotiated_purpose(const SSL* tls) {
   const unsigned char* name = nullptr;
   unsigned size = 0;
   SSL_get0_alpn_selected(tls, &name, &size);
-  return purpose_called({reinterpret_cast<const char*>(name), size});
+  return parse_purpose({reinterpret_cast<const char*>(name), size});
 }
 
-std::string proof_of_secret(SSL* tls, std::string_view secret, Side side) {
+std::string compute_auth_proof(SSL* tls, std::string_view secret, ConnectionSide side) {
   constexpr std::string_view kLabel = "EXPORTER-config-center-nodes";
   std::string exported(32, '\0');
   // Fails only before the handshake is done, or without memory: then the proof is invalid.
@@ -178,7 +178,7 @@ std::string proof_of_secret(SSL* tls, std::string_view secret, Side side) {
                                  kLabel.size(), nullptr, 0, 0) != 1) {
     exported = random_bytes(exported.size());
   }
-  return hmac_sha256(secret, (side == Side::dialer ? "dialer " : "acceptor ") + exported);
+  return hmac_sha256(secret, (side == ConnectionSide::dialer ? "dialer " : "acceptor ") + exported);
 }
 
 }  // namespace cc::consensus

@@ -29,11 +29,11 @@ bool has_certificate(const TlsContext& context);
 
 // The dialer states the purpose of the connection and the version of the protocol by ALPN (RFC 7301). The handshake
 // fails if the acceptor has another version.
-void ask_for(Purpose purpose, SSL* tls);
+void set_alpn_purpose(ConnectionPurpose purpose, SSL* tls);
 // The negotiated purpose, after the handshake; nullopt if the other side does not use ALPN.
-std::optional<Purpose> agreed_purpose(const SSL* tls);
+std::optional<ConnectionPurpose> negotiated_purpose(const SSL* tls);
 
 // Proves knowledge of the secret for this connection only: the proof is invalid in any other one (RFC 8446, 7.5).
-std::string proof_of_secret(SSL* tls, std::string_view secret, Side side);
+std::string compute_auth_proof(SSL* tls, std::string_view secret, ConnectionSide side);
 
 }  // namespace cc::consensus

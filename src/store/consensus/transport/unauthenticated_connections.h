@@ -16,32 +16,32 @@ namespace cc::consensus {
 
 class UnauthenticatedConnections {
  public:
-  static constexpr std::size_t kMax = 64;
+  static constexpr std::size_t kMaxConnections = 64;
 
   // The place of one connection, until this is destroyed.
-  class Place {
+  class Slot {
    public:
-    Place(UnauthenticatedConnections& all, NodeSocket& node_socket, std::string address);
-    ~Place();
-    Place(const Place&) = delete;
-    Place& operator=(const Place&) = delete;
+    Slot(UnauthenticatedConnections& owner, NodeSocket& node_socket, std::string address);
+    ~Slot();
+    Slot(const Slot&) = delete;
+    Slot& operator=(const Slot&) = delete;
 
    private:
     friend class UnauthenticatedConnections;
-    UnauthenticatedConnections& all_;
+    UnauthenticatedConnections& owner_;
     NodeSocket& node_socket_;
     const std::string address_;
-    std::list<Place*>::iterator place_;
+    std::list<Slot*>::iterator position_;
   };
 
   // Logs a warning, at most once a minute for each address.
-  void warn(const std::string& address, std::string_view why, Mono now);
+  void warn_throttled(const std::string& address, std::string_view reason, SteadyTime now);
 
  private:
-  void make_room();
+  void evict_oldest();
 
-  std::list<Place*> places_;
-  std::map<std::string, Mono> warned_;
+  std::list<Slot*> slots_;
+  std::map<std::string, SteadyTime> warned_at_;
 };
 
 }  // namespace cc::consensus

@@ -18,8 +18,8 @@ namespace {
 
 Result<> dispatch(ApplyContext& context) {
   const log::Command& command = context.command;
-  TRYV(check_key_of_command(context));
-  switch (command.what_case()) {
+  TRYV(check_encryption_key_active(context));
+  switch (command.operation_case()) {
     case log::Command::kInitializeCluster:
       return apply(context, command.initialize_cluster());
     case log::Command::kPutEnvironment:
@@ -58,20 +58,20 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.revoke_access_key());
     case log::Command::kRecordKeyUses:
       return apply(context, command.record_key_uses());
-    case log::Command::kWarnOfKeyExpiry:
-      return apply(context, command.warn_of_key_expiry());
+    case log::Command::kWarnKeyExpiry:
+      return apply(context, command.warn_key_expiry());
     case log::Command::kRevokeToken:
       return apply(context, command.revoke_token());
     case log::Command::kRecordAudit:
       return apply(context, command.record_audit());
-    case log::Command::kForgetHistory:
-      return apply(context, command.forget_history());
+    case log::Command::kPurgeHistory:
+      return apply(context, command.purge_history());
     case log::Command::kRaiseVersion:
       return apply(context, command.raise_version());
     case log::Command::kPutTokenKeys:
       return apply(context, command.put_token_keys());
     case log::Command::kWriteProbe:
-      context.cursor.changes.probes.push_back(command.write_probe().id());
+      context.cursor.changes.probe_ids.push_back(command.write_probe().id());
       return {};
     case log::Command::kPutKeyring:
       return apply(context, command.put_keyring());
@@ -97,8 +97,8 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.put_subscription());
     case log::Command::kDeleteSubscription:
       return apply(context, command.delete_subscription());
-    case log::Command::kRepeatDeliveries:
-      return apply(context, command.repeat_deliveries());
+    case log::Command::kRetryDeliveries:
+      return apply(context, command.retry_deliveries());
     case log::Command::kRecordDeliveries:
       return apply(context, command.record_deliveries());
     case log::Command::kPutSchema:
@@ -125,28 +125,28 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.put_team_rules());
     case log::Command::kPutImportMarks:
       return apply(context, command.put_import_marks());
-    case log::Command::WHAT_NOT_SET:
+    case log::Command::OPERATION_NOT_SET:
       break;
   }
   return fail(Code::internal, "a command without a type");
 }
 
 // The version that the group uses after this command; 0 if the command does not set it.
-std::uint32_t version_set_by(const log::Command& command) {
+std::uint32_t declared_version(const log::Command& command) {
   return std::max(command.initialize_cluster().version(), command.raise_version().version());
 }
 
-bool may_change_rules(const log::Command& command) {
+bool can_change_rules(const log::Command& command) {
   return command.has_put_environment() || command.has_delete_environment() || command.has_put_application() ||
          command.has_delete_application() || command.has_put_team_rules() || command.has_delete_team();
 }
 
 // The result of an earlier request.
-Result<std::string> result_of(const log::Outcome& outcome) {
+Result<std::string> replay_outcome(const log::Outcome& outcome) {
   if (outcome.code() == 0) return outcome.SerializeAsString();
-  Error refusal = refusal_of(outcome);
-  refusal.repeated = true;
-  return fail(std::move(refusal));
+  Error error = outcome_to_error(outcome);
+  error.replayed = true;
+  return fail(std::move(error));
 }
 
 }  // namespace
@@ -158,50 +158,50 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
   if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return fail(errors::LogEntryInvalid{});
   // Ignoring it would make this node's state differ from that of the others.
-  if (command.what_case() == log::Command::WHAT_NOT_SET || version_set_by(command) > options.known_version) {
+  if (command.operation_case() == log::Command::OPERATION_NOT_SET || declared_version(command) > options.supported_version) {
     return fail(errors::CommandUnknown{});
   }
 
   ApplyContext context(database, cursor, options, command);
-  auto earlier = cursor.idempotency_keys.find(database, options, command);
-  if (earlier && *earlier) {
-    log::Outcome& outcome = **earlier;
-    outcome.set_repeated_request(true);
+  auto previous = cursor.idempotency_keys.find(database, options, command);
+  if (previous && *previous) {
+    log::Outcome& outcome = **previous;
+    outcome.set_is_duplicate(true);
     return outcome.SerializeAsString();
   }
-  const bool id_used_before = !earlier;
+  const bool id_used_before = !previous;
   if (id_used_before) context.set_action(AuditAction::request, command.idempotency_key());
-  const std::uint64_t audited_before = cursor.last_audit;
-  Result<> done = id_used_before ? Result<>(fail(std::move(earlier).error())) : dispatch(context);
-  if (done) note_key_of_command(context);
-  if (may_change_rules(command)) cursor.change_rules = ChangeRulesCache();
-  if (!done) {
-    if (!context.outdated) context.audit_refusal(done.error());
-    context.outcome = refused_outcome(done.error());
+  const std::uint64_t audited_before = cursor.last_audit_id;
+  Result<> result = id_used_before ? Result<>(fail(std::move(previous).error())) : dispatch(context);
+  if (result) record_encryption_key_use(context);
+  if (can_change_rules(command)) cursor.change_rules = ChangeRulesCache();
+  if (!result) {
+    if (!context.outdated) context.audit_rejection(result.error());
+    context.outcome = error_to_outcome(result.error());
   }
   if (cursor.timeline.empty() && !cursor.position.cluster_id.empty())
-    cursor.timeline = name_timeline(database, bytes, wall(command.time_ms()));
+    cursor.timeline = assign_timeline_id(database, bytes, from_unix_ms(command.time_ms()));
   write_change_log(context);
   context.outcome.set_revision(cursor.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
-  cursor.audit_shares.limit(context, audited_before);
-  if (!id_used_before && !context.outdated) cursor.idempotency_keys.remember(database, options, command, outcome);
+  cursor.audit_quotas.enforce_limits(context, audited_before);
+  if (!id_used_before && !context.outdated) cursor.idempotency_keys.insert(database, options, command, outcome);
   return outcome;
 }
 
-Result<std::string> check_command(Database& database, std::string_view bytes) {
+Result<std::string> dry_run_command(Database& database, std::string_view bytes) {
   constexpr int kPrimaryCode = 0xff;
   CHECK(sqlite3_db_readonly(database.handle(), "main") == 1);  // otherwise the command would change this node's state
   log::Command command;
   if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(Code::internal, "a command that cannot be read was to be checked");
-  ApplyCursor cursor = read_cursor_for_checks(database);
+  ApplyCursor cursor = read_dry_run_cursor(database);
   const Options options;
   ApplyContext context(database, cursor, options, command);
   if (!command.idempotency_key().empty()) {
-    cursor.idempotency_keys.read_for(database, command);
-    TRY(const auto earlier, cursor.idempotency_keys.find(database, options, command));
-    if (earlier) return result_of(*earlier);
+    cursor.idempotency_keys.load_for_command(database, command);
+    TRY(const auto previous, cursor.idempotency_keys.find(database, options, command));
+    if (previous) return replay_outcome(*previous);
   }
   try {
     TRYV(dispatch(context));

@@ -1,5 +1,5 @@
 // Applies one command: looks for the outcome of an earlier request, calls the handler, writes the audit record of a
-// refusal, and stores the outcome. check_command() only checks whether the command would be accepted.
+// refusal, and stores the outcome. dry_run_command() only checks whether the command would be accepted.
 #pragma once
 
 #include <string>
@@ -18,6 +18,6 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
 // Returns the refusal that applying the command now would cause, also because of its idempotency key: the key of
 // another request, or of an earlier one that was refused. Otherwise the encoded log::Outcome, of which only
 // `dependents` is complete. Changes nothing. requires: the connection is read-only
-Result<std::string> check_command(Database& database, std::string_view command);
+Result<std::string> dry_run_command(Database& database, std::string_view command);
 
 }  // namespace cc::state

@@ -12,42 +12,42 @@ namespace {
 // The number of the last record that the state has from this journal.
 std::uint64_t journal_position(ApplyContext& context, const std::string& journal) {
   Rows rows = context.db.query("SELECT number FROM journal_position WHERE node = ? AND journal = ?",
-                               context.command.node(), journal);
-  return rows.next() ? rows.number(0) : 0;
+                               context.command.proposer(), journal);
+  return rows.next() ? rows.get_uint(0) : 0;
 }
 
-void store_sent_record(ApplyContext& context, const log::RecordAudit::One& one) {
-  const bool is_done = one.outcome() == "done";
-  const bool lasts = is_done && one.action() != AuditAction::audit_overflow;
+void store_audit_record(ApplyContext& context, const log::RecordAudit::Record& record) {
+  const bool is_done = record.outcome() == "done";
+  const bool is_retained = is_done && record.action() != AuditAction::audit_overflow;
   context.audit_attempt(
-      {.time = wall(one.time_ms()),
-       .actor = one.actor(),
-       .address = one.address(),
-       .request_id = one.request_id(),
-       .action = one.action(),
-       .target = one.target(),
-       .outcome = one.outcome(),
-       .message = one.message(),
-       .after = one.version() == 0 ? "" : json_text({{"version", one.version()}}),
-       .count = std::max<std::uint64_t>(one.count(), 1),
-       .node = node_of(context.command, one.through())},
-      lasts ? std::string(kLastingShare) : share_of_attempt(one.owner().empty() ? one.actor() : one.owner()));
-  if (is_done && one.action() == AuditAction::login)
-    context.cursor.changes.logins.push_back({.user = one.actor(), .address = one.address()});
+      {.time = from_unix_ms(record.time_ms()),
+       .actor = record.actor(),
+       .client_ip = record.client_ip(),
+       .request_id = record.request_id(),
+       .action = record.action(),
+       .target = record.target(),
+       .outcome = record.outcome(),
+       .message = record.message(),
+       .after = record.release_number() == 0 ? "" : to_json_string({{"version", record.release_number()}}),
+       .count = std::max<std::uint64_t>(record.count(), 1),
+       .node = format_audit_node(context.command, record.forwarded_by())},
+      is_retained ? std::string(kRetainedAuditBucket) : select_attempt_bucket(record.owner().empty() ? record.actor() : record.owner()));
+  if (is_done && record.action() == AuditAction::login)
+    context.cursor.changes.logins.push_back({.user = record.actor(), .client_ip = record.client_ip()});
 }
 
 }  // namespace
 
-void store_sent_records(ApplyContext& context, const log::RecordAudit& what) {
-  const bool is_numbered = !what.journal().empty();
-  std::uint64_t position = is_numbered ? journal_position(context, what.journal()) : 0;
-  for (const auto& one : what.records()) {
-    if (is_numbered && one.number() <= position) continue;
-    position = one.number();
-    store_sent_record(context, one);
+void store_audit_records(ApplyContext& context, const log::RecordAudit& op) {
+  const bool is_numbered = !op.journal().empty();
+  std::uint64_t position = is_numbered ? journal_position(context, op.journal()) : 0;
+  for (const auto& record : op.records()) {
+    if (is_numbered && record.number() <= position) continue;
+    position = record.number();
+    store_audit_record(context, record);
   }
   if (is_numbered)
-    context.db.run("REPLACE INTO journal_position VALUES (?, ?, ?)", context.command.node(), what.journal(), position);
+    context.db.execute("REPLACE INTO journal_position VALUES (?, ?, ?)", context.command.proposer(), op.journal(), position);
 }
 
 }  // namespace cc::state

@@ -13,14 +13,14 @@ class Configs : public StateTest {};
 
 TEST_F(Configs, PublishCreatesAndReturnsVersion1) {
   const Revision before = revision();
-  auto command = commands.publish(kKey, "pool: 10\n");
+  auto command = commands.publish(kAddress, "pool: 10\n");
   command.mutable_publish_configs()->set_comment("first");
-  const auto outcome = done(command);
+  const auto outcome = run_ok(command);
 
   ASSERT_EQ(outcome.published_size(), 1);
   const auto& published = outcome.published(0);
-  EXPECT_EQ(published.key(), kKey);
-  EXPECT_EQ(published.version(), 1);
+  EXPECT_EQ(published.address(), kAddress);
+  EXPECT_EQ(published.release_number(), 1);
   EXPECT_EQ(published.revision(), before + 1);
   EXPECT_EQ(published.md5(), md5_hex("pool: 10\n"));
   EXPECT_EQ(published.sha256(), sha256_hex("pool: 10\n"));
@@ -29,10 +29,10 @@ TEST_F(Configs, PublishCreatesAndReturnsVersion1) {
   EXPECT_EQ(outcome.revision(), before + 1);
   EXPECT_TRUE(outcome.created());
 
-  const auto stored = release(kKey);
+  const auto stored = release(kAddress);
   ASSERT_TRUE(stored);
-  EXPECT_EQ(stored->key, key(kKey));
-  EXPECT_EQ(stored->content.unguarded(), "pool: 10\n");
+  EXPECT_EQ(stored->address, make_address(kAddress));
+  EXPECT_EQ(stored->content.unchecked_bytes(), "pool: 10\n");
   EXPECT_EQ(stored->format, Format::yaml);
   EXPECT_EQ(stored->author, "wang");
   EXPECT_EQ(stored->comment, "first");
@@ -41,18 +41,18 @@ TEST_F(Configs, PublishCreatesAndReturnsVersion1) {
 }
 
 TEST_F(Configs, PublishIncrementsVersionAndRevisionAndRaisesAnEvent) {
-  apply(commands.publish(kKey, "a: 1\n"));
-  apply(commands.publish(kKey, "a: 2\n"));
+  apply(commands.publish(kAddress, "a: 1\n"));
+  apply(commands.publish(kAddress, "a: 2\n"));
   apply(commands.publish("dev/shop/default/b.txt", "x", "text"));
-  const Changes changes = commit();
+  const ChangeSet changes = commit();
   ASSERT_THAT(changes.events, SizeIs(3));
-  EXPECT_EQ(changes.events[0].release->version, 1);
-  EXPECT_EQ(changes.events[1].release->version, 2);
+  EXPECT_EQ(changes.events[0].release->number, 1);
+  EXPECT_EQ(changes.events[1].release->number, 2);
   EXPECT_EQ(changes.events[1].revision, changes.events[0].revision + 1);
   EXPECT_EQ(changes.events[2].revision, changes.events[1].revision + 1);
   EXPECT_EQ(changes.revision, changes.events[2].revision);
-  EXPECT_FALSE(changes.identity);
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
+  EXPECT_FALSE(changes.identity_changed);
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(Configs, PublishKeepsAnyBytes) {
@@ -60,15 +60,15 @@ TEST_F(Configs, PublishKeepsAnyBytes) {
   for (int i = 0; i < 256; ++i)
     bytes += static_cast<char>(i);
   for (const std::string& content : {std::string(), std::string("\0", 1), bytes, std::string(1 << 20, 'x')}) {
-    done(commands.publish(kKey, content, "text"));
-    EXPECT_EQ(release(kKey)->content.unguarded(), content);
+    run_ok(commands.publish(kAddress, content, "text"));
+    EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), content);
   }
 }
 
 TEST_F(Configs, PublishCreatesTheApplicationAndTheCluster) {
-  done(commands.publish("prod/new-shop/beijing/a.txt", "x", "text"));
-  EXPECT_TRUE(queries.application("new-shop"));
-  const auto clusters = queries.clusters("prod", "new-shop").value();
+  run_ok(commands.publish("prod/new-shop/beijing/a.txt", "x", "text"));
+  EXPECT_TRUE(queries.get_application("new-shop"));
+  const auto clusters = queries.list_clusters("prod", "new-shop").value();
   ASSERT_THAT(clusters, SizeIs(1));
   EXPECT_EQ(clusters[0].name, "beijing");
   EXPECT_THAT(audit({.action = "application.create"}), SizeIs(1));
@@ -77,51 +77,51 @@ TEST_F(Configs, PublishCreatesTheApplicationAndTheCluster) {
 
 TEST_F(Configs, PublishDoesNotCreateAnEnvironment) {
   const auto outcome = run(commands.publish("pord/shop/default/a.txt", "x", "text"));
-  EXPECT_THAT(outcome, IsRefused(Code::not_found));
-  EXPECT_THAT(message_of(outcome), HasSubstr("dev, prod, staging"));
+  EXPECT_THAT(outcome, IsRejected(Code::not_found));
+  EXPECT_THAT(error_message(outcome), HasSubstr("dev, prod, staging"));
   EXPECT_THAT(releases(), IsEmpty());
 }
 
 TEST_F(Configs, PublishRejectsAnOutdatedRevision) {
-  const auto first = done(commands.publish(kKey, "a: 1\n")).revision();
-  const auto second = done(commands.publish(kKey, "a: 2\n")).revision();
+  const auto first = run_ok(commands.publish(kAddress, "a: 1\n")).revision();
+  const auto second = run_ok(commands.publish(kAddress, "a: 2\n")).revision();
 
-  auto late = commands.publish(kKey, "a: 3\n");
+  auto late = commands.publish(kAddress, "a: 3\n");
   late.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(first);
   const auto outcome = run(late);
-  EXPECT_THAT(outcome, IsRefused(Code::conflict));
+  EXPECT_THAT(outcome, IsRejected(Code::conflict));
   EXPECT_THAT(outcome.details(), HasSubstr("\"revision\":" + std::to_string(second)));
   EXPECT_EQ(outcome.revision(), second);
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 
-  auto in_time = commands.publish(kKey, "a: 3\n");
+  auto in_time = commands.publish(kAddress, "a: 3\n");
   in_time.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(second);
-  EXPECT_EQ(done(in_time).published(0).version(), 3);
+  EXPECT_EQ(run_ok(in_time).published(0).release_number(), 3);
 }
 
 TEST_F(Configs, PublishAcceptsExpectedAbsenceBeforeTheFirstReleaseAndAfterADeletion) {
   const auto only_new = [&] {
-    auto command = commands.publish(kKey, "a: 1\n");
+    auto command = commands.publish(kAddress, "a: 1\n");
     command.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(0);
     return command;
   };
-  done(only_new());
-  EXPECT_THAT(run(only_new()), IsRefused(Code::conflict));
-  done(commands.remove(kKey));
-  EXPECT_TRUE(done(only_new()).created());
+  run_ok(only_new());
+  EXPECT_THAT(run(only_new()), IsRejected(Code::conflict));
+  run_ok(commands.remove(kAddress));
+  EXPECT_TRUE(run_ok(only_new()).created());
 }
 
 TEST_F(Configs, PublishOfSeveralConfigsIsOneRevision) {
-  auto command = commands.publish(kKey, "a: 1\n");
-  Commands::add(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
-  Commands::add(*command.mutable_publish_configs(), "prod/mail/default/c.yaml", "c: 1\n");
+  auto command = commands.publish(kAddress, "a: 1\n");
+  CommandFactory::add(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
+  CommandFactory::add(*command.mutable_publish_configs(), "prod/mail/default/c.yaml", "c: 1\n");
   command.mutable_publish_configs()->set_action("config.import");
   const Revision before = revision();
   const auto outcome = apply(command);
   EXPECT_EQ(outcome.published_size(), 3);
-  const Changes changes = commit();
+  const ChangeSet changes = commit();
   ASSERT_THAT(changes.events, SizeIs(3));
-  for (const Event& event : changes.events)
+  for (const ConfigEvent& event : changes.events)
     EXPECT_EQ(event.revision, before + 1);
   EXPECT_EQ(revision(), before + 1);
   EXPECT_THAT(audit({.action = "config.import"}), SizeIs(3));
@@ -129,90 +129,90 @@ TEST_F(Configs, PublishOfSeveralConfigsIsOneRevision) {
 
 TEST_F(Configs, PublishOfSeveralConfigsIsAtomic) {
   const auto was = revision();
-  auto command = commands.publish(kKey, "a: 1\n");
-  auto& last = Commands::add(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
+  auto command = commands.publish(kAddress, "a: 1\n");
+  auto& last = CommandFactory::add(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
   last.mutable_expected()->set_revision(77);
   const auto outcome = apply(command);
-  EXPECT_THAT(outcome, IsRefused(Code::conflict));
+  EXPECT_THAT(outcome, IsRejected(Code::conflict));
   EXPECT_EQ(outcome.published_size(), 0);
-  const Changes changes = commit();
+  const ChangeSet changes = commit();
   EXPECT_THAT(changes.events, IsEmpty());
   EXPECT_EQ(revision(), was);
   EXPECT_THAT(releases(), IsEmpty());
-  EXPECT_FALSE(queries.application("shop"));
+  EXPECT_FALSE(queries.get_application("shop"));
 }
 
 TEST_F(Configs, PublishRejectsARepeatedKey) {
-  auto command = commands.publish(kKey, "a: 1\n");
-  Commands::add(*command.mutable_publish_configs(), kKey, "a: 2\n");
-  EXPECT_THAT(run(command), IsRefused(Code::invalid_argument));
+  auto command = commands.publish(kAddress, "a: 1\n");
+  CommandFactory::add(*command.mutable_publish_configs(), kAddress, "a: 2\n");
+  EXPECT_THAT(run(command), IsRejected(Code::invalid_argument));
 }
 
 TEST_F(Configs, ImportSkipsUnchangedConfigs) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const auto was = revision();
-  auto command = commands.publish(kKey, "a: 1\n");
+  auto command = commands.publish(kAddress, "a: 1\n");
   command.mutable_publish_configs()->set_skip_unchanged(true);
-  auto outcome = done(command);
+  auto outcome = run_ok(command);
   EXPECT_TRUE(outcome.published(0).unchanged());
-  EXPECT_EQ(outcome.published(0).version(), 1);
+  EXPECT_EQ(outcome.published(0).release_number(), 1);
   EXPECT_EQ(outcome.revision(), was);
   EXPECT_EQ(revision(), was);
 
-  command = commands.publish(kKey, "a: 1\n", "text");  // another format is a change
+  command = commands.publish(kAddress, "a: 1\n", "text");  // another format is a change
   command.mutable_publish_configs()->set_skip_unchanged(true);
-  outcome = done(command);
+  outcome = run_ok(command);
   EXPECT_FALSE(outcome.published(0).unchanged());
-  EXPECT_EQ(outcome.published(0).version(), 2);
+  EXPECT_EQ(outcome.published(0).release_number(), 2);
 }
 
 // After a change of the encryption key, the same content has other encrypted bytes.
 TEST_F(Configs, SecretContentIsUnchangedAlsoIfItsEncryptedBytesDiffer) {
-  auto first = commands.publish(kKey, "encrypted with the first key");
+  auto first = commands.publish(kAddress, "encrypted with the first key");
   first.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
-  done(first);
+  run_ok(first);
   const auto publish_again = [&](bool skip_unchanged) {
-    auto command = commands.publish(kKey, "encrypted with the second key");
+    auto command = commands.publish(kAddress, "encrypted with the second key");
     command.mutable_publish_configs()->set_skip_unchanged(skip_unchanged);
-    command.mutable_publish_configs()->mutable_configs(0)->set_same_as(release(kKey)->revision);
-    return done(command).published(0);
+    command.mutable_publish_configs()->mutable_configs(0)->set_same_content_revision(release(kAddress)->revision);
+    return run_ok(command).published(0);
   };
   EXPECT_TRUE(publish_again(true).unchanged());
-  EXPECT_EQ(publish_again(false).version(), 2);
-  EXPECT_EQ(release(kKey)->content.unguarded(), "encrypted with the second key") << "the release can be read";
+  EXPECT_EQ(publish_again(false).release_number(), 2);
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "encrypted with the second key") << "the release can be read";
 }
 
 TEST_F(Configs, PublishKeepsAConfigSecretUntilStatedOtherwise) {
   const auto publish = [&](std::optional<bool> secret) {
-    auto command = commands.publish(kKey, "password: x\n");
+    auto command = commands.publish(kAddress, "password: x\n");
     if (secret) command.mutable_publish_configs()->mutable_configs(0)->set_secret(*secret);
-    done(command);
-    return release(kKey)->secret;
+    run_ok(command);
+    return release(kAddress)->secret;
   };
   EXPECT_FALSE(publish({}));
   EXPECT_TRUE(publish(true));
   EXPECT_TRUE(publish({})) << "as it was";
-  done(commands.remove(kKey));
-  EXPECT_TRUE(release(kKey)->secret) << "also of the tombstone";
+  run_ok(commands.remove(kAddress));
+  EXPECT_TRUE(release(kAddress)->secret) << "also of the tombstone";
   EXPECT_TRUE(publish({})) << "its new author may not know about the old one";
   EXPECT_FALSE(publish(false));
 
   // Versions 1 and 5 are not secret, versions 2 to 4 are secret.
-  done(commands.roll_back(kKey, 2));
-  EXPECT_TRUE(release(kKey)->secret) << "what is gone back to is";
-  done(commands.roll_back(kKey, 1));
-  EXPECT_TRUE(release(kKey)->secret) << "the config is";
-  EXPECT_TRUE(queries.history(key(kKey), {}).value().items.front().secret);
-  EXPECT_FALSE(queries.history(key(kKey), {}).value().items.back().secret);
+  run_ok(commands.roll_back(kAddress, 2));
+  EXPECT_TRUE(release(kAddress)->secret) << "what is gone back to is";
+  run_ok(commands.roll_back(kAddress, 1));
+  EXPECT_TRUE(release(kAddress)->secret) << "the config is";
+  EXPECT_TRUE(queries.list_releases(make_address(kAddress), {}).value().items.front().secret);
+  EXPECT_FALSE(queries.list_releases(make_address(kAddress), {}).value().items.back().secret);
 }
 
 TEST_F(Configs, ImportThatMakesAConfigSecretIsAChange) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const auto import = [&](bool secret) {
-    auto command = commands.publish(kKey, "a: 1\n");
+    auto command = commands.publish(kAddress, "a: 1\n");
     command.mutable_publish_configs()->set_skip_unchanged(true);
     if (secret) command.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
-    return done(command).published(0).version();
+    return run_ok(command).published(0).release_number();
   };
   EXPECT_EQ(import(false), 1);
   EXPECT_EQ(import(true), 2);
@@ -224,29 +224,29 @@ TEST_F(Configs, EmptyImportChangesNothing) {
   auto command = commands.make();
   command.mutable_publish_configs();
   const auto was = revision();
-  EXPECT_EQ(done(command).revision(), was);
+  EXPECT_EQ(run_ok(command).revision(), was);
 }
 
 TEST_F(Configs, PublishingADraftUsesItsContentAndDeletesIt) {
-  done(commands.save_draft(kKey, "{}", "json"));
-  const auto outcome = done(commands.publish_draft(kKey, "{}", "json"));
+  run_ok(commands.save_draft(kAddress, "{}", "json"));
+  const auto outcome = run_ok(commands.publish_draft(kAddress, "{}", "json"));
   EXPECT_EQ(outcome.published(0).sha256(), sha256_hex("{}"));
   EXPECT_EQ(outcome.published(0).md5(), md5_hex("{}"));
-  EXPECT_EQ(release(kKey)->format, Format::json);
-  EXPECT_EQ(release(kKey)->content.unguarded(), "{}");
-  EXPECT_EQ(queries.draft(key(kKey)).error().code, Code::not_found);
-  EXPECT_THAT(run(commands.publish_draft(kKey, "{}", "json")), IsRefused(Code::not_found));
+  EXPECT_EQ(release(kAddress)->format, Format::json);
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "{}");
+  EXPECT_EQ(queries.get_draft(make_address(kAddress)).error().code, Code::not_found);
+  EXPECT_THAT(run(commands.publish_draft(kAddress, "{}", "json")), IsRejected(Code::not_found));
 }
 
 TEST_F(Configs, ReleaseNamesTheAuthorOfItsDraft) {
   const auto publish_draft = [&](const std::string& writer, const std::string& content) {
-    auto saving = commands.save_draft(kKey, content);
+    auto saving = commands.save_draft(kAddress, content);
     saving.set_actor(writer);
-    done(saving);
-    auto publishing = commands.publish_draft(kKey, content);
+    run_ok(saving);
+    auto publishing = commands.publish_draft(kAddress, content);
     publishing.set_actor("lin");
-    done(publishing);
-    return queries.history(key(kKey), {}).value().items.front();
+    run_ok(publishing);
+    return queries.list_releases(make_address(kAddress), {}).value().items.front();
   };
   EXPECT_EQ(publish_draft("wang", "a: 1\n").draft_author, "wang");
   EXPECT_EQ(publish_draft("wang", "a: 2\n").author, "lin");
@@ -254,130 +254,130 @@ TEST_F(Configs, ReleaseNamesTheAuthorOfItsDraft) {
 }
 
 TEST_F(Configs, PublishingADraftRejectsUncheckedContent) {
-  done(commands.save_draft(kKey, "a: 1\n", "yaml"));
-  EXPECT_THAT(run(commands.publish_draft(kKey, "a: 0\n", "yaml")), IsRefused(Code::conflict));
-  done(commands.save_draft(kKey, "a: 1\n", "json"));  // the same bytes, which were not parsed as JSON
-  EXPECT_THAT(run(commands.publish_draft(kKey, "a: 1\n", "yaml")), IsRefused(Code::conflict));
-  EXPECT_FALSE(release(kKey));
+  run_ok(commands.save_draft(kAddress, "a: 1\n", "yaml"));
+  EXPECT_THAT(run(commands.publish_draft(kAddress, "a: 0\n", "yaml")), IsRejected(Code::conflict));
+  run_ok(commands.save_draft(kAddress, "a: 1\n", "json"));  // the same bytes, which were not parsed as JSON
+  EXPECT_THAT(run(commands.publish_draft(kAddress, "a: 1\n", "yaml")), IsRejected(Code::conflict));
+  EXPECT_FALSE(release(kAddress));
 }
 
 TEST_F(Configs, PublishingADraftCanBeLimitedToTheReviewedOne) {
-  const Revision reviewed = done(commands.save_draft(kKey, "a: 1\n")).revision();
-  done(commands.save_draft(kKey, "a: 2\n"));
-  done(commands.save_draft(kKey, "a: 1\n"));  // unchanged content, but saved again
-  auto command = commands.publish_draft(kKey, "a: 1\n");
+  const Revision reviewed = run_ok(commands.save_draft(kAddress, "a: 1\n")).revision();
+  run_ok(commands.save_draft(kAddress, "a: 2\n"));
+  run_ok(commands.save_draft(kAddress, "a: 1\n"));  // unchanged content, but saved again
+  auto command = commands.publish_draft(kAddress, "a: 1\n");
   auto& expected = *command.mutable_publish_configs()->mutable_configs(0)->mutable_expected_draft();
   expected.set_revision(reviewed);
-  EXPECT_THAT(run(command), IsRefused(Code::conflict));
-  command = commands.publish_draft(kKey, "a: 1\n");
+  EXPECT_THAT(run(command), IsRejected(Code::conflict));
+  command = commands.publish_draft(kAddress, "a: 1\n");
   command.mutable_publish_configs()->mutable_configs(0)->mutable_expected_draft()->set_revision(revision());
-  done(command);
+  run_ok(command);
 }
 
 TEST_F(Configs, ChangesCanRequireAnExistingConfig) {
-  const auto any = [](log::Expected& expected) { expected.set_any(true); };
-  auto publish = commands.publish(kKey, "a: 1\n");
+  const auto any = [](log::Precondition& expected) { expected.set_must_exist(true); };
+  auto publish = commands.publish(kAddress, "a: 1\n");
   any(*publish.mutable_publish_configs()->mutable_configs(0)->mutable_expected());
-  EXPECT_THAT(run(publish), IsRefused(Code::conflict));
-  auto save = commands.save_draft(kKey, "a: 1\n");
+  EXPECT_THAT(run(publish), IsRejected(Code::conflict));
+  auto save = commands.save_draft(kAddress, "a: 1\n");
   any(*save.mutable_save_draft()->mutable_expected());
-  EXPECT_THAT(run(save), IsRefused(Code::conflict));
+  EXPECT_THAT(run(save), IsRejected(Code::conflict));
 
-  done(commands.publish(kKey, "a: 1\n"));
-  done(commands.save_draft(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.save_draft(kAddress, "a: 1\n"));
   publish.set_request_id("another");
-  done(publish);
+  run_ok(publish);
   save.set_request_id("one more");
-  done(save);
-  done(commands.remove(kKey));
-  auto roll_back = commands.roll_back(kKey, 1);
+  run_ok(save);
+  run_ok(commands.remove(kAddress));
+  auto roll_back = commands.roll_back(kAddress, 1);
   any(*roll_back.mutable_roll_back_config()->mutable_expected());
-  EXPECT_THAT(run(roll_back), IsRefused(Code::conflict));
+  EXPECT_THAT(run(roll_back), IsRejected(Code::conflict));
 }
 
 TEST_F(Configs, PublishingOtherContentKeepsTheDraft) {
-  done(commands.save_draft(kKey, "a: draft\n"));
-  done(commands.publish(kKey, "a: 1\n"));
-  EXPECT_EQ(queries.draft(key(kKey)).value().content, "a: draft\n");
+  run_ok(commands.save_draft(kAddress, "a: draft\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  EXPECT_EQ(queries.get_draft(make_address(kAddress)).value().content, "a: draft\n");
 }
 
 TEST_F(Configs, DeletionLeavesATombstone) {
-  done(commands.publish(kKey, "a: 1\n"));
-  auto command = commands.remove(kKey);
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  auto command = commands.remove(kAddress);
   command.mutable_delete_config()->set_comment("no longer needed");
   const auto outcome = apply(command);
-  EXPECT_EQ(outcome.published(0).version(), 1);
-  const Changes changes = commit();
+  EXPECT_EQ(outcome.published(0).release_number(), 1);
+  const ChangeSet changes = commit();
   ASSERT_THAT(changes.events, SizeIs(1));
   const Release& tombstone = *changes.events[0].release;
   EXPECT_TRUE(tombstone.deleted);
-  EXPECT_EQ(tombstone.version, 1);
+  EXPECT_EQ(tombstone.number, 1);
   EXPECT_EQ(tombstone.revision, outcome.revision());
-  EXPECT_EQ(tombstone.content.unguarded(), "");
+  EXPECT_EQ(tombstone.content.unchecked_bytes(), "");
   EXPECT_EQ(tombstone.md5, "");
   EXPECT_EQ(tombstone.comment, "no longer needed");
 
   reopen();
-  const auto stored = release(kKey);
+  const auto stored = release(kAddress);
   ASSERT_TRUE(stored);
   EXPECT_TRUE(stored->deleted);
   EXPECT_EQ(stored->revision, outcome.revision());
 
-  EXPECT_THAT(run(commands.remove(kKey)), IsRefused(Code::not_found));
-  EXPECT_EQ(done(commands.publish(kKey, "a: 2\n")).published(0).version(), 2);
+  EXPECT_THAT(run(commands.remove(kAddress)), IsRejected(Code::not_found));
+  EXPECT_EQ(run_ok(commands.publish(kAddress, "a: 2\n")).published(0).release_number(), 2);
 }
 
 TEST_F(Configs, DeletionSupportsConditions) {
-  EXPECT_THAT(run(commands.remove(kKey)), IsRefused(Code::not_found));
-  const auto first = done(commands.publish(kKey, "a: 1\n")).revision();
-  done(commands.publish(kKey, "a: 2\n"));
-  auto late = commands.remove(kKey);
+  EXPECT_THAT(run(commands.remove(kAddress)), IsRejected(Code::not_found));
+  const auto first = run_ok(commands.publish(kAddress, "a: 1\n")).revision();
+  run_ok(commands.publish(kAddress, "a: 2\n"));
+  auto late = commands.remove(kAddress);
   late.mutable_delete_config()->mutable_expected()->set_revision(first);
-  EXPECT_THAT(run(late), IsRefused(Code::conflict));
+  EXPECT_THAT(run(late), IsRejected(Code::conflict));
 }
 
 TEST_F(Configs, RollbackCreatesANewReleaseWithTheOldContent) {
-  done(commands.publish(kKey, "{}", "json"));
-  done(commands.publish(kKey, "a: 2\n"));
-  const auto outcome = done(commands.roll_back(kKey, 1));
-  EXPECT_EQ(outcome.published(0).version(), 3);
+  run_ok(commands.publish(kAddress, "{}", "json"));
+  run_ok(commands.publish(kAddress, "a: 2\n"));
+  const auto outcome = run_ok(commands.roll_back(kAddress, 1));
+  EXPECT_EQ(outcome.published(0).release_number(), 3);
   EXPECT_EQ(outcome.published(0).sha256(), sha256_hex("{}"));
-  const auto stored = release(kKey);
-  EXPECT_EQ(stored->content.unguarded(), "{}");
+  const auto stored = release(kAddress);
+  EXPECT_EQ(stored->content.unchecked_bytes(), "{}");
   EXPECT_EQ(stored->format, Format::json);
   EXPECT_EQ(stored->rolled_back_from, 1u);
-  EXPECT_THAT(run(commands.roll_back(kKey, 9)), IsRefused(Code::not_found));
-  EXPECT_THAT(run(commands.roll_back("prod/shop/default/none", 1)), IsRefused(Code::not_found));
+  EXPECT_THAT(run(commands.roll_back(kAddress, 9)), IsRejected(Code::not_found));
+  EXPECT_THAT(run(commands.roll_back("prod/shop/default/none", 1)), IsRejected(Code::not_found));
 }
 
 TEST_F(Configs, RollbackRestoresADeletedConfig) {
-  done(commands.publish(kKey, "a: 1\n"));
-  done(commands.remove(kKey));
-  const auto outcome = done(commands.roll_back(kKey, 1));
-  EXPECT_EQ(outcome.published(0).version(), 2);
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.remove(kAddress));
+  const auto outcome = run_ok(commands.roll_back(kAddress, 1));
+  EXPECT_EQ(outcome.published(0).release_number(), 2);
   EXPECT_TRUE(outcome.created());
-  EXPECT_FALSE(release(kKey)->deleted);
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
+  EXPECT_FALSE(release(kAddress)->deleted);
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
 }
 
 TEST_F(Configs, RollbackSupportsConditions) {
-  const auto first = done(commands.publish(kKey, "a: 1\n")).revision();
-  done(commands.publish(kKey, "a: 2\n"));
-  auto late = commands.roll_back(kKey, 1);
+  const auto first = run_ok(commands.publish(kAddress, "a: 1\n")).revision();
+  run_ok(commands.publish(kAddress, "a: 2\n"));
+  auto late = commands.roll_back(kAddress, 1);
   late.mutable_roll_back_config()->mutable_expected()->set_revision(first);
-  EXPECT_THAT(run(late), IsRefused(Code::conflict));
+  EXPECT_THAT(run(late), IsRejected(Code::conflict));
 }
 
 TEST_F(Configs, AuditRecordsContainMetadataButNoContent) {
-  done(commands.publish(kKey, "password: hunter2\n"));
-  done(commands.publish(kKey, "password: hunter3\n"));
+  run_ok(commands.publish(kAddress, "password: hunter2\n"));
+  run_ok(commands.publish(kAddress, "password: hunter3\n"));
   const auto records = audit({.action = "config.publish"});
   ASSERT_THAT(records, SizeIs(2));
   const AuditRecord& second = records[0];
   EXPECT_EQ(second.actor, "wang");
-  EXPECT_EQ(second.address, "10.0.0.7");
+  EXPECT_EQ(second.client_ip, "10.0.0.7");
   EXPECT_EQ(second.request_id, "request-3");
-  EXPECT_EQ(second.target, kKey);
+  EXPECT_EQ(second.target, kAddress);
   EXPECT_EQ(second.outcome, "done");
   EXPECT_EQ(second.revision, revision());
   EXPECT_THAT(second.before, HasSubstr("\"version\":1"));
@@ -391,13 +391,13 @@ TEST_F(Configs, AuditRecordsContainMetadataButNoContent) {
 
 TEST_F(Configs, RejectionsLeaveOnlyAnAuditRecord) {
   const auto was = revision();
-  const auto outcome = run(commands.remove(kKey));
+  const auto outcome = run(commands.remove(kAddress));
   const auto records = audit();
   ASSERT_FALSE(records.empty());
   EXPECT_EQ(records[0].action, "config.delete");
-  EXPECT_EQ(records[0].target, kKey);
+  EXPECT_EQ(records[0].target, kAddress);
   EXPECT_EQ(records[0].outcome, "not_found");
-  EXPECT_EQ(records[0].message, message_of(outcome));
+  EXPECT_EQ(records[0].message, error_message(outcome));
   EXPECT_EQ(records[0].revision, 0);
   EXPECT_EQ(revision(), was);
 }
@@ -405,47 +405,47 @@ TEST_F(Configs, RejectionsLeaveOnlyAnAuditRecord) {
 class Drafts : public StateTest {};
 
 TEST_F(Drafts, AreStoredWithTheirBaseVersion) {
-  done(commands.publish(kKey, "a: 1\n"));
-  const auto saved = done(commands.save_draft(kKey, "a: 2\n", 1));
-  EXPECT_EQ(saved.published(0).key(), kKey);
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  const auto saved = run_ok(commands.save_draft(kAddress, "a: 2\n", 1));
+  EXPECT_EQ(saved.published(0).address(), kAddress);
   EXPECT_EQ(saved.published(0).revision(), revision());
-  done(commands.publish(kKey, "a: other\n"));
-  done(commands.save_draft(kKey, "a: 3\n", 1));
+  run_ok(commands.publish(kAddress, "a: other\n"));
+  run_ok(commands.save_draft(kAddress, "a: 3\n", 1));
 
-  const Draft draft = queries.draft(key(kKey)).value();
+  const Draft draft = queries.get_draft(make_address(kAddress)).value();
   EXPECT_EQ(draft.content, "a: 3\n");
   EXPECT_EQ(draft.size, 5);
   EXPECT_EQ(draft.md5, md5_hex("a: 3\n"));
-  EXPECT_EQ(draft.base_version, 1);
+  EXPECT_EQ(draft.base_release, 1);
   EXPECT_EQ(draft.author, "wang");
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: other\n");
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: other\n");
 }
 
 TEST_F(Drafts, CanExistBeforeTheFirstRelease) {
-  done(commands.save_draft(kKey, "a: 1\n"));
-  EXPECT_EQ(queries.draft(key(kKey)).value().base_version, 0);
+  run_ok(commands.save_draft(kAddress, "a: 1\n"));
+  EXPECT_EQ(queries.get_draft(make_address(kAddress)).value().base_release, 0);
   EXPECT_THAT(releases(), IsEmpty());
-  EXPECT_THAT(run(commands.save_draft("pord/a/b/c", "x", "text")), IsRefused(Code::not_found));
+  EXPECT_THAT(run(commands.save_draft("pord/a/b/c", "x", "text")), IsRejected(Code::not_found));
 }
 
 TEST_F(Drafts, DoNotOverwriteChangesOfAnotherEditor) {
-  const auto first = done(commands.save_draft(kKey, "a: 1\n")).revision();
-  auto mine = commands.save_draft(kKey, "a: 2\n");
+  const auto first = run_ok(commands.save_draft(kAddress, "a: 1\n")).revision();
+  auto mine = commands.save_draft(kAddress, "a: 2\n");
   mine.mutable_save_draft()->mutable_expected()->set_revision(first);
-  done(mine);
-  auto yours = commands.save_draft(kKey, "a: 3\n");
+  run_ok(mine);
+  auto yours = commands.save_draft(kAddress, "a: 3\n");
   yours.mutable_save_draft()->mutable_expected()->set_revision(first);
-  EXPECT_THAT(run(yours), IsRefused(Code::conflict));
+  EXPECT_THAT(run(yours), IsRejected(Code::conflict));
 }
 
 TEST_F(Drafts, AreDiscardedOnce) {
-  done(commands.save_draft(kKey, "a: 1\n"));
-  EXPECT_EQ(done(commands.discard_draft(kKey)).published(0).revision(), revision());
-  EXPECT_THAT(run(commands.discard_draft(kKey)), IsRefused(Code::not_found));
+  run_ok(commands.save_draft(kAddress, "a: 1\n"));
+  EXPECT_EQ(run_ok(commands.discard_draft(kAddress)).published(0).revision(), revision());
+  EXPECT_THAT(run(commands.discard_draft(kAddress)), IsRejected(Code::not_found));
 }
 
 TEST_F(Drafts, RaiseNoEvent) {
-  apply(commands.save_draft(kKey, "a: 1\n"));
+  apply(commands.save_draft(kAddress, "a: 1\n"));
   EXPECT_THAT(commit().events, IsEmpty());
 }
 

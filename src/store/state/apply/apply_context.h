@@ -19,10 +19,10 @@
 namespace cc::state {
 
 // The change request by which configs are published.
-struct ReviewedChange {
+struct ChangeRequestReview {
   std::uint64_t number = 0;
-  Revision contents = 0;                         // StoredChangeRequest::revision
-  bool hidden = false;                           // some contents are hidden from users without the permission reveal
+  Revision content_revision = 0;                         // StoredChangeRequest::revision
+  bool has_hidden_content = false;                           // some contents are hidden from users without the permission reveal
   std::map<std::string, std::string> authors;    // authors of the contents, by key
   std::map<std::string, std::string> sources{};  // ReleaseInfo::source of the contents, by key
   // The users whose approvals count, by key.
@@ -30,19 +30,19 @@ struct ReviewedChange {
 };
 
 // A row of the table change_log, without the values of its command.
-struct ChangedPart {
+struct ChangeLogEntry {
   std::string environment, application;
   AuditAction action;
   std::string comment;
-  std::uint64_t change_request = 0, first_id = 0, configs = 1;
-  std::string gray_key{}, gray_name{};
+  std::uint64_t change_request = 0, first_release_id = 0, config_count = 1;
+  std::string gray_address{}, gray_name{};
   std::uint32_t gray_share = 0;
   std::string failure{};  // why the leader has stopped the gray release
 };
 
 class ApplyContext {
  public:
-  ApplyContext(Database& database, ApplyCursor& cursor, const Options& options, const log::Command& what);
+  ApplyContext(Database& database, ApplyCursor& cursor, const Options& options, const log::Command& log_command);
 
   Database& db;
   ApplyCursor& cursor;
@@ -53,27 +53,27 @@ class ApplyContext {
   // request, so this refusal is neither stored nor audited.
   bool outdated = false;
   // Sets `outdated`, and returns the conflict that service::ProposalRetry recognises.
-  [[nodiscard]] std::unexpected<Error> refuse_outdated(const Phrase& change);
-  std::optional<ReviewedChange> reviewed;
-  std::vector<ChangedPart> changed_parts;  // change_log.h
+  [[nodiscard]] std::unexpected<Error> reject_as_outdated(const LocalizedMessage& change);
+  std::optional<ChangeRequestReview> review;
+  std::vector<ChangeLogEntry> change_log_entries;  // change_log.h
   std::string on_behalf_of;                // the user whose change the leader completes
 
   // Who the history names for the releases of this command.
   const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }
   // Whose quotas and shares the command uses.
-  const std::string& owner() const { return command.owner().empty() ? command.actor() : command.owner(); }
+  const std::string& owner() const { return command.quota_owner().empty() ? command.actor() : command.quota_owner(); }
   // ReleaseInfo::source for a content of this command.
-  const std::string& source_of(const std::string& key) const {
-    return reviewed && reviewed->sources.contains(key) ? reviewed->sources.at(key) : command.source();
+  const std::string& release_source(const std::string& address) const {
+    return review && review->sources.contains(address) ? review->sources.at(address) : command.source();
   }
 
-  Wall now() const { return wall(command.time_ms()); }
+  Timestamp now() const { return from_unix_ms(command.time_ms()); }
   // Whether the group has raised the version of its commands to this one (command_version.h). Until then, commands
   // must be applied as the previous release did.
-  bool has_version(std::uint32_t version) const { return cursor.position.version >= version; }
+  bool supports_command_version(std::uint32_t version) const { return cursor.position.command_version >= version; }
   // The revision of this command; the first call assigns it.
   Revision revision();
-  bool changed() const { return revision_ != 0; }
+  bool has_changes() const { return revision_ != 0; }
 
   // The action and the target of the command, for its audit records, including that of a refusal.
   void set_action(AuditAction action, std::string target);
@@ -85,13 +85,13 @@ class ApplyContext {
   void audit_change(const std::string& before, const std::string& after);  // with the action and target of set_action()
   void audit_change(AuditAction action, const std::string& target, const std::string& before, const std::string& after);
   void audit_unchanged();  // the command was successful, but changed nothing
-  void audit_refusal(const Error& error);
-  // Of something that changed nothing; assigns its id. `share`: see audit_shares.h.
-  void audit_attempt(const AuditRecord& record, const std::string& share);
-  AuditRecord record() const;  // of this command, with the action and the target of set_action()
+  void audit_rejection(const Error& error);
+  // Of something that changed nothing; assigns its id. `bucket`: see audit_shares.h.
+  void audit_attempt(const AuditRecord& record, const std::string& bucket);
+  AuditRecord make_audit_record() const;  // of this command, with the action and the target of set_action()
 
  private:
-  void count_record(const std::string& share);
+  void count_record(const std::string& bucket);
 
   AuditAction action_ = AuditAction::request;
   std::string target_;
@@ -99,84 +99,84 @@ class ApplyContext {
 };
 
 // Handlers, one per command; in apply_*.cc.
-Result<> apply(ApplyContext& context, const log::InitializeCluster& what);
-Result<> apply(ApplyContext& context, const log::PutEnvironment& what);
-Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what);
-Result<> apply(ApplyContext& context, const log::PutApplication& what);
-Result<> apply(ApplyContext& context, const log::DeleteApplication& what);
-Result<> apply(ApplyContext& context, const log::PutCluster& what);
-Result<> apply(ApplyContext& context, const log::DeleteCluster& what);
-Result<> apply(ApplyContext& context, const log::SaveDraft& what);
-Result<> apply(ApplyContext& context, const log::DiscardDraft& what);
-Result<> apply(ApplyContext& context, const log::PublishConfigs& what);
-Result<> apply(ApplyContext& context, const log::DeleteConfig& what);
-Result<> apply(ApplyContext& context, const log::RollBackConfig& what);
-Result<> apply(ApplyContext& context, const log::PutUser& what);
-Result<> apply(ApplyContext& context, const log::DeleteUser& what);
-Result<> apply(ApplyContext& context, const log::SetPassword& what);
-Result<> apply(ApplyContext& context, const log::ChangeGrant& what);
-Result<> apply(ApplyContext& context, const log::CreateAccessKey& what);
-Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what);
-Result<> apply(ApplyContext& context, const log::RecordKeyUses& what);
-Result<> apply(ApplyContext& context, const log::WarnOfKeyExpiry& what);
-Result<> apply(ApplyContext& context, const log::RevokeToken& what);
-Result<> apply(ApplyContext& context, const log::RecordAudit& what);
-Result<> apply(ApplyContext& context, const log::ForgetHistory& what);
-Result<> apply(ApplyContext& context, const log::RaiseVersion& what);
-Result<> apply(ApplyContext& context, const log::PutTokenKeys& what);
-Result<> apply(ApplyContext& context, const log::PutKeyring& what);
-Result<> apply(ApplyContext& context, const log::Reencrypt& what);
-Result<> apply(ApplyContext& context, const log::PutChangeRequest& what);
-Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what);
-Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what);
-Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what);
-Result<> apply(ApplyContext& context, const log::PutGrayRelease& what);
-Result<> apply(ApplyContext& context, const log::EndGrayRelease& what);
-Result<> apply(ApplyContext& context, const log::StepGrayRelease& what);
-Result<> apply(ApplyContext& context, const log::RecordFailure& what);
-Result<> apply(ApplyContext& context, const log::PutSubscription& what);
-Result<> apply(ApplyContext& context, const log::DeleteSubscription& what);
-Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what);
-Result<> apply(ApplyContext& context, const log::RecordDeliveries& what);
-Result<> apply(ApplyContext& context, const log::PutSchema& what);
-Result<> apply(ApplyContext& context, const log::DeleteSchema& what);
-Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what);
-Result<> apply(ApplyContext& context, const log::PromoteConfigs& what);
-Result<> apply(ApplyContext& context, const log::PutMapping& what);
-Result<> apply(ApplyContext& context, const log::DeleteMapping& what);
-Result<> apply(ApplyContext& context, const log::PutTeam& what);
-Result<> apply(ApplyContext& context, const log::DeleteTeam& what);
-Result<> apply(ApplyContext& context, const log::ChangeTeamMember& what);
-Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& what);
-Result<> apply(ApplyContext& context, const log::PutTeamRules& what);
-Result<> apply(ApplyContext& context, const log::PutImportMarks& what);
+Result<> apply(ApplyContext& context, const log::InitializeCluster& op);
+Result<> apply(ApplyContext& context, const log::PutEnvironment& op);
+Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op);
+Result<> apply(ApplyContext& context, const log::PutApplication& op);
+Result<> apply(ApplyContext& context, const log::DeleteApplication& op);
+Result<> apply(ApplyContext& context, const log::PutCluster& op);
+Result<> apply(ApplyContext& context, const log::DeleteCluster& op);
+Result<> apply(ApplyContext& context, const log::SaveDraft& op);
+Result<> apply(ApplyContext& context, const log::DiscardDraft& op);
+Result<> apply(ApplyContext& context, const log::PublishConfigs& op);
+Result<> apply(ApplyContext& context, const log::DeleteConfig& op);
+Result<> apply(ApplyContext& context, const log::RollBackConfig& op);
+Result<> apply(ApplyContext& context, const log::PutUser& op);
+Result<> apply(ApplyContext& context, const log::DeleteUser& op);
+Result<> apply(ApplyContext& context, const log::SetPassword& op);
+Result<> apply(ApplyContext& context, const log::ChangeGrant& op);
+Result<> apply(ApplyContext& context, const log::CreateAccessKey& op);
+Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op);
+Result<> apply(ApplyContext& context, const log::RecordKeyUses& op);
+Result<> apply(ApplyContext& context, const log::WarnKeyExpiry& op);
+Result<> apply(ApplyContext& context, const log::RevokeToken& op);
+Result<> apply(ApplyContext& context, const log::RecordAudit& op);
+Result<> apply(ApplyContext& context, const log::PurgeHistory& op);
+Result<> apply(ApplyContext& context, const log::RaiseVersion& op);
+Result<> apply(ApplyContext& context, const log::PutTokenKeys& op);
+Result<> apply(ApplyContext& context, const log::PutKeyring& op);
+Result<> apply(ApplyContext& context, const log::Reencrypt& op);
+Result<> apply(ApplyContext& context, const log::PutChangeRequest& op);
+Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& op);
+Result<> apply(ApplyContext& context, const log::PublishChangeRequest& op);
+Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& op);
+Result<> apply(ApplyContext& context, const log::PutGrayRelease& op);
+Result<> apply(ApplyContext& context, const log::EndGrayRelease& op);
+Result<> apply(ApplyContext& context, const log::StepGrayRelease& op);
+Result<> apply(ApplyContext& context, const log::RecordFailure& op);
+Result<> apply(ApplyContext& context, const log::PutSubscription& op);
+Result<> apply(ApplyContext& context, const log::DeleteSubscription& op);
+Result<> apply(ApplyContext& context, const log::RetryDeliveries& op);
+Result<> apply(ApplyContext& context, const log::RecordDeliveries& op);
+Result<> apply(ApplyContext& context, const log::PutSchema& op);
+Result<> apply(ApplyContext& context, const log::DeleteSchema& op);
+Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op);
+Result<> apply(ApplyContext& context, const log::PromoteConfigs& op);
+Result<> apply(ApplyContext& context, const log::PutMapping& op);
+Result<> apply(ApplyContext& context, const log::DeleteMapping& op);
+Result<> apply(ApplyContext& context, const log::PutTeam& op);
+Result<> apply(ApplyContext& context, const log::DeleteTeam& op);
+Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op);
+Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op);
+Result<> apply(ApplyContext& context, const log::PutTeamRules& op);
+Result<> apply(ApplyContext& context, const log::PutImportMarks& op);
 
 // Writes those of its records that the state does not have yet.
-void store_sent_records(ApplyContext& context, const log::RecordAudit& what);
+void store_audit_records(ApplyContext& context, const log::RecordAudit& op);
 
 // Adds or replaces a mapping, without checks and without an audit record.
-void store_mapping(ApplyContext& context, const log::PutMapping& what);
+void store_mapping(ApplyContext& context, const log::PutMapping& op);
 
 // Replaces the keyring.
 void put_keyring(ApplyContext& context, const std::string& wrapped);
 // unavailable if the command may have bytes that a retired key has encrypted.
-Result<> check_key_of_command(ApplyContext& context);
+Result<> check_encryption_key_active(ApplyContext& context);
 // After a command was applied: one that may have used an older key prevents the retirement that is in preparation.
-void note_key_of_command(ApplyContext& context);
+void record_encryption_key_use(ApplyContext& context);
 // If there is a keyring: unavailable for a hash of a password or an access key that is not encrypted.
-Result<> check_credential_is_sealed(ApplyContext& context, std::string_view bytes);
+Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view bytes);
 // If there is a keyring: conflict if the content must be encrypted and is not, or the reverse. The proposer then
 // creates a new command with the current setting of the config.
-Result<> check_sealed(ApplyContext& context, const std::string& key, std::string_view content, bool wanted);
+Result<> check_encryption(ApplyContext& context, const std::string& address, std::string_view content, bool expect_encrypted);
 
 // Ends the subscriptions of a deleted environment or application after their last message. "": any. Must be called
 // after the audit record of the deletion was written.
 void end_subscriptions(ApplyContext& context, const std::string& environment, const std::string& application);
 
-// conflict if there is a schema for the config that is newer than `checked`, which is the newest schema when the
+// conflict if there is a schema for the config that is newer than `checked_revision`, which is the newest schema when the
 // content was checked. The proposer then checks the content again.
-Result<> check_schemas(ApplyContext& context, const std::string& key, Revision checked);
-ConfigKey key_of(const log::Key& key);
+Result<> check_schemas_unchanged(ApplyContext& context, const std::string& address, Revision checked_revision);
+ConfigAddress to_config_address(const log::ConfigAddress& address);
 
 // not_found, with the names of the existing environments.
 Result<> require_environment(ApplyContext& context, const std::string& name);

@@ -19,33 +19,33 @@ namespace cc::state {
 ArchiveProgress read_archive_progress(Database& database);
 
 // Numbers up to these may have been used before a restore, so new ones are higher.
-struct NumberFloors {
-  Version version = 0;
-  std::uint64_t change_request = 0, release = 0;
+struct SequenceFloors {
+  ReleaseNumber release_number = 0;
+  std::uint64_t change_request = 0, release_id = 0;
 };
 
 struct ApplyCursor {
   Position position;
   std::string timeline;       // Timeline::id
-  std::uint64_t keyring = 0;  // number of the keyring; 0: there is none, and nothing is encrypted
-  std::string key_ids;        // key_ids_in() of the keyring
-  Revision schemas = 0;       // revision of the newest schema; 0: there is none
+  std::uint64_t keyring_generation = 0;  // number of the keyring; 0: there is none, and nothing is encrypted
+  std::string key_ids;        // keyring_key_ids() of the keyring
+  Revision schema_revision = 0;       // revision of the newest schema; 0: there is none
   ArchiveProgress archived;
-  NumberFloors floors;
-  std::uint64_t last_release = 0;  // ids
-  std::uint64_t last_audit = 0;
-  AuditShares audit_shares;
-  IdempotencyKeys idempotency_keys;
-  LatestReleaseCache configs;
+  SequenceFloors floors;
+  std::uint64_t last_release_id = 0;  // ids
+  std::uint64_t last_audit_id = 0;
+  AuditQuotas audit_quotas;
+  IdempotencyStore idempotency_keys;
+  LatestReleaseCache latest_releases;
   ChangeRulesCache change_rules;
-  Changes changes;             // changes since State::take_changes()
-  std::set<std::string> gray;  // keys of configs in gray_history
+  ChangeSet changes;             // changes since State::take_changes()
+  std::set<std::string> gray_addresses;  // keys of configs in gray_history
 };
 
 Position read_position(Database& database);
 void write_position(Database& database, const Position& position);
 ApplyCursor read_cursor(Database& database);
 // Reads only the members that are needed to check a command, not the counters for writing.
-ApplyCursor read_cursor_for_checks(Database& database);
+ApplyCursor read_dry_run_cursor(Database& database);
 
 }  // namespace cc::state

@@ -36,23 +36,23 @@ struct NameLinesCodec {
     }
     return names;
   }
-  static void read(const Rows& rows, int at, std::vector<std::string>& value) { value = parse(rows.view(at)); }
+  static void read(const Rows& rows, int index, std::vector<std::string>& value) { value = parse(rows.get_view(index)); }
   static std::string write(const std::vector<std::string>& value) { return fmt::format("{}", fmt::join(value, "\n")); }
 };
 
-constexpr auto kEnvironmentTable = table_of<Environment>(
+constexpr auto kEnvironmentTable = make_table<Environment>(
     "environment", column("name", &Environment::name), column("description", &Environment::description),
-    column("revision", &Environment::revision), column("created", &Environment::created),
+    column("revision", &Environment::revision), column("created", &Environment::created_at),
     column("ordinal", &Environment::order), column("color", &Environment::color),
     column("production", &Environment::production),
-    column<CommasCodec>("refuse_warnings", &Environment::refuse_warnings), column("approvals", &Environment::approvals),
+    column<CommaListCodec>("refuse_warnings", &Environment::refuse_warnings), column("approvals", &Environment::approvals),
     column<FreezesCodec>("freezes", &Environment::freezes), column<RequiredStepsCodec>("steps", &Environment::steps),
-    column<NameLinesCodec>("exempt", &Environment::exempt));
+    column<NameLinesCodec>("exempt", &Environment::exempt_applications));
 
 struct ConfigTeamsCodec {
-  static void read(const Rows& rows, int at, ConfigTeams& value) {
+  static void read(const Rows& rows, int index, ConfigTeams& value) {
     value.clear();
-    for (const std::string& line : LinesCodec::parse(rows.view(at))) {
+    for (const std::string& line : LineListCodec::parse(rows.get_view(index))) {
       const std::size_t slash = line.find('/');
       value.emplace(line.substr(slash + 1), line.substr(0, slash));
     }
@@ -62,28 +62,28 @@ struct ConfigTeamsCodec {
     lines.reserve(value.size());
     for (const auto& [config, team] : value)
       lines.push_back(fmt::format("{}/{}", team, config));
-    return LinesCodec::write(lines);
+    return LineListCodec::write(lines);
   }
 };
 
-constexpr auto kApplicationTable = table_of<Application, 1>(
+constexpr auto kApplicationTable = make_table<Application, 1>(
     "application", column("name", &Application::name), column("team", &Application::team),
     column("description", &Application::description), column("revision", &Application::revision),
-    column("created", &Application::created), column<CommasCodec>("readers", &Application::readers),
+    column("created", &Application::created_at), column<CommaListCodec>("readers", &Application::parsers),
     column<ConfigTeamsCodec>("config_teams", &Application::config_teams),
     column<NameLinesCodec>("anonymous_read", &Application::anonymous_read));
 
-constexpr auto kClusterTable = table_of<Cluster>(
+constexpr auto kClusterTable = make_table<Cluster>(
     "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
     column("name", &Cluster::name), column("description", &Cluster::description),
-    column("revision", &Cluster::revision), column("created", &Cluster::created));
+    column("revision", &Cluster::revision), column("created", &Cluster::created_at));
 
 // A record that the command creates.
 template <class Record>
 Record new_record(const ApplyContext& context, const std::string& name) {
   Record record;
   record.name = name;
-  record.created = context.now();
+  record.created_at = context.now();
   return record;
 }
 
@@ -102,23 +102,23 @@ void save_record(ApplyContext& context, auto record) {
 }
 
 std::string describe(const Cluster& cluster) {
-  return json_text({{"description", cluster.description}});
+  return to_json_string({{"description", cluster.description}});
 }
 
 boost::json::array describe_freezes(const std::vector<Freeze>& freezes) {
-  boost::json::array all;
+  boost::json::array items;
   for (const Freeze& freeze : freezes) {
-    boost::json::object one{{"reason", freeze.reason}};
+    boost::json::object item{{"reason", freeze.reason}};
     if (freeze.weekly) {
-      one["weekly"] = to_string(*freeze.weekly);
-      one["zone"] = freeze.weekly->zone;
+      item["weekly"] = to_string(*freeze.weekly);
+      item["zone"] = freeze.weekly->zone;
     } else {
-      one["from"] = format_time(freeze.from);
-      one["until"] = format_time(freeze.until);
+      item["from"] = format_time(freeze.from);
+      item["until"] = format_time(freeze.until);
     }
-    all.push_back(std::move(one));
+    items.push_back(std::move(item));
   }
-  return all;
+  return items;
 }
 
 // Fields without a value are left out.
@@ -129,21 +129,21 @@ std::string describe(const Environment& environment, const std::vector<std::stri
   if (order != 0) object["order"] = order;
   if (!color.empty()) object["color"] = color;
   if (production) object["production"] = true;
-  if (!refuse_warnings.empty()) object["refuse_warnings"] = CommasCodec::write(refuse_warnings);
+  if (!refuse_warnings.empty()) object["refuse_warnings"] = CommaListCodec::write(refuse_warnings);
   if (approvals != 0) object["approvals"] = approvals;
   if (!freezes.empty()) object["freezes"] = describe_freezes(freezes);
   if (steps) object["steps"] = to_string(*steps);
   if (!exempt.empty()) object["exempt"] = boost::json::array(exempt.begin(), exempt.end());
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
-  return json_text(object);
+  return to_json_string(object);
 }
 
-std::vector<std::string> rules_weakened_by_new_teams(const ApplyContext& context, const Application& before,
+std::vector<std::string> find_rules_weakened_by_team_changes(const ApplyContext& context, const Application& before,
                                                      const Application& after) {
   std::set<std::string> names;
   const auto compare = [&](const std::string& from, const std::string& to) {
     if (from == to) return;
-    const std::vector<std::string> found = rules_weakened_by_move(context, from, to);
+    const std::vector<std::string> found = find_rules_weakened_by_transfer(context, from, to);
     names.insert(found.begin(), found.end());
   };
   compare(before.team, after.team);
@@ -157,13 +157,13 @@ std::vector<std::string> rules_weakened_by_new_teams(const ApplyContext& context
 std::string describe(const Application& application, const std::vector<std::string>& weakened = {}) {
   boost::json::object object{{"description", application.description}};
   if (!application.team.empty()) object["team"] = application.team;
-  if (!application.readers.empty()) object["readers"] = CommasCodec::write(application.readers);
+  if (!application.parsers.empty()) object["readers"] = CommaListCodec::write(application.parsers);
   for (const auto& [config, team] : application.config_teams)
     object["team of " + config] = team;
   if (const auto& open = application.anonymous_read; !open.empty())
     object["anonymous_read"] = boost::json::array(open.begin(), open.end());
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
-  return json_text(object);
+  return to_json_string(object);
 }
 
 std::string describe(const TeamRules& rules, const std::vector<std::string>& weakened = {}) {
@@ -172,7 +172,7 @@ std::string describe(const TeamRules& rules, const std::vector<std::string>& wea
   if (!rules.freezes.empty()) object["freezes"] = describe_freezes(rules.freezes);
   if (rules.steps) object["steps"] = to_string(*rules.steps);
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
-  return json_text(object);
+  return to_json_string(object);
 }
 
 // The number of configs and drafts whose keys begin with a prefix that ends with '/'.
@@ -180,37 +180,37 @@ struct ConfigCount {
   std::uint64_t configs = 0, drafts = 0;
 };
 
-ConfigCount count_below(Database& db, const std::string& prefix) {
+ConfigCount count_with_prefix(Database& db, const std::string& prefix) {
   // '0' is the character after '/'.
   const std::string end = prefix.substr(0, prefix.size() - 1) + "0";
-  ConfigCount held;
+  ConfigCount counts;
   Rows configs = db.query("SELECT count(*) FROM config WHERE key >= ? AND key < ? AND deleted = 0", prefix, end);
-  if (configs.next()) held.configs = configs.number(0);
+  if (configs.next()) counts.configs = configs.get_uint(0);
   Rows drafts = db.query("SELECT count(*) FROM draft WHERE key >= ? AND key < ?", prefix, end);
-  if (drafts.next()) held.drafts = drafts.number(0);
-  return held;
+  if (drafts.next()) counts.drafts = drafts.get_uint(0);
+  return counts;
 }
 
-Result<> require_empty(const ConfigCount& held, const Phrase& place) {
-  if (held.configs == 0 && held.drafts == 0) return {};
-  return fail(errors::NotEmpty{.place = place, .configs = held.configs, .drafts = held.drafts},
-              json_text({{"configs", held.configs}, {"drafts", held.drafts}}));
+Result<> require_empty(const ConfigCount& counts, const LocalizedMessage& scope) {
+  if (counts.configs == 0 && counts.drafts == 0) return {};
+  return fail(errors::NotEmpty{.place = scope, .configs = counts.configs, .drafts = counts.drafts},
+              to_json_string({{"configs", counts.configs}, {"drafts", counts.drafts}}));
 }
 
 Result<> require_no_change_requests(ApplyContext& context, const std::string& environment) {
   Rows rows = context.db.query(
       "SELECT count(*) FROM change_request WHERE environment = ? AND status IN ('open', 'sent_back')", environment);
-  const std::uint64_t open = rows.next() ? rows.number(0) : 0;
+  const std::uint64_t open = rows.next() ? rows.get_uint(0) : 0;
   if (open == 0) return {};
   return fail(errors::EnvironmentHasChangeRequests{.environment = environment, .count = open},
-              json_text({{"change_requests", open}}));
+              to_json_string({{"change_requests", open}}));
 }
 
-std::vector<std::string> environments(Database& db) {
+std::vector<std::string> list_environment_names(Database& db) {
   std::vector<std::string> names;
   Rows rows = db.query("SELECT name FROM environment ORDER BY name");
   while (rows.next())
-    names.push_back(rows.text(0));
+    names.push_back(rows.get_string(0));
   return names;
 }
 
@@ -219,14 +219,14 @@ std::optional<Environment> find_environment(Database& db, const std::string& nam
 }
 
 // Removes past freeze times when the others are changed.
-Result<std::vector<Freeze>> changed_freezes(const ApplyContext& context, const log::PutEnvironment& what,
+Result<std::vector<Freeze>> merge_freezes(const ApplyContext& context, const log::PutEnvironment& op,
                                             std::vector<Freeze> freezes) {
-  if (what.has_freezes()) freezes.clear();
-  for (const log::Freeze& each : what.freezes().all())
-    freezes.push_back(freeze_of(each));
-  for (const log::Freeze& each : what.add_freezes())
-    freezes.push_back(freeze_of(each));
-  std::erase_if(freezes, [&](const Freeze& each) { return !each.weekly && each.until <= context.now(); });
+  if (op.has_freezes()) freezes.clear();
+  for (const log::Freeze& entry : op.freezes().items())
+    freezes.push_back(from_proto(entry));
+  for (const log::Freeze& entry : op.add_freezes())
+    freezes.push_back(from_proto(entry));
+  std::erase_if(freezes, [&](const Freeze& entry) { return !entry.weekly && entry.until <= context.now(); });
   constexpr std::size_t kMaxFreezes = 100;
   if (freezes.size() > kMaxFreezes) return fail(errors::TooManyFreezeTimes{.limit = kMaxFreezes});
   return freezes;
@@ -240,11 +240,11 @@ std::optional<Cluster> find_cluster(Database& db, const std::string& environment
 
 // For the audit record: the grants and keys that were removed with an environment or application; "" if there were
 // none. They are removed because otherwise they would apply to a new one with the same name.
-std::string describe_withdrawn(int grants, int keys) {
+std::string describe_revocations(int grants, int keys) {
   boost::json::object withdrawn;
   if (grants != 0) withdrawn["removed_grants"] = grants;
   if (keys != 0) withdrawn["revoked_keys"] = keys;
-  return withdrawn.empty() ? "" : json_text(withdrawn);
+  return withdrawn.empty() ? "" : to_json_string(withdrawn);
 }
 
 // A Spring client with several labels reads the first one that is a cluster, even an empty one. So if the application
@@ -258,89 +258,89 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
                  environment, application, name)
           .next();
   if (!has_alternative) return {};
-  Result<> allowed = check_change_allowed(context, ConfigKey{environment, application, name, {}});
-  if (!allowed && lacks_approvals(allowed.error()))
-    return fail(errors::EmptyClusterNeedsApprovals{.environment = place_of_rules(rules_for(
-                                                       context, ConfigKey{environment, application, {}, {}}))},
+  Result<> allowed = check_change_allowed(context, ConfigAddress{environment, application, name, {}});
+  if (!allowed && is_missing_approvals_error(allowed.error()))
+    return fail(errors::EmptyClusterNeedsApprovals{.environment = describe_rules_scope(get_change_rules(
+                                                       context, ConfigAddress{environment, application, {}, {}}))},
                 allowed.error().details);
   return allowed;
 }
 
 // Applies the part of a command that changes configs. Call it after all other checks, and before all other writes.
-Result<> apply_configs_of_command(ApplyContext& context, const log::PublishConfigs& configs) {
+Result<> apply_embedded_publish(ApplyContext& context, const log::PublishConfigs& configs) {
   if (configs.configs().empty()) {
-    for (const log::PublishConfigs::Read& read : configs.reads())
-      TRYV(check_read(context, read));
+    for (const log::PublishConfigs::ReadCondition& read : configs.read_conditions())
+      TRYV(check_read_condition(context, read));
     return {};
   }
   const AuditAction action = context.action();
   const std::string target = context.target();
   const bool created = context.outcome.created();
-  Result<> done = apply(context, configs);
+  Result<> result = apply(context, configs);
   context.set_action(action, target);
   context.outcome.set_created(created);
-  return done;
+  return result;
 }
 
 // Checks that the command deletes all that the application has, and only what its caller has seen.
-Result<> check_application_deletion(ApplyContext& context, const log::DeleteApplication& what) {
-  ConfigCount held;
-  for (const std::string& environment : environments(context.db)) {
-    const ConfigCount here = count_below(context.db, fmt::format("{}/{}/", environment, what.name()));
-    held.configs += here.configs;
-    held.drafts += here.drafts;
+Result<> check_application_deletion(ApplyContext& context, const log::DeleteApplication& op) {
+  ConfigCount counts;
+  for (const std::string& environment : list_environment_names(context.db)) {
+    const ConfigCount in_environment = count_with_prefix(context.db, fmt::format("{}/{}/", environment, op.name()));
+    counts.configs += in_environment.configs;
+    counts.drafts += in_environment.drafts;
   }
-  if (!what.has_configs()) {
-    if (auto empty = require_empty(held, errors::NamedApplication{.name = what.name()}); !empty)
+  if (!op.has_configs()) {
+    if (auto empty = require_empty(counts, errors::NamedApplication{.name = op.name()}); !empty)
       return fail(std::move(empty).error().with_advice(errors::DeleteWithConfigsAdvice{}));
   }
   for (const StoredChangeRequest& request : find_open_requests(context.db)) {
     for (const log::ChangeItem& item : request.body.items()) {
-      if (item.key().application() == what.name())
-        return fail(errors::ApplicationHasChangeRequest{.number = request.number, .name = what.name()});
+      if (item.address().application() == op.name())
+        return fail(errors::ApplicationHasChangeRequest{.number = request.number, .name = op.name()});
     }
   }
-  const Revision newest = list_dependents_of_application(context, what.name());
+  const Revision latest = report_application_dependents(context, op.name());
   std::set<std::string> removed;
-  for (const log::PublishConfigs::One& one : what.configs().configs())
-    removed.insert(key_of(one.key()).to_string());
-  if (what.has_previewed() && newest > what.previewed())
-    return fail(errors::ApplicationChangedSincePreview{.name = what.name()});
-  for (const log::Dependent& each : context.outcome.dependents()) {
-    if (each.kind() == "config" && !removed.contains(each.name()))
-      return context.refuse_outdated(errors::ApplicationHasNewConfig{.key = each.name()});
+  for (const log::PublishConfigs::Item& item : op.configs().configs())
+    removed.insert(to_config_address(item.address()).to_string());
+  if (op.has_previewed_revision() && latest > op.previewed_revision())
+    return fail(errors::ApplicationChangedSincePreview{.name = op.name()});
+  for (const log::Dependent& entry : context.outcome.dependents()) {
+    if (entry.kind() == "config" && !removed.contains(entry.name()))
+      return context.reject_as_outdated(errors::ApplicationHasNewConfig{.key = entry.name()});
   }
   return {};
 }
 
 }  // namespace
 
-std::vector<Environment> all_environments(Database& db) {
-  return all_rows<kEnvironmentTable, "ORDER BY name">(db);
+std::vector<Environment> load_environments(Database& db) {
+  return load_rows<kEnvironmentTable, "ORDER BY name">(db);
 }
 
-std::vector<Application> all_applications(Database& db) {
-  return all_rows<kApplicationTable, "ORDER BY name">(db);
+std::vector<Application> load_applications(Database& db) {
+  return load_rows<kApplicationTable, "ORDER BY name">(db);
 }
 
 std::optional<Application> find_application(Database& db, const std::string& name) {
   return find_row<kApplicationTable, "WHERE name = ?">(db, name);
 }
 
-void walk_applications(Database& db, const std::string& after, const std::function<bool(Application)>& each) {
+void for_each_application(Database& db, const std::string& after, const std::function<bool(Application)>& visitor) {
   for (Rows rows = select_rows<kApplicationTable, "WHERE name > ? ORDER BY name">(db, after); rows.next();) {
-    if (!each(kApplicationTable.read(rows))) return;
+    if (!visitor(kApplicationTable.read(rows))) return;
   }
 }
 
 std::vector<Cluster> find_clusters(Database& db, const std::string& environment, const std::string& application) {
   std::vector<Cluster> found;
   // One range of the primary key for each environment: there are few.
-  for (const std::string& each : environment.empty() ? environments(db) : std::vector{environment}) {
+  for (const std::string& entry : environment.empty() ? list_environment_names(db) : std::vector{environment}) {
     Rows rows = application.empty()
-                    ? select_rows<kClusterTable, "WHERE environment = ? ORDER BY application, name">(db, each)
+                    ? select_rows<kClusterTable, "WHERE environment = ? ORDER BY application, name">(db, entry)
                     : select_rows<kClusterTable, "WHERE environment = ? AND application = ? ORDER BY name">(
-                          db, each, application);
+                          db, entry, application);
     while (rows.next())
       found.push_back(kClusterTable.read(rows));
   }
@@ -349,9 +349,9 @@ std::vector<Cluster> find_clusters(Database& db, const std::string& environment,
 
 Result<> require_environment(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM environment WHERE name = ?", name).next()) return {};
-  const auto there_are = environments(context.db);
+  const auto existing = list_environment_names(context.db);
   return fail(errors::EnvironmentNotFound{
-      .name = name, .names = there_are.empty() ? ErrorValue(errors::NoEnvironmentsYet{}) : there_are});
+      .name = name, .names = existing.empty() ? ErrorValue(errors::NoEnvironmentsYet{}) : existing});
 }
 
 void ensure_application(ApplyContext& context, const std::string& name) {
@@ -373,75 +373,75 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
                        "{}");
 }
 
-void put(const EnvironmentChange& change, log::PutEnvironment& into) {
+void to_proto(const EnvironmentChange& change, log::PutEnvironment& out) {
   // A new member does not compile until it is named here.
   const auto& [name, description, order, color, production, refuse_warnings, approvals, freezes, more_freezes, steps,
                exempt] = change;
-  into.set_name(name);
-  if (description) into.set_description(*description);
-  if (order) into.set_order(static_cast<std::uint32_t>(*order));
-  if (color) into.set_color(*color);
-  if (production) into.set_production(*production);
-  if (refuse_warnings) into.set_refuse_warnings(CommasCodec::write(*refuse_warnings));
-  if (approvals) into.set_approvals(static_cast<std::uint32_t>(*approvals));
+  out.set_name(name);
+  if (description) out.set_description(*description);
+  if (order) out.set_order(static_cast<std::uint32_t>(*order));
+  if (color) out.set_color(*color);
+  if (production) out.set_production(*production);
+  if (refuse_warnings) out.set_refuse_warnings(CommaListCodec::write(*refuse_warnings));
+  if (approvals) out.set_approvals(static_cast<std::uint32_t>(*approvals));
   if (freezes) {
-    log::Freezes& all = *into.mutable_freezes();  // also if there are none
+    log::FreezeList& items = *out.mutable_freezes();  // also if there are none
     for (const Freeze& freeze : *freezes)
-      put(freeze, *all.add_all());
+      to_proto(freeze, *items.add_items());
   }
   for (const Freeze& freeze : more_freezes)
-    put(freeze, *into.add_add_freezes());
-  if (steps) into.set_steps(RequiredStepsCodec::write(steps->to));
-  if (exempt) into.set_exempt(NameLinesCodec::write(*exempt));
+    to_proto(freeze, *out.add_add_freezes());
+  if (steps) out.set_steps(RequiredStepsCodec::write(steps->value));
+  if (exempt) out.set_exempt_applications(NameLinesCodec::write(*exempt));
 }
 
-Environment changed_by(const log::PutEnvironment& what, Environment after) {
-  if (what.has_description()) after.description = what.description();
-  if (what.has_order()) after.order = what.order();
-  if (what.has_color()) after.color = what.color();
-  if (what.has_production()) after.production = what.production();
-  if (what.has_refuse_warnings()) after.refuse_warnings = CommasCodec::parse(what.refuse_warnings());
-  if (what.has_approvals()) after.approvals = what.approvals();
-  if (what.has_steps()) after.steps = RequiredStepsCodec::parse(what.steps());
-  if (what.has_exempt()) after.exempt = NameLinesCodec::parse(what.exempt());
-  return after;
+Environment merge_environment_change(const log::PutEnvironment& op, Environment environment) {
+  if (op.has_description()) environment.description = op.description();
+  if (op.has_order()) environment.order = op.order();
+  if (op.has_color()) environment.color = op.color();
+  if (op.has_production()) environment.production = op.production();
+  if (op.has_refuse_warnings()) environment.refuse_warnings = CommaListCodec::parse(op.refuse_warnings());
+  if (op.has_approvals()) environment.approvals = op.approvals();
+  if (op.has_steps()) environment.steps = RequiredStepsCodec::parse(op.steps());
+  if (op.has_exempt_applications()) environment.exempt_applications = NameLinesCodec::parse(op.exempt_applications());
+  return environment;
 }
 
-Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
-  const auto before = find_environment(context.db, what.name());
-  context.set_action(before && !what.create_only() ? AuditAction::environment_update : AuditAction::environment_create,
-                     what.name());
-  if (before && what.create_only()) return fail(errors::EnvironmentExists{.name = what.name()});
+Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
+  const auto before = find_environment(context.db, op.name());
+  context.set_action(before && !op.create_only() ? AuditAction::environment_update : AuditAction::environment_create,
+                     op.name());
+  if (before && op.create_only()) return fail(errors::EnvironmentExists{.name = op.name()});
   context.outcome.set_created(!before);
-  Environment after = changed_by(what, before.value_or(new_record<Environment>(context, what.name())));
-  if (what.has_freezes() || !what.add_freezes().empty()) {
-    TRY(after.freezes, changed_freezes(context, what, after.freezes));
+  Environment after = merge_environment_change(op, before.value_or(new_record<Environment>(context, op.name())));
+  if (op.has_freezes() || !op.add_freezes().empty()) {
+    TRY(after.freezes, merge_freezes(context, op, after.freezes));
   }
   if (before == after) {
     context.audit_unchanged();
     return {};
   }
-  TRYV(apply_configs_of_command(context, what.configs()));
+  TRYV(apply_embedded_publish(context, op.configs()));
   save_record<kEnvironmentTable>(context, after);
   const Environment earlier = before.value_or(Environment{});
   if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
-    context.cursor.changes.identity = true;
-  context.audit_change(before ? describe(*before) : "", describe(after, weakened_rules(earlier, after, context.now())));
+    context.cursor.changes.identity_changed = true;
+  context.audit_change(before ? describe(*before) : "", describe(after, find_weakened_rules(earlier, after, context.now())));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::PutTeamRules& what) {
-  const log::PutEnvironment& change = what.rules();
-  context.set_action(AuditAction::team_rules, what.team());
-  TRYV(require_team(context, what.team()));
+Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
+  const log::PutEnvironment& change = op.rules();
+  context.set_action(AuditAction::team_rules, op.team());
+  TRYV(require_team(context, op.team()));
   TRYV(require_environment(context, change.name()));
   const TeamRules none{.environment = change.name()};
   const TeamRules before =
-      find_row<kTeamRulesTable, "WHERE team = ? AND environment = ?">(context.db, what.team(), change.name())
+      find_row<kTeamRulesTable, "WHERE team = ? AND environment = ?">(context.db, op.team(), change.name())
           .value_or(none);
   const Environment earlier{.approvals = before.approvals, .freezes = before.freezes, .steps = before.steps};
-  Environment later = changed_by(change, earlier);
-  TRY(later.freezes, changed_freezes(context, change, later.freezes));
+  Environment later = merge_environment_change(change, earlier);
+  TRY(later.freezes, merge_freezes(context, change, later.freezes));
   const TeamRules after{
       .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
   if (before == after) {
@@ -449,72 +449,72 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& what) {
     return {};
   }
   if (after == none) {
-    context.db.run("DELETE FROM team_rule WHERE team = ? AND environment = ?", what.team(), change.name());
+    context.db.execute("DELETE FROM team_rule WHERE team = ? AND environment = ?", op.team(), change.name());
   } else {
-    put_row<kTeamRulesTable, "team">(context.db, after, what.team());
+    put_row<kTeamRulesTable, "team">(context.db, after, op.team());
   }
-  touch_team(context, what.team());
-  context.audit_change(describe(before), describe(after, weakened_rules(earlier, later, context.now())));
+  touch_team(context, op.team());
+  context.audit_change(describe(before), describe(after, find_weakened_rules(earlier, later, context.now())));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
-  context.set_action(AuditAction::environment_delete, what.name());
-  const auto before = find_environment(context.db, what.name());
-  if (!before) return require_environment(context, what.name());
-  TRYV(require_empty(count_below(context.db, what.name() + "/"), errors::NamedEnvironment{.name = what.name()}));
-  TRYV(require_no_change_requests(context, what.name()));
-  context.db.run("DELETE FROM environment WHERE name = ?", what.name());
-  context.cursor.changes.deleted_environments.push_back(what.name());
-  const int teams = context.db.run(
+Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
+  context.set_action(AuditAction::environment_delete, op.name());
+  const auto before = find_environment(context.db, op.name());
+  if (!before) return require_environment(context, op.name());
+  TRYV(require_empty(count_with_prefix(context.db, op.name() + "/"), errors::NamedEnvironment{.name = op.name()}));
+  TRYV(require_no_change_requests(context, op.name()));
+  context.db.execute("DELETE FROM environment WHERE name = ?", op.name());
+  context.cursor.changes.deleted_environments.push_back(op.name());
+  const int teams = context.db.execute(
       "UPDATE team SET revision = ?1 WHERE name IN (SELECT holder FROM team_grant WHERE environment = ?2 UNION SELECT "
       "team FROM team_rule WHERE environment = ?2)",
-      context.revision(), what.name());
-  context.db.run("DELETE FROM team_rule WHERE environment = ?", what.name());
-  context.db.run("DELETE FROM cluster WHERE environment = ?", what.name());
-  context.db.run("DELETE FROM imported WHERE instr(key, ?) = 1", what.name() + "/");
-  for (Application& each : all_applications(context.db)) {
-    if (std::erase(each.anonymous_read, what.name()) == 0) continue;
-    save_record<kApplicationTable>(context, each);
-    context.cursor.changes.identity = true;
+      context.revision(), op.name());
+  context.db.execute("DELETE FROM team_rule WHERE environment = ?", op.name());
+  context.db.execute("DELETE FROM cluster WHERE environment = ?", op.name());
+  context.db.execute("DELETE FROM imported WHERE instr(key, ?) = 1", op.name() + "/");
+  for (Application& entry : load_applications(context.db)) {
+    if (std::erase(entry.anonymous_read, op.name()) == 0) continue;
+    save_record<kApplicationTable>(context, entry);
+    context.cursor.changes.identity_changed = true;
   }
-  context.db.run("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE environment = ?)",
-                 context.revision(), what.name());
-  int grants = context.db.run("DELETE FROM role_grant WHERE environment = ?", what.name());
-  grants += context.db.run("DELETE FROM team_grant WHERE environment = ?", what.name());
+  context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE environment = ?)",
+                 context.revision(), op.name());
+  int grants = context.db.execute("DELETE FROM role_grant WHERE environment = ?", op.name());
+  grants += context.db.execute("DELETE FROM team_grant WHERE environment = ?", op.name());
   const int keys =
-      context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE environment = ? AND revoked = 0",
-                     context.revision(), what.name());
-  context.cursor.changes.identity = context.cursor.changes.identity || teams + grants + keys != 0 ||
+      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE environment = ? AND revoked = 0",
+                     context.revision(), op.name());
+  context.cursor.changes.identity_changed = context.cursor.changes.identity_changed || teams + grants + keys != 0 ||
                                     !before->refuse_warnings.empty() || before->steps;
-  context.audit_change(describe(*before), describe_withdrawn(grants, keys));
-  end_subscriptions(context, what.name(), "");
+  context.audit_change(describe(*before), describe_revocations(grants, keys));
+  end_subscriptions(context, op.name(), "");
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::PutApplication& what) {
-  const auto before = find_application(context.db, what.name());
-  context.set_action(before && !what.create_only() ? AuditAction::application_update : AuditAction::application_create,
-                     what.name());
-  if (before && what.create_only()) return fail(errors::ApplicationExists{.name = what.name()});
-  if (!what.team().empty()) TRYV(require_team(context, what.team()));
-  for (const log::PutApplication::ConfigTeam& each : what.config_teams()) {
-    if (!each.team().empty()) TRYV(require_team(context, each.team()));
+Result<> apply(ApplyContext& context, const log::PutApplication& op) {
+  const auto before = find_application(context.db, op.name());
+  context.set_action(before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create,
+                     op.name());
+  if (before && op.create_only()) return fail(errors::ApplicationExists{.name = op.name()});
+  if (!op.team().empty()) TRYV(require_team(context, op.team()));
+  for (const log::PutApplication::ConfigTeam& entry : op.config_teams()) {
+    if (!entry.team().empty()) TRYV(require_team(context, entry.team()));
   }
-  for (const std::string& environment : what.open_in())
+  for (const std::string& environment : op.allow_anonymous_read())
     TRYV(require_environment(context, environment));
   context.outcome.set_created(!before);
-  Application after = before.value_or(new_record<Application>(context, what.name()));
-  if (what.has_team()) after.team = what.team();
-  if (what.has_description()) after.description = what.description();
-  if (what.has_readers()) after.readers = CommasCodec::parse(what.readers());
-  for (const log::PutApplication::ConfigTeam& each : what.config_teams()) {
-    after.config_teams.erase(each.config());
-    if (!each.team().empty()) after.config_teams.emplace(each.config(), each.team());
+  Application after = before.value_or(new_record<Application>(context, op.name()));
+  if (op.has_team()) after.team = op.team();
+  if (op.has_description()) after.description = op.description();
+  if (op.has_readers()) after.parsers = CommaListCodec::parse(op.readers());
+  for (const log::PutApplication::ConfigTeam& entry : op.config_teams()) {
+    after.config_teams.erase(entry.config());
+    if (!entry.team().empty()) after.config_teams.emplace(entry.config(), entry.team());
   }
   std::set<std::string> open(after.anonymous_read.begin(), after.anonymous_read.end());
-  open.insert(what.open_in().begin(), what.open_in().end());
-  for (const std::string& environment : what.close_in())
+  open.insert(op.allow_anonymous_read().begin(), op.allow_anonymous_read().end());
+  for (const std::string& environment : op.deny_anonymous_read())
     open.erase(environment);
   after.anonymous_read.assign(open.begin(), open.end());
   if (before == after) {
@@ -522,80 +522,80 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
     return {};
   }
   const std::vector<std::string> weakened =
-      before ? rules_weakened_by_new_teams(context, *before, after) : std::vector<std::string>();
+      before ? find_rules_weakened_by_team_changes(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
-  context.cursor.changes.identity = true;      // permissions can depend on its team
+  context.cursor.changes.identity_changed = true;      // permissions can depend on its team
   if (before && before->team != after.team) {  // can pause or resume them
-    context.db.run("UPDATE subscription SET revision = ? WHERE application = ?", context.revision(), what.name());
+    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.revision(), op.name());
   }
   context.audit_change(before ? describe(*before) : "", describe(after, weakened));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
-  context.set_action(AuditAction::application_delete, what.name());
-  const auto before = find_application(context.db, what.name());
-  if (!before) return fail(errors::NoApplicationToDelete{.name = what.name()});
-  TRYV(check_application_deletion(context, what));
-  TRYV(apply_configs_of_command(context, what.configs()));
-  for (const log::Dependent& each : context.outcome.dependents()) {
-    if (each.kind() != "draft") continue;
-    if (const auto draft = find_draft(context.db, each.name())) discard(context, *draft);
+Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
+  context.set_action(AuditAction::application_delete, op.name());
+  const auto before = find_application(context.db, op.name());
+  if (!before) return fail(errors::NoApplicationToDelete{.name = op.name()});
+  TRYV(check_application_deletion(context, op));
+  TRYV(apply_embedded_publish(context, op.configs()));
+  for (const log::Dependent& entry : context.outcome.dependents()) {
+    if (entry.kind() != "draft") continue;
+    if (const auto draft = find_draft(context.db, entry.name())) discard_draft(context, *draft);
   }
-  context.db.run("DELETE FROM application WHERE name = ?", what.name());
-  context.db.run("DELETE FROM cluster WHERE application = ?", what.name());
-  context.db.run("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + what.name() + "/");
-  context.db.run("DELETE FROM environment_keys WHERE application = ?", what.name());
-  context.db.run("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
-                 context.revision(), what.name());
-  context.db.run("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE application = ?)",
-                 context.revision(), what.name());
-  int grants = context.db.run("DELETE FROM role_grant WHERE application = ?", what.name());
-  grants += context.db.run("DELETE FROM team_grant WHERE application = ?", what.name());
+  context.db.execute("DELETE FROM application WHERE name = ?", op.name());
+  context.db.execute("DELETE FROM cluster WHERE application = ?", op.name());
+  context.db.execute("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + op.name() + "/");
+  context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.name());
+  context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
+                 context.revision(), op.name());
+  context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE application = ?)",
+                 context.revision(), op.name());
+  int grants = context.db.execute("DELETE FROM role_grant WHERE application = ?", op.name());
+  grants += context.db.execute("DELETE FROM team_grant WHERE application = ?", op.name());
   const int keys =
-      context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE applications = ? AND revoked = 0",
-                     context.revision(), what.name());
+      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE applications = ? AND revoked = 0",
+                     context.revision(), op.name());
   // A key for several applications keeps the others. Its list cannot become empty: such a key was just revoked.
-  context.db.run(
+  context.db.execute(
       "UPDATE access_key SET revision = ?1, applications = trim(replace(char(10) || applications || char(10), char(10) "
       "|| ?2 || char(10), char(10)), char(10)) WHERE revoked = 0 AND instr(char(10) || applications || char(10), "
       "char(10) || ?2 || char(10)) > 0",
-      context.revision(), what.name());
-  context.cursor.changes.identity = true;
-  context.audit_change(describe(*before), describe_withdrawn(grants, keys));
-  end_subscriptions(context, "", what.name());
+      context.revision(), op.name());
+  context.cursor.changes.identity_changed = true;
+  context.audit_change(describe(*before), describe_revocations(grants, keys));
+  end_subscriptions(context, "", op.name());
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::PutCluster& what) {
-  const auto before = find_cluster(context.db, what.environment(), what.application(), what.name());
-  context.set_action(before && !what.create_only() ? AuditAction::cluster_update : AuditAction::cluster_create,
-                     fmt::format("{}/{}/{}", what.environment(), what.application(), what.name()));
-  if (before && what.create_only()) return fail(errors::ClusterExists{.name = context.target()});
-  TRYV(require_environment(context, what.environment()));
+Result<> apply(ApplyContext& context, const log::PutCluster& op) {
+  const auto before = find_cluster(context.db, op.environment(), op.application(), op.name());
+  context.set_action(before && !op.create_only() ? AuditAction::cluster_update : AuditAction::cluster_create,
+                     fmt::format("{}/{}/{}", op.environment(), op.application(), op.name()));
+  if (before && op.create_only()) return fail(errors::ClusterExists{.name = context.target()});
+  TRYV(require_environment(context, op.environment()));
   context.outcome.set_created(!before);
-  Cluster after = before.value_or(new_cluster(context, what.environment(), what.application(), what.name()));
-  if (what.has_description()) after.description = what.description();
+  Cluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
+  if (op.has_description()) after.description = op.description();
   if (before == after) {
     context.audit_unchanged();
     return {};
   }
-  if (!before) TRYV(check_cluster_change_allowed(context, what.environment(), what.application(), what.name()));
-  ensure_application(context, what.application());
+  if (!before) TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name()));
+  ensure_application(context, op.application());
   save_record<kClusterTable>(context, after);
   context.audit_change(before ? describe(*before) : "", describe(after));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::DeleteCluster& what) {
-  const std::string place = fmt::format("{}/{}/{}", what.environment(), what.application(), what.name());
-  context.set_action(AuditAction::cluster_delete, place);
-  const auto before = find_cluster(context.db, what.environment(), what.application(), what.name());
-  if (!before) return fail(errors::NoClusterToDelete{.name = place});
-  TRYV(require_empty(count_below(context.db, place + "/"), errors::NamedCluster{.name = place}));
-  TRYV(check_cluster_change_allowed(context, what.environment(), what.application(), what.name()));
-  context.db.run("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", what.environment(),
-                 what.application(), what.name());
+Result<> apply(ApplyContext& context, const log::DeleteCluster& op) {
+  const std::string scope = fmt::format("{}/{}/{}", op.environment(), op.application(), op.name());
+  context.set_action(AuditAction::cluster_delete, scope);
+  const auto before = find_cluster(context.db, op.environment(), op.application(), op.name());
+  if (!before) return fail(errors::NoClusterToDelete{.name = scope});
+  TRYV(require_empty(count_with_prefix(context.db, scope + "/"), errors::NamedCluster{.name = scope}));
+  TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name()));
+  context.db.execute("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", op.environment(),
+                 op.application(), op.name());
   context.audit_change(describe(*before), "");
   return {};
 }

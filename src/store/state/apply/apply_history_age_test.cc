@@ -12,25 +12,25 @@ class HistoryAge : public StateTest {
   static constexpr std::chrono::hours kAge{10};
 
   // Lets the cluster's clock run on, and deletes what the leader would delete.
-  Changes pass(std::chrono::milliseconds time) {
+  ChangeSet pass(std::chrono::milliseconds time) {
     for (const auto elapsed : {now_ + std::chrono::milliseconds(1), now_ + time}) {
       log::Command tick = commands.make();
-      tick.mutable_forget_history()->set_elapsed_ms(static_cast<std::uint64_t>(elapsed.count()));
-      done(tick);
+      tick.mutable_purge_history()->set_elapsed_ms(static_cast<std::uint64_t>(elapsed.count()));
+      run_ok(tick);
     }
     now_ += time;
-    const auto old = queries.forgettable({.versions = 100, .audit = 100 * kAge, .age = kAge}, Wall{}, 100).value();
-    log::Command forget = commands.make();
-    forget.mutable_forget_history()->mutable_releases()->Assign(old.releases.begin(), old.releases.end());
-    forget.mutable_forget_history()->mutable_tombstones()->Assign(old.tombstones.begin(), old.tombstones.end());
-    apply(forget);
+    const auto old = queries.find_purge_candidates({.max_releases = 100, .audit_ttl = 100 * kAge, .history_ttl = kAge}, Timestamp{}, 100).value();
+    log::Command purge = commands.make();
+    purge.mutable_purge_history()->mutable_releases()->Assign(old.release_ids.begin(), old.release_ids.end());
+    purge.mutable_purge_history()->mutable_tombstones()->Assign(old.tombstone_ids.begin(), old.tombstone_ids.end());
+    apply(purge);
     return commit();
   }
 
-  std::vector<Version> versions_of(const std::string& config) {
-    std::vector<Version> all;
-    for (const ReleaseInfo& each : queries.history(key(config), {}).value_or(Page<ReleaseInfo>()).items)
-      all.push_back(each.version);
+  std::vector<ReleaseNumber> release_numbers(const std::string& config) {
+    std::vector<ReleaseNumber> all;
+    for (const ReleaseInfo& entry : queries.list_releases(make_address(config), {}).value_or(Page<ReleaseInfo>()).items)
+      all.push_back(entry.number);
     return all;
   }
 
@@ -39,50 +39,50 @@ class HistoryAge : public StateTest {
 };
 
 TEST_F(HistoryAge, KeepsEachReleaseThatWasPublishedWithinIt) {
-  done(commands.publish(kKey, "a: 1\n"));
-  done(commands.publish(kKey, "a: 2\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 2\n"));
   pass(kAge - std::chrono::hours(1));
-  EXPECT_THAT(versions_of(kKey), testing::ElementsAre(2, 1));
-  done(commands.publish(kKey, "a: 3\n"));
+  EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(2, 1));
+  run_ok(commands.publish(kAddress, "a: 3\n"));
   pass(std::chrono::hours(2));
-  EXPECT_THAT(versions_of(kKey), testing::ElementsAre(3, 2));
+  EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(3, 2));
   pass(100 * kAge);
-  EXPECT_THAT(versions_of(kKey), testing::ElementsAre(3));
+  EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(3));
 }
 
 TEST_F(HistoryAge, ForgetsADeletedConfigWhoseKeyThenBeginsAnew) {
-  done(commands.publish(kKey, "a: 1\n"));
-  const Revision deleted = done(commands.remove(kKey)).revision();
-  EXPECT_THAT(pass(2 * kAge).forgotten, testing::IsEmpty()) << "the id of the newest release must not be used again";
-  done(commands.publish(kOther, "a: 1\n"));
-  EXPECT_EQ(pass(kAge).forgotten.at(0).key, kKey);
-  EXPECT_FALSE(release(kKey));
-  EXPECT_EQ(queries.forgotten().value().revision, deleted);
-  done(commands.publish(kKey, "a: 2\n"));
-  EXPECT_THAT(versions_of(kKey), testing::ElementsAre(1));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  const Revision deleted = run_ok(commands.remove(kAddress)).revision();
+  EXPECT_THAT(pass(2 * kAge).purged_configs, testing::IsEmpty()) << "the id of the newest release must not be used again";
+  run_ok(commands.publish(kOtherAddress, "a: 1\n"));
+  EXPECT_EQ(pass(kAge).purged_configs.at(0).address, kAddress);
+  EXPECT_FALSE(release(kAddress));
+  EXPECT_EQ(queries.get_purge_watermark().value().revision, deleted);
+  run_ok(commands.publish(kAddress, "a: 2\n"));
+  EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(1));
 }
 
 TEST_F(HistoryAge, KeepsADeletedConfigWithADraft) {
-  done(commands.publish(kKey, "a: 1\n"));
-  done(commands.remove(kKey));
-  done(commands.save_draft(kKey, "a: 2\n"));
-  done(commands.publish(kOther, "a: 1\n"));
-  EXPECT_THAT(pass(2 * kAge).forgotten, testing::IsEmpty());
-  done(commands.discard_draft(kKey));
-  EXPECT_THAT(pass(kAge).forgotten, testing::SizeIs(1));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.remove(kAddress));
+  run_ok(commands.save_draft(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kOtherAddress, "a: 1\n"));
+  EXPECT_THAT(pass(2 * kAge).purged_configs, testing::IsEmpty());
+  run_ok(commands.discard_draft(kAddress));
+  EXPECT_THAT(pass(kAge).purged_configs, testing::SizeIs(1));
 }
 
 TEST_F(HistoryAge, KeepsAConfigThatWasPublishedAgainMeanwhile) {
-  done(commands.publish(kKey, "a: 1\n"));
-  done(commands.remove(kKey));
-  done(commands.publish(kKey, "a: 2\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.remove(kAddress));
+  run_ok(commands.publish(kAddress, "a: 2\n"));
   log::Command late = commands.make();
-  late.mutable_forget_history()->add_releases(1);
+  late.mutable_purge_history()->add_releases(1);
   for (const std::uint64_t id : {2u, 3u})
-    late.mutable_forget_history()->add_tombstones(id);
-  done(commands.publish(kOther, "a: 1\n"));
-  done(late);
-  EXPECT_EQ(release(kKey)->version, 2u);
+    late.mutable_purge_history()->add_tombstones(id);
+  run_ok(commands.publish(kOtherAddress, "a: 1\n"));
+  run_ok(late);
+  EXPECT_EQ(release(kAddress)->number, 2u);
 }
 
 }  // namespace

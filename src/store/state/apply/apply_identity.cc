@@ -33,13 +33,13 @@ std::optional<StoredUser> find_user(Database& db, const std::string& name) {
       "FROM user WHERE name = ?",
       name);
   if (!rows.next()) return std::nullopt;
-  return StoredUser{.display_name = rows.text(0),
-                    .password_hash = rows.text(1),
-                    .disabled = rows.flag(2),
-                    .token_epoch = rows.number(3),
-                    .account = rows.text(4),
-                    .groups = LinesCodec::parse(rows.view(5)),
-                    .disabled_by_directory = rows.flag(6)};
+  return StoredUser{.display_name = rows.get_string(0),
+                    .password_hash = rows.get_string(1),
+                    .disabled = rows.get_bool(2),
+                    .token_epoch = rows.get_uint(3),
+                    .account = rows.get_string(4),
+                    .groups = LineListCodec::parse(rows.get_view(5)),
+                    .disabled_by_directory = rows.get_bool(6)};
 }
 
 Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
@@ -50,13 +50,13 @@ Result<StoredUser> require_user(ApplyContext& context, const std::string& name) 
 
 // Another enabled user must keep all permissions. Teams do not count: a directory could empty them.
 Result<> require_other_administrator(ApplyContext& context, const std::string& user) {
-  bool is_one = false, is_another = false;
+  bool is_admin = false, has_other_admin = false;
   Rows rows = context.db.query(
       "SELECT g.user FROM role_grant g JOIN user u ON u.name = g.user WHERE g.role = 'admin' AND g.environment = '' "
       "AND g.application = '' AND g.team = '' AND u.disabled = 0");
   while (rows.next())
-    (rows.view(0) == user ? is_one : is_another) = true;
-  if (!is_one || is_another) return {};
+    (rows.get_view(0) == user ? is_admin : has_other_admin) = true;
+  if (!is_admin || has_other_admin) return {};
   return fail(errors::LastAdministrator{.user = user});
 }
 
@@ -64,33 +64,33 @@ void add_user(ApplyContext& context, const std::string& name, const std::string&
               const std::string& password_hash, bool disabled, const std::string& account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.revision();
-  context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name, Blob{password_hash},
+  context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name, Blob{password_hash},
                  disabled, context.command.time_ms(), token_epoch, context.revision(), account);
-  context.cursor.changes.identity = true;
+  context.cursor.changes.identity_changed = true;
 }
 
 void revoke_all_tokens(ApplyContext& context, const std::string& user) {
-  context.db.run("UPDATE user SET token_epoch = ? WHERE name = ?", context.revision(), user);
-  context.db.run("DELETE FROM revoked_token WHERE user = ?", user);  // the new token epoch rejects them
-  context.cursor.changes.identity = true;
+  context.db.execute("UPDATE user SET token_epoch = ? WHERE name = ?", context.revision(), user);
+  context.db.execute("DELETE FROM revoked_token WHERE user = ?", user);  // the new token epoch rejects them
+  context.cursor.changes.identity_changed = true;
 }
 
 // Expired tokens are rejected anyway, and are not counted.
-std::uint64_t count_revoked(ApplyContext& context, const std::string& user) {
+std::uint64_t count_revoked_tokens(ApplyContext& context, const std::string& user) {
   Rows rows = context.db.query("SELECT count(*) FROM revoked_token WHERE user = ? AND expires >= ?", user,
                                context.command.time_ms());
-  return rows.next() ? rows.number(0) : 0;
+  return rows.next() ? rows.get_uint(0) : 0;
 }
 
 // All nodes keep all keys in memory, so users who are not administrators have a limit.
-Result<> check_room_for_delegated_key(ApplyContext& context) {
+Result<> check_delegated_key_quota(ApplyContext& context) {
   constexpr std::uint64_t kMaxDelegatedKeys = 1000;
   const std::string& user = context.command.actor();
   TRYV(require_user(context, user));  // if it has just been deleted, nothing would end the key
   Rows rows = context.db.query(
       "SELECT count(*) FROM access_key WHERE created_by = ? AND revoked = 0 AND (expires IS NULL OR expires > ?)", user,
       context.command.time_ms());
-  if (!rows.next() || rows.number(0) < kMaxDelegatedKeys) return {};
+  if (!rows.next() || rows.get_uint(0) < kMaxDelegatedKeys) return {};
   return fail(errors::TooManyKeysOfUser{.user = user, .limit = kMaxDelegatedKeys});
 }
 
@@ -100,24 +100,24 @@ std::string describe(const std::string& display_name, bool disabled, bool passwo
   if (by_directory) object["disabled_by_directory"] = true;
   if (password_changed) object["password"] = "changed";
   if (!groups.empty()) object["groups"] = boost::json::array(groups.begin(), groups.end());
-  return json_text(object);
+  return to_json_string(object);
 }
 
 // Sorted, each once. Without the names that no team can have, and that the column cannot store.
-std::vector<std::string> groups_in(const log::PutUser& what) {
+std::vector<std::string> normalize_groups(const log::PutUser& op) {
   std::set<std::string> names;
-  for (const std::string& name : what.groups().names()) {
+  for (const std::string& name : op.groups().names()) {
     if (!name.empty() && !name.contains('\n')) names.insert(name);
   }
   return {names.begin(), names.end()};
 }
 
 void store_groups(ApplyContext& context, const std::string& user, const std::vector<std::string>& groups) {
-  context.db.run("UPDATE user SET group_names = ? WHERE name = ?", LinesCodec::write(groups), user);
+  context.db.execute("UPDATE user SET group_names = ? WHERE name = ?", LineListCodec::write(groups), user);
   touch_owned_subscriptions(context, user);
 }
 
-std::string lines(const google::protobuf::RepeatedPtrField<std::string>& items) {
+std::string join_lines(const google::protobuf::RepeatedPtrField<std::string>& items) {
   std::string text;
   for (const std::string& item : items) {
     if (!text.empty()) text += '\n';
@@ -128,251 +128,251 @@ std::string lines(const google::protobuf::RepeatedPtrField<std::string>& items) 
 
 }  // namespace
 
-Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
-  context.set_action(AuditAction::initialize, what.cluster_id());
+Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
+  context.set_action(AuditAction::initialize, op.cluster_id());
   if (!context.cursor.position.cluster_id.empty()) return fail(errors::InstallationExists{});
-  context.cursor.position.cluster_id = what.cluster_id();
-  context.cursor.position.version = std::max(context.cursor.position.version, what.version());
-  if (!what.keyring().empty()) put_keyring(context, what.keyring());
-  for (const std::string& name : what.environments()) {
-    context.db.run("INSERT OR IGNORE INTO environment (name, description, revision, created) VALUES (?, '', ?, ?)",
+  context.cursor.position.cluster_id = op.cluster_id();
+  context.cursor.position.command_version = std::max(context.cursor.position.command_version, op.version());
+  if (!op.keyring().empty()) put_keyring(context, op.keyring());
+  for (const std::string& name : op.environments()) {
+    context.db.execute("INSERT OR IGNORE INTO environment (name, description, revision, created) VALUES (?, '', ?, ?)",
                    name, context.revision(), context.command.time_ms());
   }
-  for (const log::PutEnvironment& one : what.details()) {
-    context.db.run("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", one.order(),
-                   one.color(), one.production(), one.name());
+  for (const log::PutEnvironment& item : op.environment_details()) {
+    context.db.execute("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", item.order(),
+                   item.color(), item.production(), item.name());
   }
-  TRYV(apply(context, what.token_keys()));
-  for (const log::PutMapping& mapping : what.mappings())
+  TRYV(apply(context, op.token_keys()));
+  for (const log::PutMapping& mapping : op.mappings())
     store_mapping(context, mapping);
-  add_user(context, what.admin_name(), "Administrator", what.admin_password_hash(), false);
-  context.db.run("INSERT INTO role_grant VALUES (?, 'admin', '', '', '')", what.admin_name());
+  add_user(context, op.admin_name(), "Administrator", op.admin_password_hash(), false);
+  context.db.execute("INSERT INTO role_grant VALUES (?, 'admin', '', '', '')", op.admin_name());
   context.outcome.set_created(true);
   context.audit_change(
-      "", json_text({{"administrator", what.admin_name()},
-                     {"environments", boost::json::array(what.environments().begin(), what.environments().end())}}));
+      "", to_json_string({{"administrator", op.admin_name()},
+                     {"environments", boost::json::array(op.environments().begin(), op.environments().end())}}));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::PutUser& what) {
-  const auto before = find_user(context.db, what.name());
-  context.set_action(before && !what.create_only() ? AuditAction::user_update : AuditAction::user_create, what.name());
-  TRYV(check_credential_is_sealed(context, what.password_hash()));
-  if (!what.expected_account().empty() &&
-      (!before || before->account != what.expected_account() || (before->disabled && !before->disabled_by_directory))) {
-    return fail(errors::UserChangedMeanwhile{.user = what.name()});
+Result<> apply(ApplyContext& context, const log::PutUser& op) {
+  const auto before = find_user(context.db, op.name());
+  context.set_action(before && !op.create_only() ? AuditAction::user_update : AuditAction::user_create, op.name());
+  TRYV(check_credential_is_encrypted(context, op.password_hash()));
+  if (!op.expected_account().empty() &&
+      (!before || before->account != op.expected_account() || (before->disabled && !before->disabled_by_directory))) {
+    return fail(errors::UserChangedMeanwhile{.user = op.name()});
   }
   if (!before) {
-    const std::string& account = what.account();
-    if (what.password_hash().empty() && account.empty())
-      return fail(errors::CreatedUserWithoutPassword{.name = what.name()});
+    const std::string& account = op.account();
+    if (op.password_hash().empty() && account.empty())
+      return fail(errors::CreatedUserWithoutPassword{.name = op.name()});
     if (!account.empty() && context.db.query("SELECT 1 FROM user WHERE account = ?", account).next())
       return fail(errors::ProviderAccountHasUser{});
-    add_user(context, what.name(), what.display_name(), what.password_hash(), what.disabled(), account);
-    if (!account.empty()) recognise_sso_author(context.db, what.name(), account);
+    add_user(context, op.name(), op.display_name(), op.password_hash(), op.disabled(), account);
+    if (!account.empty()) relink_sso_author(context.db, op.name(), account);
     context.outcome.set_created(true);
-    const std::vector<std::string> first_groups = groups_in(what);
-    if (!first_groups.empty()) store_groups(context, what.name(), first_groups);
-    context.audit_change("", describe(what.display_name(), what.disabled(), false, first_groups));
+    const std::vector<std::string> first_groups = normalize_groups(op);
+    if (!first_groups.empty()) store_groups(context, op.name(), first_groups);
+    context.audit_change("", describe(op.display_name(), op.disabled(), false, first_groups));
     return {};
   }
-  if (what.create_only()) return fail(errors::UserExists{.name = what.name()});
-  const bool new_password = !what.password_hash().empty() && what.password_hash() != before->password_hash;
-  const std::string display_name = what.has_display_name() ? what.display_name() : before->display_name;
-  const bool disabled = what.has_disabled() ? what.disabled() : before->disabled;
-  const std::vector<std::string> groups = what.has_groups() ? groups_in(what) : before->groups;
-  const bool by_directory = what.has_disabled() ? disabled && what.by_directory() : before->disabled_by_directory;
+  if (op.create_only()) return fail(errors::UserExists{.name = op.name()});
+  const bool new_password = !op.password_hash().empty() && op.password_hash() != before->password_hash;
+  const std::string display_name = op.has_display_name() ? op.display_name() : before->display_name;
+  const bool disabled = op.has_disabled() ? op.disabled() : before->disabled;
+  const std::vector<std::string> groups = op.has_groups() ? normalize_groups(op) : before->groups;
+  const bool by_directory = op.has_disabled() ? disabled && op.disabled_by_directory() : before->disabled_by_directory;
   if (!new_password && display_name == before->display_name && disabled == before->disabled &&
       groups == before->groups && by_directory == before->disabled_by_directory) {
     context.audit_unchanged();
     return {};
   }
   if (disabled && !before->disabled) {
-    if (!by_directory) TRYV(require_other_administrator(context, what.name()));  // a person who has left keeps nothing
-    list_dependents_of_user(context, what.name(), UserEnd::disabled);
+    if (!by_directory) TRYV(require_other_administrator(context, op.name()));  // a person who has left keeps nothing
+    report_user_dependents(context, op.name(), UserDeactivation::disabled);
   }
-  context.db.run(
+  context.db.execute(
       "UPDATE user SET display_name = ?, disabled = ?, disabled_by_directory = ?, revision = ? WHERE name = ?",
-      display_name, disabled, by_directory, context.revision(), what.name());
+      display_name, disabled, by_directory, context.revision(), op.name());
   if (new_password)
-    context.db.run("UPDATE user SET password_hash = ?, password_reset = 0 WHERE name = ?", Blob{what.password_hash()},
-                   what.name());
-  if (groups != before->groups) store_groups(context, what.name(), groups);
+    context.db.execute("UPDATE user SET password_hash = ?, password_reset = 0 WHERE name = ?", Blob{op.password_hash()},
+                   op.name());
+  if (groups != before->groups) store_groups(context, op.name(), groups);
   // Old tokens of a user must not become valid again when the user is enabled.
-  if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, what.name());
-  if (new_password || (!disabled && before->disabled)) context.cursor.changes.unlocked_users.push_back(what.name());
-  context.cursor.changes.identity = true;
+  if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, op.name());
+  if (new_password || (!disabled && before->disabled)) context.cursor.changes.unlocked_users.push_back(op.name());
+  context.cursor.changes.identity_changed = true;
   context.audit_change(
       describe(before->display_name, before->disabled, false, before->groups, before->disabled_by_directory),
       describe(display_name, disabled, new_password, groups, by_directory));
-  if (disabled && !before->disabled) end_dependents_of_user(context, what.name(), UserEnd::disabled);
-  if (!disabled && before->disabled) touch_owned_subscriptions(context, what.name());
+  if (disabled && !before->disabled) deactivate_user_dependents(context, op.name(), UserDeactivation::disabled);
+  if (!disabled && before->disabled) touch_owned_subscriptions(context, op.name());
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
-  context.set_action(AuditAction::user_delete, what.name());
-  TRY(const StoredUser before, require_user(context, what.name()));
-  TRYV(require_other_administrator(context, what.name()));
-  list_dependents_of_user(context, what.name(), UserEnd::deleted);
-  context.db.run("DELETE FROM user WHERE name = ?", what.name());
-  context.db.run("DELETE FROM role_grant WHERE user = ?", what.name());
-  context.db.run(
+Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
+  context.set_action(AuditAction::user_delete, op.name());
+  TRY(const StoredUser before, require_user(context, op.name()));
+  TRYV(require_other_administrator(context, op.name()));
+  report_user_dependents(context, op.name(), UserDeactivation::deleted);
+  context.db.execute("DELETE FROM user WHERE name = ?", op.name());
+  context.db.execute("DELETE FROM role_grant WHERE user = ?", op.name());
+  context.db.execute(
       "UPDATE team SET revision = ? WHERE name IN (SELECT team FROM team_member WHERE is_group = 0 AND name = ?)",
-      context.revision(), what.name());
-  context.db.run("DELETE FROM team_member WHERE is_group = 0 AND name = ?", what.name());
-  context.db.run("DELETE FROM revoked_token WHERE user = ?", what.name());
-  context.cursor.changes.identity = true;
+      context.revision(), op.name());
+  context.db.execute("DELETE FROM team_member WHERE is_group = 0 AND name = ?", op.name());
+  context.db.execute("DELETE FROM revoked_token WHERE user = ?", op.name());
+  context.cursor.changes.identity_changed = true;
   context.audit_change(describe(before.display_name, before.disabled, false), "");
-  if (!before.account.empty()) remember_sso_author(context.db, what.name(), before.account);
-  end_dependents_of_user(context, what.name(), UserEnd::deleted);
+  if (!before.account.empty()) record_deleted_sso_author(context.db, op.name(), before.account);
+  deactivate_user_dependents(context, op.name(), UserDeactivation::deleted);
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::SetPassword& what) {
-  context.set_action(what.reset() ? AuditAction::user_reset_password : AuditAction::user_password, what.name());
-  TRYV(check_credential_is_sealed(context, what.password_hash()));
-  TRY(const StoredUser before, require_user(context, what.name()));
-  if (what.epoch() != 0 && what.epoch() != before.token_epoch) {
-    return fail(errors::PasswordChangedMeanwhile{.user = what.name()});
+Result<> apply(ApplyContext& context, const log::SetPassword& op) {
+  context.set_action(op.reset() ? AuditAction::user_reset_password : AuditAction::user_password, op.name());
+  TRYV(check_credential_is_encrypted(context, op.password_hash()));
+  TRY(const StoredUser before, require_user(context, op.name()));
+  if (op.epoch() != 0 && op.epoch() != before.token_epoch) {
+    return fail(errors::PasswordChangedMeanwhile{.user = op.name()});
   }
-  if (what.reset() && before.disabled) {
-    return fail(errors::ResetUserDisabled{.user = what.name()});
+  if (op.reset() && before.disabled) {
+    return fail(errors::ResetUserDisabled{.user = op.name()});
   }
-  context.db.run("UPDATE user SET password_hash = ?, password_reset = ?, revision = ? WHERE name = ?",
-                 Blob{what.password_hash()}, what.reset() ? context.command.time_ms() : 0, context.revision(),
-                 what.name());
-  revoke_all_tokens(context, what.name());
-  context.cursor.changes.unlocked_users.push_back(what.name());
-  context.audit_change("", json_text({{"password", "changed"}}));
+  context.db.execute("UPDATE user SET password_hash = ?, password_reset = ?, revision = ? WHERE name = ?",
+                 Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0, context.revision(),
+                 op.name());
+  revoke_all_tokens(context, op.name());
+  context.cursor.changes.unlocked_users.push_back(op.name());
+  context.audit_change("", to_json_string({{"password", "changed"}}));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
-  context.set_action(what.revoke() ? AuditAction::grant_revoke : AuditAction::grant_add, what.user());
-  TRYV(require_user(context, what.user()));
-  TRY(const Role role, parse_role(what.role()));
-  const Grant grant{role, scope_of_command(what.scope())};
-  const bool there =
+Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
+  context.set_action(op.revoke() ? AuditAction::grant_revoke : AuditAction::grant_add, op.user());
+  TRYV(require_user(context, op.user()));
+  TRY(const Role role, parse_role(op.role()));
+  const Grant grant{role, scope_from_proto(op.scope())};
+  const bool exists =
       context.db
           .query(
               "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
               "application = ? AND team = ?",
-              what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.team)
+              op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team)
           .next();
-  if (what.revoke()) {
-    if (!there) {
-      return fail(errors::GrantNotFound{.user = what.user(), .role = what.role(), .scope = scope_phrase(grant.scope)});
+  if (op.revoke()) {
+    if (!exists) {
+      return fail(errors::GrantNotFound{.user = op.user(), .role = op.role(), .scope = localize_scope(grant.scope)});
     }
-    if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, what.user()));
-    list_dependents_of_grant(context, what.user(), grant);
-    context.db.run(
+    if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, op.user()));
+    report_grant_dependents(context, op.user(), grant);
+    context.db.execute(
         "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
-        what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
+        op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
   } else {
     TRYV(require_scope(context, grant.scope));
-    if (there) {
+    if (exists) {
       context.audit_unchanged();
       return {};
     }
-    context.db.run("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", what.user(), what.role(), grant.scope.environment,
+    context.db.execute("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", op.user(), op.role(), grant.scope.environment,
                    grant.scope.application, grant.scope.team);
     context.outcome.set_created(true);
   }
-  context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), what.user());
-  if (allows(role, Permission::manage_applications)) touch_owned_subscriptions(context, what.user());
-  context.cursor.changes.identity = true;
-  context.audit_change(what.revoke() ? describe_grant(grant) : "", what.revoke() ? "" : describe_grant(grant));
+  context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.revision(), op.user());
+  if (role_allows(role, Permission::manage_applications)) touch_owned_subscriptions(context, op.user());
+  context.cursor.changes.identity_changed = true;
+  context.audit_change(op.revoke() ? describe_grant(grant) : "", op.revoke() ? "" : describe_grant(grant));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
-  context.set_action(AuditAction::key_create, what.id());
-  TRYV(check_credential_is_sealed(context, what.sealed()));
-  if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", what.id()).next())
-    return fail(errors::AccessKeyExists{.id = what.id()});
-  if (!what.environment().empty()) TRYV(require_environment(context, what.environment()));
-  if (what.delegated()) TRYV(check_room_for_delegated_key(context));
+Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
+  context.set_action(AuditAction::key_create, op.id());
+  TRYV(check_credential_is_encrypted(context, op.encrypted_text()));
+  if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", op.id()).next())
+    return fail(errors::AccessKeyExists{.id = op.id()});
+  if (!op.environment().empty()) TRYV(require_environment(context, op.environment()));
+  if (op.delegated()) TRYV(check_delegated_key_quota(context));
   std::optional<std::int64_t> expires;
-  if (what.expires_ms() != 0) expires = what.expires_ms();
-  const bool secrets = what.role().empty() && !what.without_secrets();
-  context.db.run("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)", what.id(),
-                 what.secret_hash(), what.description(), lines(what.applications()), what.environment(),
-                 lines(what.addresses()), expires, context.command.actor(), context.command.time_ms(),
-                 context.revision(), Blob{what.sealed()}, what.role().empty() ? std::string("viewer") : what.role(),
-                 secrets, what.delegated(), what.name());
-  context.cursor.changes.identity = true;
+  if (op.expires_ms() != 0) expires = op.expires_ms();
+  const bool secrets = op.role().empty() && !op.exclude_secrets();
+  context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)", op.id(),
+                 op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
+                 join_lines(op.addresses()), expires, context.command.actor(), context.command.time_ms(),
+                 context.revision(), Blob{op.encrypted_text()}, op.role().empty() ? std::string("viewer") : op.role(),
+                 secrets, op.delegated(), op.name());
+  context.cursor.changes.identity_changed = true;
   context.outcome.set_created(true);
-  context.outcome.set_id(what.id());
-  boost::json::object made{{"applications", boost::json::array(what.applications().begin(), what.applications().end())},
+  context.outcome.set_id(op.id());
+  boost::json::object details{{"applications", boost::json::array(op.applications().begin(), op.applications().end())},
                            {"secrets", secrets},
-                           {"environment", what.environment()},
-                           {"description", what.description()},
-                           {"addresses", boost::json::array(what.addresses().begin(), what.addresses().end())},
-                           {"expires_ms", what.expires_ms()}};
-  if (!what.name().empty()) made["name"] = what.name();
-  if (!what.role().empty()) made["role"] = what.role();
-  if (what.delegated()) made["delegated"] = true;
-  if (const auto rule = stored_workload_rule(what.secret_hash())) made["workload"] = stored_form(*rule);
-  context.audit_change("", json_text(made));
+                           {"environment", op.environment()},
+                           {"description", op.description()},
+                           {"addresses", boost::json::array(op.addresses().begin(), op.addresses().end())},
+                           {"expires_ms", op.expires_ms()}};
+  if (!op.name().empty()) details["name"] = op.name();
+  if (!op.role().empty()) details["role"] = op.role();
+  if (op.delegated()) details["delegated"] = true;
+  if (const auto rule = decode_workload_rule(op.secret_hash())) details["workload"] = encode_workload_rule(*rule);
+  context.audit_change("", to_json_string(details));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what) {
-  context.set_action(AuditAction::key_revoke, what.id());
+Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op) {
+  context.set_action(AuditAction::key_revoke, op.id());
   {
-    Rows rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", what.id());
-    if (!rows.next()) return fail(errors::AccessKeyNotFound{.id = what.id()});
-    if (rows.flag(0)) {
+    Rows rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", op.id());
+    if (!rows.next()) return fail(errors::AccessKeyNotFound{.id = op.id()});
+    if (rows.get_bool(0)) {
       context.audit_unchanged();
       return {};
     }
   }
-  list_dependents_of_key(context, what.id());
-  context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), what.id());
-  context.cursor.changes.identity = true;
+  report_access_key_dependents(context, op.id());
+  context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), op.id());
+  context.cursor.changes.identity_changed = true;
   context.audit_change(R"({"revoked":false})", R"({"revoked":true})");
-  end_dependents_of_key(context, what.id());
+  deactivate_access_key_dependents(context, op.id());
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::RevokeToken& what) {
-  context.set_action(AuditAction::token_revoke, what.user());
-  context.db.run("INSERT OR REPLACE INTO revoked_token VALUES (?, ?, ?, ?)", what.token_id(), what.user(),
-                 what.expires_ms(), context.revision());
-  boost::json::object after{{"token_id", what.token_id()}};
-  if (count_revoked(context, what.user()) > context.options.revoked_tokens_per_user) {
-    revoke_all_tokens(context, what.user());
+Result<> apply(ApplyContext& context, const log::RevokeToken& op) {
+  context.set_action(AuditAction::token_revoke, op.user());
+  context.db.execute("INSERT OR REPLACE INTO revoked_token VALUES (?, ?, ?, ?)", op.token_id(), op.user(),
+                 op.expires_ms(), context.revision());
+  boost::json::object after{{"token_id", op.token_id()}};
+  if (count_revoked_tokens(context, op.user()) > context.options.max_revoked_tokens_per_user) {
+    revoke_all_tokens(context, op.user());
     after["all_tokens"] = "ended";
   } else {
-    context.cursor.changes.revoked_tokens.push_back({.id = what.token_id(), .expires = wall(what.expires_ms())});
+    context.cursor.changes.revoked_tokens.push_back({.id = op.token_id(), .expires_at = from_unix_ms(op.expires_ms())});
   }
-  context.audit_change("", json_text(after));
+  context.audit_change("", to_json_string(after));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::PutTokenKeys& what) {
-  context.db.run("DELETE FROM token_key");
-  for (const std::string& key : what.public_keys())
-    context.db.run("INSERT OR IGNORE INTO token_key VALUES (?)", key);
-  context.cursor.changes.identity = true;
+Result<> apply(ApplyContext& context, const log::PutTokenKeys& op) {
+  context.db.execute("DELETE FROM token_key");
+  for (const std::string& key : op.public_keys())
+    context.db.execute("INSERT OR IGNORE INTO token_key VALUES (?)", key);
+  context.cursor.changes.identity_changed = true;
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::RaiseVersion& what) {
-  context.cursor.position.version = std::max(context.cursor.position.version, what.version());
+Result<> apply(ApplyContext& context, const log::RaiseVersion& op) {
+  context.cursor.position.command_version = std::max(context.cursor.position.command_version, op.version());
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::RecordAudit& what) {
-  context.set_action(what.unlocked_user().empty() ? AuditAction::audit_record : AuditAction::user_unlock,
-                     what.unlocked_user());
-  if (!what.unlocked_user().empty()) {
-    TRYV(require_user(context, what.unlocked_user()));
-    context.audit_attempt(context.record(), std::string(kLastingShare));
-    context.cursor.changes.unlocked_users.push_back(what.unlocked_user());
+Result<> apply(ApplyContext& context, const log::RecordAudit& op) {
+  context.set_action(op.unlocked_user().empty() ? AuditAction::audit_record : AuditAction::user_unlock,
+                     op.unlocked_user());
+  if (!op.unlocked_user().empty()) {
+    TRYV(require_user(context, op.unlocked_user()));
+    context.audit_attempt(context.make_audit_record(), std::string(kRetainedAuditBucket));
+    context.cursor.changes.unlocked_users.push_back(op.unlocked_user());
   }
-  store_sent_records(context, what);
+  store_audit_records(context, op);
   return {};
 }
 

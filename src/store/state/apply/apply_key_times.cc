@@ -14,32 +14,32 @@
 
 namespace cc::state {
 
-Result<> apply(ApplyContext& context, const log::RecordKeyUses& what) {
-  for (const log::RecordKeyUses::Use& use : what.uses()) {
+Result<> apply(ApplyContext& context, const log::RecordKeyUses& op) {
+  for (const log::RecordKeyUses::Use& use : op.uses()) {
     const std::int64_t time = std::min<std::int64_t>(use.time_ms(), context.command.time_ms());
-    context.db.run("UPDATE access_key SET last_used = max(last_used, ?) WHERE id = ?", time, use.id());
+    context.db.execute("UPDATE access_key SET last_used = max(last_used, ?) WHERE id = ?", time, use.id());
   }
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::WarnOfKeyExpiry& what) {
-  context.set_action(AuditAction::key_expiring, what.id());
+Result<> apply(ApplyContext& context, const log::WarnKeyExpiry& op) {
+  context.set_action(AuditAction::key_expiring, op.id());
   boost::json::object after;
   {
     Rows rows = context.db.query(
         "SELECT name, expires, environment, applications, created_by FROM access_key "
         "WHERE id = ? AND revoked = 0 AND warned = 0 AND expires IS NOT NULL",
-        what.id());
+        op.id());
     if (!rows.next()) return {};
-    const std::vector<std::string> applications = LinesCodec::parse(rows.view(3));
-    after["name"] = rows.text(0);
-    after["expires"] = format_time(rows.time(1));
-    after["environment"] = rows.text(2);
+    const std::vector<std::string> applications = LineListCodec::parse(rows.get_view(3));
+    after["name"] = rows.get_string(0);
+    after["expires"] = format_time(rows.get_time(1));
+    after["environment"] = rows.get_string(2);
     after["applications"] = boost::json::array(applications.begin(), applications.end());
-    after["created_by"] = rows.text(4);
+    after["created_by"] = rows.get_string(4);
   }
-  context.db.run("UPDATE access_key SET warned = 1 WHERE id = ?", what.id());
-  context.audit_change("", json_text(after));
+  context.db.execute("UPDATE access_key SET warned = 1 WHERE id = ?", op.id());
+  context.audit_change("", to_json_string(after));
   return {};
 }
 

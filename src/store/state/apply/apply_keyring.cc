@@ -9,61 +9,61 @@ namespace cc::state {
 
 void put_keyring(ApplyContext& context, const std::string& wrapped) {
   // A stolen encryption key would open a copy of the previous keyring in a free page.
-  context.db.execute("PRAGMA secure_delete = ON; DELETE FROM keyring; PRAGMA secure_delete = FAST");
-  context.db.run("INSERT INTO keyring VALUES (?, ?)", ++context.cursor.keyring, Blob{wrapped});
-  context.cursor.key_ids = key_ids_in(wrapped);
-  context.cursor.changes.keyring = true;
+  context.db.execute_script("PRAGMA secure_delete = ON; DELETE FROM keyring; PRAGMA secure_delete = FAST");
+  context.db.execute("INSERT INTO keyring VALUES (?, ?)", ++context.cursor.keyring_generation, Blob{wrapped});
+  context.cursor.key_ids = keyring_key_ids(wrapped);
+  context.cursor.changes.keyring_changed = true;
 }
 
-Result<> check_key_of_command(ApplyContext& context) {
-  const std::string& id = context.command.key_id();
+Result<> check_encryption_key_active(ApplyContext& context) {
+  const std::string& id = context.command.encryption_key_id();
   if (id.empty() || has_key_id(context.cursor.key_ids, id)) return {};
   context.outdated = true;  // the same request can be made again
   return fail(errors::KeyRetiredMeanwhile{});
 }
 
-void note_key_of_command(ApplyContext& context) {
+void record_encryption_key_use(ApplyContext& context) {
   const log::Command& command = context.command;
-  if (command.key_id().empty() || command.has_put_keyring() || context.cursor.key_ids.ends_with(command.key_id()))
+  if (command.encryption_key_id().empty() || command.has_put_keyring() || context.cursor.key_ids.ends_with(command.encryption_key_id()))
     return;
-  context.db.run("UPDATE keyring SET number = ?", ++context.cursor.keyring);
+  context.db.execute("UPDATE keyring SET number = ?", ++context.cursor.keyring_generation);
 }
 
-Result<> check_credential_is_sealed(ApplyContext& context, std::string_view bytes) {
-  if (context.cursor.keyring == 0 || bytes.empty() || is_sealed(bytes)) return {};
+Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view bytes) {
+  if (context.cursor.keyring_generation == 0 || bytes.empty() || is_encrypted(bytes)) return {};
   context.outdated = true;
   return fail(errors::CredentialNotEncrypted{});
 }
 
-Result<> check_sealed(ApplyContext& context, const std::string& key, std::string_view content, bool wanted) {
-  if (context.cursor.keyring == 0 || is_sealed(content) == wanted) return {};
-  if (wanted) return context.refuse_outdated(errors::ConfigBecameSecret{.key = key});
-  return context.refuse_outdated(errors::ConfigBecamePlain{.key = key});
+Result<> check_encryption(ApplyContext& context, const std::string& address, std::string_view content, bool expect_encrypted) {
+  if (context.cursor.keyring_generation == 0 || is_encrypted(content) == expect_encrypted) return {};
+  if (expect_encrypted) return context.reject_as_outdated(errors::ConfigBecameSecret{.key = address});
+  return context.reject_as_outdated(errors::ConfigBecamePlain{.key = address});
 }
 
-Result<> apply(ApplyContext& context, const log::PutKeyring& what) {
-  context.set_action(find_audit_action(what.action()).value_or(AuditAction::encryption_begin), "");
-  if (what.after() != context.cursor.keyring) {
+Result<> apply(ApplyContext& context, const log::PutKeyring& op) {
+  context.set_action(find_audit_action(op.action()).value_or(AuditAction::encryption_begin), "");
+  if (op.expected_generation() != context.cursor.keyring_generation) {
     context.outdated = context.action() != AuditAction::encryption_rotate;  // the leader tries again, without a record
     return fail(errors::KeyringChangedMeanwhile{});
   }
-  put_keyring(context, what.wrapped());
-  context.audit_change("", what.details());
+  put_keyring(context, op.wrapped_keyring());
+  context.audit_change("", op.details());
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::Reencrypt& what) {
-  for (const log::Reencrypt::One& one : what.items()) {
+Result<> apply(ApplyContext& context, const log::Reencrypt& op) {
+  for (const log::Reencrypt::Item& item : op.items()) {
     replace_encrypted_item(context.db,
-                           {.kind = static_cast<EncryptedItem::Kind>(one.kind()),
-                            .key = one.key(),
-                            .name = one.name(),
-                            .number = one.number(),
-                            .place = "",
-                            .bytes = one.content()},
-                           one.before());
+                           {.kind = static_cast<EncryptedItem::Kind>(item.kind()),
+                            .key = item.address(),
+                            .name = item.name(),
+                            .number = item.number(),
+                            .encryption_context = "",
+                            .bytes = item.content()},
+                           item.old_sha256());
   }
-  context.cursor.configs = {};  // it has checksums of the replaced bytes
+  context.cursor.latest_releases = {};  // it has checksums of the replaced bytes
   return {};
 }
 

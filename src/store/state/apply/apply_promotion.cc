@@ -16,59 +16,59 @@ namespace cc::state {
 namespace {
 
 std::string describe_keys(const std::string& patterns) {
-  return json_text({{"patterns", patterns}});
+  return to_json_string({{"patterns", patterns}});
 }
 
 // Describes the draft with the config from which it was promoted.
 std::string describe_promoted(const ApplyContext& context, const PlannedDraft& planned,
-                              const log::PromoteConfigs::One& one) {
-  std::string text = describe_after(context, planned);
+                              const log::PromoteConfigs::Item& item) {
+  std::string text = describe_new_draft(context, planned);
   text.pop_back();
   return text + fmt::format(R"(,"from":{},"from_version":{}}})",
-                            boost::json::serialize(boost::json::string(one.from())), one.from_version());
+                            boost::json::serialize(boost::json::string(item.source_environment())), item.source_release());
 }
 
 }  // namespace
 
-Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what) {
-  context.set_action(AuditAction::environment_keys_update, what.application().empty() ? "*" : what.application());
-  if (!what.application().empty() &&
-      !context.db.query("SELECT 1 FROM application WHERE name = ?", what.application()).next())
-    return fail(errors::UnknownApplication{.name = what.application()});
+Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
+  context.set_action(AuditAction::environment_keys_update, op.application().empty() ? "*" : op.application());
+  if (!op.application().empty() &&
+      !context.db.query("SELECT 1 FROM application WHERE name = ?", op.application()).next())
+    return fail(errors::UnknownApplication{.name = op.application()});
   std::optional<std::string> before;
-  if (Rows rows = context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", what.application());
+  if (Rows rows = context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", op.application());
       rows.next())
-    before = rows.text(0);
-  const std::string after = fmt::format("{}", fmt::join(what.patterns(), "\n"));
-  if (what.reset() ? !before : before == after) {
+    before = rows.get_string(0);
+  const std::string after = fmt::format("{}", fmt::join(op.patterns(), "\n"));
+  if (op.reset() ? !before : before == after) {
     context.audit_unchanged();
     return {};
   }
-  if (what.reset()) {
-    context.db.run("DELETE FROM environment_keys WHERE application = ?", what.application());
+  if (op.reset()) {
+    context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.application());
   } else {
-    context.db.run("INSERT OR REPLACE INTO environment_keys VALUES (?, ?, ?)", what.application(), after,
+    context.db.execute("INSERT OR REPLACE INTO environment_keys VALUES (?, ?, ?)", op.application(), after,
                    context.revision());
   }
-  context.audit_change(before ? describe_keys(*before) : "", what.reset() ? "" : describe_keys(after));
+  context.audit_change(before ? describe_keys(*before) : "", op.reset() ? "" : describe_keys(after));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::PromoteConfigs& what) {
+Result<> apply(ApplyContext& context, const log::PromoteConfigs& op) {
   constexpr auto kAction = AuditAction::draft_promote;
-  std::vector<PlannedDraft> all;
-  std::set<std::string> keys;
-  for (const auto& one : what.configs()) {
-    const std::string key = key_of(one.draft().key()).to_string();
-    context.set_action(kAction, key);
-    if (!keys.insert(key).second) return fail(errors::ConfigGivenTwice{.key = key});
-    TRY(PlannedDraft planned, plan_draft(context, one.draft(), one.secret()));
-    all.push_back(std::move(planned));
+  std::vector<PlannedDraft> plans;
+  std::set<std::string> addresses;
+  for (const auto& item : op.configs()) {
+    const std::string address = to_config_address(item.draft().address()).to_string();
+    context.set_action(kAction, address);
+    if (!addresses.insert(address).second) return fail(errors::ConfigGivenTwice{.key = address});
+    TRY(PlannedDraft planned, plan_draft(context, item.draft(), item.secret()));
+    plans.push_back(std::move(planned));
   }
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    store(context, all[i]);
-    context.audit_change(kAction, all[i].draft.key, describe_before(context, all[i]),
-                         describe_promoted(context, all[i], what.configs(static_cast<int>(i))));
+  for (std::size_t i = 0; i < plans.size(); ++i) {
+    store_draft(context, plans[i]);
+    context.audit_change(kAction, plans[i].draft.address, describe_old_draft(context, plans[i]),
+                         describe_promoted(context, plans[i], op.configs(static_cast<int>(i))));
   }
   return {};
 }

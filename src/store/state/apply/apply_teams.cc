@@ -18,17 +18,17 @@ namespace cc::state {
 namespace {
 
 // All nodes keep all teams in memory, and each check of a permission looks at the grants of the caller.
-constexpr std::size_t kMaxGroupsOfTeam = 100, kMaxGrantsOfTeam = 100;
+constexpr std::size_t kMaxGroupsPerTeam = 100, kMaxGrantsPerTeam = 100;
 
-Result<Team> existing_team(ApplyContext& context, const std::string& name) {
+Result<Team> get_team(ApplyContext& context, const std::string& name) {
   std::optional<Team> team = find_team(context.db, name);
   if (!team) return fail(errors::TeamNotFound{.name = name});
   return *std::move(team);
 }
 
 // As touch_owned_subscriptions(), for all members.
-void touch_subscriptions_of_members(ApplyContext& context, const std::string& team) {
-  context.db.run(
+void touch_member_subscriptions(ApplyContext& context, const std::string& team) {
+  context.db.execute(
       "UPDATE subscription SET revision = ?1 WHERE owner IN (SELECT name FROM team_member WHERE team = ?2 AND is_group "
       "= 0) OR EXISTS (SELECT 1 FROM user u CROSS JOIN team_member m WHERE u.name = subscription.owner AND m.team = ?2 "
       "AND m.is_group = 1 AND instr(char(10) || u.group_names || char(10), char(10) || m.name || char(10)) > 0)",
@@ -36,26 +36,26 @@ void touch_subscriptions_of_members(ApplyContext& context, const std::string& te
 }
 
 std::string describe_team_member(bool is_group, const TeamMember& member) {
-  return json_text({{is_group ? "group" : "user", member.name}, {"admin", member.admin}});
+  return to_json_string({{is_group ? "group" : "user", member.name}, {"admin", member.admin}});
 }
 
-Result<> check_new_team_member(ApplyContext& context, const Team& team, const log::ChangeTeamMember& what,
+Result<> check_new_team_member(ApplyContext& context, const Team& team, const log::ChangeTeamMember& op,
                                bool is_known) {
   std::set<Grant> checked;
-  for (const log::ChangeTeamMember::Checked& one : what.checked()) {
-    TRY(const Role role, parse_role(one.role()));
-    checked.insert(Grant{.role = role, .scope = scope_of_command(one.scope())});
+  for (const log::ChangeTeamMember::CheckedGrant& item : op.checked_grants()) {
+    TRY(const Role role, parse_role(item.role()));
+    checked.insert(Grant{.role = role, .scope = scope_from_proto(item.scope())});
   }
   if (!std::ranges::all_of(team.grants, [&](const Grant& grant) { return checked.contains(grant); }))
-    return context.refuse_outdated(errors::TeamHasNewGrant{.name = team.name});
+    return context.reject_as_outdated(errors::TeamHasNewGrant{.name = team.name});
   if (is_known) return {};
-  if (what.group()) {
-    if (team.groups.size() < kMaxGroupsOfTeam) return {};
-    return fail(errors::TooManyGroupsOfTeam{.name = team.name, .limit = kMaxGroupsOfTeam});
+  if (op.group()) {
+    if (team.groups.size() < kMaxGroupsPerTeam) return {};
+    return fail(errors::TooManyGroupsOfTeam{.name = team.name, .limit = kMaxGroupsPerTeam});
   }
   // Otherwise whoever gets the name later would be a member.
-  if (context.db.query("SELECT 1 FROM user WHERE name = ?", what.name()).next()) return {};
-  return fail(errors::NewMemberNotFound{.name = what.name()});
+  if (context.db.query("SELECT 1 FROM user WHERE name = ?", op.name()).next()) return {};
+  return fail(errors::NewMemberNotFound{.name = op.name()});
 }
 
 }  // namespace
@@ -66,121 +66,121 @@ Result<> require_team(ApplyContext& context, const std::string& name) {
 }
 
 void touch_team(ApplyContext& context, const std::string& name) {
-  context.db.run("UPDATE team SET revision = ? WHERE name = ?", context.revision(), name);
-  context.cursor.changes.identity = true;
+  context.db.execute("UPDATE team SET revision = ? WHERE name = ?", context.revision(), name);
+  context.cursor.changes.identity_changed = true;
 }
 
-Result<> apply(ApplyContext& context, const log::PutTeam& what) {
-  const std::optional<Team> before = find_team(context.db, what.name());
-  context.set_action(before && !what.create_only() ? AuditAction::team_update : AuditAction::team_create, what.name());
-  if (before && what.create_only()) return fail(errors::TeamExists{.name = what.name()});
-  if (before && (!what.has_description() || what.description() == before->description)) {
+Result<> apply(ApplyContext& context, const log::PutTeam& op) {
+  const std::optional<Team> before = find_team(context.db, op.name());
+  context.set_action(before && !op.create_only() ? AuditAction::team_update : AuditAction::team_create, op.name());
+  if (before && op.create_only()) return fail(errors::TeamExists{.name = op.name()});
+  if (before && (!op.has_description() || op.description() == before->description)) {
     context.audit_unchanged();
     return {};
   }
-  context.db.run("REPLACE INTO team VALUES (?, ?, ?, ?)", what.name(), what.description(), context.revision(),
-                 milliseconds(before ? before->created : context.now()));
+  context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(), context.revision(),
+                 to_unix_ms(before ? before->created_at : context.now()));
   context.outcome.set_created(!before);
-  context.cursor.changes.identity = true;
-  context.audit_change(before ? json_text({{"description", before->description}}) : "",
-                       json_text({{"description", what.description()}}));
+  context.cursor.changes.identity_changed = true;
+  context.audit_change(before ? to_json_string({{"description", before->description}}) : "",
+                       to_json_string({{"description", op.description()}}));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::DeleteTeam& what) {
-  const std::string& name = what.name();
+Result<> apply(ApplyContext& context, const log::DeleteTeam& op) {
+  const std::string& name = op.name();
   context.set_action(AuditAction::team_delete, name);
-  TRY(const Team before, existing_team(context, name));
+  TRY(const Team before, get_team(context, name));
   if (Rows rows = context.db.query("SELECT name FROM application WHERE team = ? ORDER BY name", name); rows.next())
-    return fail(errors::TeamHasApplications{.name = name, .application = rows.text(0)});
+    return fail(errors::TeamHasApplications{.name = name, .application = rows.get_string(0)});
   for (Rows rows = context.db.query("SELECT name FROM application WHERE config_teams <> '' ORDER BY name");
        rows.next();) {
-    const Application shared = find_application(context.db, rows.text(0)).value_or(Application{});
+    const Application shared = find_application(context.db, rows.get_string(0)).value_or(Application{});
     for (const auto& [config, team] : shared.config_teams) {
       if (team == name) return fail(errors::TeamOwnsConfig{.name = name, .config = config, .application = shared.name});
     }
   }
-  touch_subscriptions_of_members(context, name);
+  touch_member_subscriptions(context, name);
   // Grants for its applications would apply to a new team with the same name.
-  context.db.run("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE team = ?)",
+  context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE team = ?)",
                  context.revision(), name);
-  context.db.run("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE team = ?)",
+  context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE team = ?)",
                  context.revision(), name);
-  int grants = context.db.run("DELETE FROM role_grant WHERE team = ?", name);
-  grants += context.db.run("DELETE FROM team_grant WHERE holder = ?1 OR team = ?1", name);
-  context.db.run("DELETE FROM team_member WHERE team = ?", name);
-  context.db.run("DELETE FROM team_rule WHERE team = ?", name);
-  context.db.run("DELETE FROM team WHERE name = ?", name);
-  context.cursor.changes.identity = true;
-  context.audit_change(json_text({{"description", before.description}}),
-                       grants == 0 ? "" : json_text({{"removed_grants", grants}}));
+  int grants = context.db.execute("DELETE FROM role_grant WHERE team = ?", name);
+  grants += context.db.execute("DELETE FROM team_grant WHERE holder = ?1 OR team = ?1", name);
+  context.db.execute("DELETE FROM team_member WHERE team = ?", name);
+  context.db.execute("DELETE FROM team_rule WHERE team = ?", name);
+  context.db.execute("DELETE FROM team WHERE name = ?", name);
+  context.cursor.changes.identity_changed = true;
+  context.audit_change(to_json_string({{"description", before.description}}),
+                       grants == 0 ? "" : to_json_string({{"removed_grants", grants}}));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::ChangeTeamMember& what) {
-  context.set_action(what.remove() ? AuditAction::team_remove_member : AuditAction::team_add_member, what.team());
-  TRY(const Team team, existing_team(context, what.team()));
+Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
+  context.set_action(op.remove() ? AuditAction::team_remove_member : AuditAction::team_add_member, op.team());
+  TRY(const Team team, get_team(context, op.team()));
   Team changed = team;
-  std::vector<TeamMember>& all = what.group() ? changed.groups : changed.members;
-  const auto at = std::ranges::find(all, what.name(), &TeamMember::name);
-  const std::optional<TeamMember> before = at == all.end() ? std::nullopt : std::optional(*at);
-  const TeamMember after{.name = what.name(), .admin = what.admin()};
-  if (what.remove()) {
-    if (!before) return fail(errors::TeamMemberNotFound{.team = team.name, .name = what.name()});
-    all.erase(at);
-    list_dependents_of_team(context, team, changed);
-    touch_subscriptions_of_members(context, team.name);
-    context.db.run("DELETE FROM team_member WHERE team = ? AND is_group = ? AND name = ?", team.name, what.group(),
-                   what.name());
+  std::vector<TeamMember>& members = op.group() ? changed.groups : changed.members;
+  const auto it = std::ranges::find(members, op.name(), &TeamMember::name);
+  const std::optional<TeamMember> before = it == members.end() ? std::nullopt : std::optional(*it);
+  const TeamMember after{.name = op.name(), .admin = op.admin()};
+  if (op.remove()) {
+    if (!before) return fail(errors::TeamMemberNotFound{.team = team.name, .name = op.name()});
+    members.erase(it);
+    report_team_dependents(context, team, changed);
+    touch_member_subscriptions(context, team.name);
+    context.db.execute("DELETE FROM team_member WHERE team = ? AND is_group = ? AND name = ?", team.name, op.group(),
+                   op.name());
   } else {
-    TRYV(check_new_team_member(context, team, what, before.has_value()));
+    TRYV(check_new_team_member(context, team, op, before.has_value()));
     if (before == after) {
       context.audit_unchanged();
       return {};
     }
     if (before && before->admin) {
-      *at = after;
-      list_dependents_of_team(context, team, changed);
+      *it = after;
+      report_team_dependents(context, team, changed);
     }
-    context.db.run("REPLACE INTO team_member VALUES (?, ?, ?, ?)", team.name, what.group(), what.name(), what.admin());
-    touch_subscriptions_of_members(context, team.name);
+    context.db.execute("REPLACE INTO team_member VALUES (?, ?, ?, ?)", team.name, op.group(), op.name(), op.admin());
+    touch_member_subscriptions(context, team.name);
   }
   touch_team(context, team.name);
-  context.audit_change(before ? describe_team_member(what.group(), *before) : "",
-                       what.remove() ? "" : describe_team_member(what.group(), after));
+  context.audit_change(before ? describe_team_member(op.group(), *before) : "",
+                       op.remove() ? "" : describe_team_member(op.group(), after));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& what) {
-  context.set_action(what.revoke() ? AuditAction::team_revoke : AuditAction::team_grant, what.team());
-  TRY(const Team team, existing_team(context, what.team()));
-  TRY(const Role role, parse_role(what.role()));
-  const Grant grant{.role = role, .scope = scope_of_command(what.scope())};
+Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
+  context.set_action(op.revoke() ? AuditAction::team_revoke : AuditAction::team_grant, op.team());
+  TRY(const Team team, get_team(context, op.team()));
+  TRY(const Role role, parse_role(op.role()));
+  const Grant grant{.role = role, .scope = scope_from_proto(op.scope())};
   const Scope& scope = grant.scope;
-  const bool there = std::ranges::find(team.grants, grant) != team.grants.end();
-  if (what.revoke()) {
-    if (!there)
-      return fail(errors::TeamGrantNotFound{.name = team.name, .role = what.role(), .scope = scope_phrase(scope)});
+  const bool exists = std::ranges::find(team.grants, grant) != team.grants.end();
+  if (op.revoke()) {
+    if (!exists)
+      return fail(errors::TeamGrantNotFound{.name = team.name, .role = op.role(), .scope = localize_scope(scope)});
     Team changed = team;
     std::erase(changed.grants, grant);
-    list_dependents_of_team(context, team, changed);
-    context.db.run(
+    report_team_dependents(context, team, changed);
+    context.db.execute(
         "DELETE FROM team_grant WHERE holder = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
-        team.name, what.role(), scope.environment, scope.application, scope.team);
+        team.name, op.role(), scope.environment, scope.application, scope.team);
   } else {
     TRYV(require_scope(context, scope));
-    if (there) {
+    if (exists) {
       context.audit_unchanged();
       return {};
     }
-    if (team.grants.size() >= kMaxGrantsOfTeam)
-      return fail(errors::TooManyGrantsOfTeam{.name = team.name, .limit = kMaxGrantsOfTeam});
-    context.db.run("INSERT INTO team_grant VALUES (?, ?, ?, ?, ?)", team.name, what.role(), scope.environment,
+    if (team.grants.size() >= kMaxGrantsPerTeam)
+      return fail(errors::TooManyGrantsOfTeam{.name = team.name, .limit = kMaxGrantsPerTeam});
+    context.db.execute("INSERT INTO team_grant VALUES (?, ?, ?, ?, ?)", team.name, op.role(), scope.environment,
                    scope.application, scope.team);
   }
-  if (allows(role, Permission::manage_applications)) touch_subscriptions_of_members(context, team.name);
+  if (role_allows(role, Permission::manage_applications)) touch_member_subscriptions(context, team.name);
   touch_team(context, team.name);
-  context.audit_change(what.revoke() ? describe_grant(grant) : "", what.revoke() ? "" : describe_grant(grant));
+  context.audit_change(op.revoke() ? describe_grant(grant) : "", op.revoke() ? "" : describe_grant(grant));
   return {};
 }
 

@@ -10,31 +10,31 @@ using testing::IsEmpty;
 class ApplyTeams : public StateTest {
  protected:
   ApplyTeams() {
-    done(commands.put_team("sales"));
-    done(commands.put_user("li"));
+    run_ok(commands.put_team("sales"));
+    run_ok(commands.put_user("li"));
     log::Command command = commands.make();
     command.mutable_put_application()->set_name("shop");
     command.mutable_put_application()->set_team("sales");
-    done(command);
+    run_ok(command);
   }
   log::Command add_administrator(const std::string& name, bool is_group) {
     log::Command command = commands.make();
-    log::ChangeTeamMember& what = *command.mutable_change_team_member();
-    what.set_team("sales");
-    what.set_name(name);
-    what.set_group(is_group);
-    what.set_admin(true);
+    log::ChangeTeamMember& op = *command.mutable_change_team_member();
+    op.set_team("sales");
+    op.set_name(name);
+    op.set_group(is_group);
+    op.set_admin(true);
     return command;
   }
   log::Command grant_viewer(const std::string& environment) {
     log::Command command = commands.make();
-    log::ChangeTeamGrant& what = *command.mutable_change_team_grant();
-    what.set_team("sales");
-    what.set_role("viewer");
-    what.mutable_scope()->set_environment(environment);
+    log::ChangeTeamGrant& op = *command.mutable_change_team_grant();
+    op.set_team("sales");
+    op.set_role("viewer");
+    op.mutable_scope()->set_environment(environment);
     return command;
   }
-  log::Command groups_of_li(const std::vector<std::string>& names) {
+  log::Command set_groups(const std::vector<std::string>& names) {
     log::Command command = commands.put_user("li", "");
     log::PutUser::Groups& groups = *command.mutable_put_user()->mutable_groups();
     for (const std::string& name : names)
@@ -47,42 +47,42 @@ class ApplyTeams : public StateTest {
     command.mutable_create_access_key()->set_id("ck_ci");
     command.mutable_create_access_key()->add_applications("shop");
     command.mutable_create_access_key()->set_role("publisher");
-    done(command);
+    run_ok(command);
   }
-  bool key_is_paused() { return state->identity().value().keys.at(0).paused; }
-  Team sales() { return state->identity().value().teams.at(0); }
+  bool key_is_paused() { return state->read_identity().value().access_keys.at(0).paused; }
+  Team sales() { return state->read_identity().value().teams.at(0); }
 };
 
 TEST_F(ApplyTeams, PauseAPipelineKeyWhoseCreatorLeavesTheGroup) {
-  done(add_administrator("leads", true));
-  done(groups_of_li({"staff", "leads"}));
+  run_ok(add_administrator("leads", true));
+  run_ok(set_groups({"staff", "leads"}));
   create_pipeline_key();
   EXPECT_FALSE(key_is_paused());
   const Revision before = revision();
-  done(groups_of_li({"leads", "staff", "leads"}));
+  run_ok(set_groups({"leads", "staff", "leads"}));
   EXPECT_EQ(revision(), before) << "the same groups are no change";
-  done(groups_of_li({"staff", "not\nleads"}));
+  run_ok(set_groups({"staff", "not\nleads"}));
   EXPECT_TRUE(key_is_paused());
 }
 
 TEST_F(ApplyTeams, ListWhatDependsOnARemovedMember) {
-  done(add_administrator("li", false));
+  run_ok(add_administrator("li", false));
   create_pipeline_key();
   log::Command removal = add_administrator("li", false);
   removal.mutable_change_team_member()->set_remove(true);
-  const log::Outcome outcome = done(removal);
+  const log::Outcome outcome = run_ok(removal);
   ASSERT_EQ(outcome.dependents_size(), 1);
   EXPECT_EQ(outcome.dependents(0).name(), "ck_ci");
   EXPECT_TRUE(key_is_paused());
 }
 
 TEST_F(ApplyTeams, ListWhatDependsOnARemovedGroup) {
-  done(add_administrator("leads", true));
-  done(groups_of_li({"leads"}));
+  run_ok(add_administrator("leads", true));
+  run_ok(set_groups({"leads"}));
   create_pipeline_key();
   log::Command removal = add_administrator("leads", true);
   removal.mutable_change_team_member()->set_remove(true);
-  const log::Outcome outcome = done(removal);
+  const log::Outcome outcome = run_ok(removal);
   ASSERT_EQ(outcome.dependents_size(), 1);
   EXPECT_EQ(outcome.dependents(0).name(), "ck_ci");
   EXPECT_TRUE(key_is_paused());
@@ -91,12 +91,12 @@ TEST_F(ApplyTeams, ListWhatDependsOnARemovedGroup) {
 TEST_F(ApplyTeams, ListWhatDependsOnARevokedRole) {
   log::Command member = add_administrator("li", false);
   member.mutable_change_team_member()->set_admin(false);
-  done(member);
+  run_ok(member);
   const auto change_role = [&](bool revoke) {
     log::Command command = grant_viewer("");
     command.mutable_change_team_grant()->set_role("admin");
     command.mutable_change_team_grant()->set_revoke(revoke);
-    return done(command);
+    return run_ok(command);
   };
   change_role(false);
   create_pipeline_key();
@@ -107,39 +107,39 @@ TEST_F(ApplyTeams, ListWhatDependsOnARevokedRole) {
 }
 
 TEST_F(ApplyTeams, ListTheOwnRolesThatARemovedAdministratorKeeps) {
-  done(add_administrator("li", false));
-  done(commands.grant("li", "viewer", "staging"));
+  run_ok(add_administrator("li", false));
+  run_ok(commands.grant("li", "viewer", "staging"));
   log::Command own = commands.grant("li", "admin");
   own.mutable_change_grant()->mutable_scope()->set_application("shop");
-  done(own);
+  run_ok(own);
   log::Command removal = add_administrator("li", false);
   removal.mutable_change_team_member()->set_remove(true);
-  const log::Outcome outcome = done(removal);
+  const log::Outcome outcome = run_ok(removal);
   ASSERT_EQ(outcome.dependents_size(), 1) << "the other role is not for the team";
   EXPECT_EQ(outcome.dependents(0).name(), "li: admin");
   EXPECT_EQ(outcome.dependents(0).effect(), "kept");
 }
 
 TEST_F(ApplyTeams, RefuseAMemberAfterARoleThatWasNotChecked) {
-  done(grant_viewer(""));
-  EXPECT_THAT(run(add_administrator("li", false)), IsRefused(Code::conflict));
+  run_ok(grant_viewer(""));
+  EXPECT_THAT(run(add_administrator("li", false)), IsRejected(Code::conflict));
   log::Command checked = add_administrator("li", false);
-  checked.mutable_change_team_member()->add_checked()->set_role("viewer");
-  done(checked);
+  checked.mutable_change_team_member()->add_checked_grants()->set_role("viewer");
+  run_ok(checked);
   EXPECT_THAT(sales().members, ElementsAre(TeamMember{.name = "li", .admin = true}));
 }
 
 TEST_F(ApplyTeams, LoseRolesAndRulesWithTheirEnvironment) {
-  done(grant_viewer("staging"));
+  run_ok(grant_viewer("staging"));
   log::Command rules = commands.make();
   rules.mutable_put_team_rules()->set_team("sales");
   rules.mutable_put_team_rules()->mutable_rules()->set_name("staging");
   rules.mutable_put_team_rules()->mutable_rules()->set_approvals(2);
-  done(rules);
+  run_ok(rules);
   EXPECT_EQ(sales().rules.at(0).approvals, 2u);
   log::Command deletion = commands.make();
   deletion.mutable_delete_environment()->set_name("staging");
-  done(deletion);
+  run_ok(deletion);
   EXPECT_THAT(sales().grants, IsEmpty());
   EXPECT_THAT(sales().rules, IsEmpty());
 }

@@ -33,39 +33,39 @@ void fill(Message& message, bool is_in_itself = false) {
 using ApplyText = StateTest;
 
 TEST_F(ApplyText, AcceptsOrRejectsAnyBytesInEachCommand) {
-  const auto& kinds = *log::Command::descriptor()->FindOneofByName("what");
+  const auto& kinds = *log::Command::descriptor()->FindOneofByName("operation");
   ASSERT_GT(kinds.field_count(), 10);
   for (int i = 0; i < kinds.field_count(); ++i) {
     log::Command command = commands.make();
     command.set_request_id(command.request_id() + kNoText);
     command.set_actor(kNoText);
-    command.set_address(kNoText);
+    command.set_client_ip(kNoText);
     fill(*command.GetReflection()->MutableMessage(&command, kinds.field(i)));
-    const auto answer = state->apply(++index_, command.SerializeAsString());
-    ASSERT_TRUE(answer) << kinds.field(i)->name() << ": " << answer.error().message;
+    const auto response = state->apply(++index_, command.SerializeAsString());
+    ASSERT_TRUE(response) << kinds.field(i)->name() << ": " << response.error().message;
     log::Outcome outcome;
-    EXPECT_TRUE(outcome.ParseFromString(*answer)) << kinds.field(i)->name();
+    EXPECT_TRUE(outcome.ParseFromString(*response)) << kinds.field(i)->name();
     commit();
   }
-  done(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
 }
 
 TEST_F(ApplyText, RepeatsAResultWithAnyBytes) {
   log::Command command = commands.make();
   command.mutable_delete_user()->set_name(kNoText);
   const log::Outcome first = run(command);
-  EXPECT_THAT(first, IsRefused(Code::not_found));
+  EXPECT_THAT(first, IsRejected(Code::not_found));
   reopen();
   const log::Outcome again = run(command);
-  EXPECT_TRUE(again.repeated_request());
-  EXPECT_EQ(message_of(again), message_of(first));
+  EXPECT_TRUE(again.is_duplicate());
+  EXPECT_EQ(error_message(again), error_message(first));
 }
 
 TEST_F(ApplyText, StopsAtAnInvalidCommand) {
-  const auto answer = state->apply(++index_, "\xff\xff\xff");
-  ASSERT_FALSE(answer);
-  EXPECT_EQ(answer.error().code, Code::corruption);
-  EXPECT_THAT(answer.error().message, testing::HasSubstr("backup"));
+  const auto response = state->apply(++index_, "\xff\xff\xff");
+  ASSERT_FALSE(response);
+  EXPECT_EQ(response.error().code, Code::corruption);
+  EXPECT_THAT(response.error().message, testing::HasSubstr("backup"));
 }
 
 }  // namespace

@@ -7,19 +7,19 @@ namespace {
 class ApplyTransaction : public StateTest {
  protected:
   ApplyTransaction() {
-    done(commands.publish("dev/shop/default/a", "1", "text"));
-    done(commands.publish("dev/shop/default/b", "1", "text"));
+    run_ok(commands.publish("dev/shop/default/a", "1", "text"));
+    run_ok(commands.publish("dev/shop/default/b", "1", "text"));
   }
-  static void remove_in(log::PublishConfigs& what, const std::string& key) {
-    log::PublishConfigs::One& one = *what.add_configs();
-    set_key(*one.mutable_key(), key);
-    one.set_remove(true);
+  static void remove_in(log::PublishConfigs& op, const std::string& address) {
+    log::PublishConfigs::Item& item = *op.add_configs();
+    set_address(*item.mutable_address(), address);
+    item.set_remove(true);
   }
   log::Command after_reading(const std::string& text, bool prefix, Revision at) {
     log::Command command = commands.publish("dev/shop/default/c", "1", "text");
-    auto& read = *command.mutable_publish_configs()->add_reads();
-    read.set_text(text);
-    read.set_prefix(prefix);
+    auto& read = *command.mutable_publish_configs()->add_read_conditions();
+    read.set_address(text);
+    read.set_is_prefix(prefix);
     read.set_revision(at);
     return command;
   }
@@ -29,7 +29,7 @@ TEST_F(ApplyTransaction, PublishesAndDeletesInOneRevision) {
   log::Command command = commands.publish("dev/shop/default/c", "1", "text");
   remove_in(*command.mutable_publish_configs(), "dev/shop/default/a");
   remove_in(*command.mutable_publish_configs(), "none/never/was/there");
-  const log::Outcome outcome = done(command);
+  const log::Outcome outcome = run_ok(command);
   EXPECT_EQ(outcome.published_size(), 2);
   EXPECT_TRUE(release("dev/shop/default/a")->deleted);
   EXPECT_EQ(release("dev/shop/default/a")->revision, release("dev/shop/default/c")->revision);
@@ -39,57 +39,57 @@ TEST_F(ApplyTransaction, PublishesAndDeletesInOneRevision) {
 
 TEST_F(ApplyTransaction, RejectsChangesBasedOnAnOlderRead) {
   const Revision before = revision();
-  done(commands.publish("dev/shop/default/b", "2", "text"));
-  EXPECT_THAT(run(after_reading("dev/shop/default/b", false, before)), IsRefused(Code::conflict));
-  EXPECT_THAT(run(after_reading("dev/shop/", true, before)), IsRefused(Code::conflict));
+  run_ok(commands.publish("dev/shop/default/b", "2", "text"));
+  EXPECT_THAT(run(after_reading("dev/shop/default/b", false, before)), IsRejected(Code::conflict));
+  EXPECT_THAT(run(after_reading("dev/shop/", true, before)), IsRejected(Code::conflict));
   EXPECT_EQ(release("dev/shop/default/c"), nullptr);
-  done(after_reading("dev/shop/default/a", false, before));
-  done(after_reading("dev/shops/", true, before));
-  done(after_reading("dev/shop/", true, revision()));
-  done(commands.remove("dev/shop/default/b"));
-  EXPECT_THAT(run(after_reading("dev/shop/default/b", false, revision() - 1)), IsRefused(Code::conflict));
+  run_ok(after_reading("dev/shop/default/a", false, before));
+  run_ok(after_reading("dev/shops/", true, before));
+  run_ok(after_reading("dev/shop/", true, revision()));
+  run_ok(commands.remove("dev/shop/default/b"));
+  EXPECT_THAT(run(after_reading("dev/shop/default/b", false, revision() - 1)), IsRejected(Code::conflict));
 }
 
 TEST_F(ApplyTransaction, RefusesAPipelineIfPeopleHaveActedSinceItsCheck) {
-  const std::string key = "dev/shop/default/a";
-  const auto of_pipeline = [&](const std::string& content, Revision checked) {
-    log::Command command = commands.publish(key, content, "text");
+  const std::string address = "dev/shop/default/a";
+  const auto pipeline_publish = [&](const std::string& content, Revision checked) {
+    log::Command command = commands.publish(address, content, "text");
     command.set_source("{}");
-    command.set_pipeline_checked(checked);
+    command.set_pipeline_checked_revision(checked);
     return command;
   };
   const Revision checked = revision();
-  done(of_pipeline("2", checked));
-  done(of_pipeline("3", checked));
-  done(commands.roll_back(key, 2));
-  EXPECT_THAT(run(of_pipeline("3", checked)), IsRefused(Code::conflict));
+  run_ok(pipeline_publish("2", checked));
+  run_ok(pipeline_publish("3", checked));
+  run_ok(commands.roll_back(address, 2));
+  EXPECT_THAT(run(pipeline_publish("3", checked)), IsRejected(Code::conflict));
 }
 
 TEST_F(ApplyTransaction, KeepsFlagsAndTheFirstRevisionUntilADeletion) {
-  const std::string key = "dev/shop/default/a";
-  const Revision first = release(key)->revision;
-  log::Command command = commands.publish(key, "2", "text");
+  const std::string address = "dev/shop/default/a";
+  const Revision first = release(address)->revision;
+  log::Command command = commands.publish(address, "2", "text");
   command.mutable_publish_configs()->mutable_configs(0)->set_flags(~std::uint64_t{0});
-  done(command);
-  done(commands.publish(key, "3", "text"));
-  done(commands.roll_back(key, 1));
+  run_ok(command);
+  run_ok(commands.publish(address, "3", "text"));
+  run_ok(commands.roll_back(address, 1));
   reopen();
-  EXPECT_EQ(release(key)->flags, ~std::uint64_t{0});
-  EXPECT_EQ(release(key)->created, first);
-  done(commands.remove(key));
-  done(commands.publish(key, "4", "text"));
-  EXPECT_EQ(release(key)->flags, 0u);
-  EXPECT_EQ(release(key)->created, release(key)->revision);
+  EXPECT_EQ(release(address)->flags, ~std::uint64_t{0});
+  EXPECT_EQ(release(address)->create_revision, first);
+  run_ok(commands.remove(address));
+  run_ok(commands.publish(address, "4", "text"));
+  EXPECT_EQ(release(address)->flags, 0u);
+  EXPECT_EQ(release(address)->create_revision, release(address)->revision);
 }
 
 TEST_F(ApplyTransaction, TreatsOtherFlagsAsAChange) {
   log::Command command = commands.publish("dev/shop/default/a", "1", "text");
   command.mutable_publish_configs()->set_skip_unchanged(true);
   command.mutable_publish_configs()->mutable_configs(0)->set_flags(0);
-  EXPECT_TRUE(done(command).published(0).unchanged());
+  EXPECT_TRUE(run_ok(command).published(0).unchanged());
   command.set_request_id("another");
   command.mutable_publish_configs()->mutable_configs(0)->set_flags(1);
-  EXPECT_FALSE(done(command).published(0).unchanged());
+  EXPECT_FALSE(run_ok(command).published(0).unchanged());
 }
 
 }  // namespace

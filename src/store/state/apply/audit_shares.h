@@ -17,43 +17,43 @@ namespace cc::state {
 class ApplyContext;
 class Database;
 
-inline constexpr std::string_view kLastingShare = "";
+inline constexpr std::string_view kRetainedAuditBucket = "";
 // `before` and `after` as in the record. Actions that are not known to be ordinary are lasting.
-std::string share_of_change(std::string_view owner, AuditAction action, std::string_view target,
+std::string select_change_bucket(std::string_view owner, AuditAction action, std::string_view target,
                             std::string_view before, std::string_view after);
 // `after` of a change to this content. If it has encrypted values, with a member that makes the record a lasting one.
 std::string mark_encrypted_values(std::string after, std::string_view content);
-std::string share_of_attempt(std::string_view owner);
+std::string select_attempt_bucket(std::string_view owner);
 
 // The table audit_share.
-class AuditShares {
+class AuditQuotas {
  public:
-  void read(Database& database);
+  void load(Database& database);
   // Counts the new record with this id.
-  void add(Database& database, const std::string& share, std::uint64_t id);
-  // Enforces the limits at the end of a command. `before`: the newest id at its beginning. Keeps the records that the
+  void add(Database& database, const std::string& bucket, std::uint64_t id);
+  // Enforces the limits at the end of a command. `previous_audit_id`: the newest id at its beginning. Keeps the records that the
   // archive lacks.
-  void limit(ApplyContext& context, std::uint64_t before);
+  void enforce_limits(ApplyContext& context, std::uint64_t previous_audit_id);
   // Deletes all records up to this id, except the newest of each table, from which the ids continue.
-  void delete_until(Database& database, std::uint64_t id);
+  void delete_up_to(Database& database, std::uint64_t id);
 
  private:
-  struct Share {
+  struct Bucket {
     std::uint64_t records = 0;
-    std::uint64_t oldest = 0;  // none of them has a lower id. An index in its place would slow each publish.
+    std::uint64_t oldest_id = 0;  // none of them has a lower id. An index in its place would slow each publish.
   };
-  struct Group {  // the shares with a common limit
-    std::map<std::string, Share> shares;
+  struct BucketGroup {  // the shares with a common limit
+    std::map<std::string, Bucket> buckets;
     std::uint64_t records = 0;
   };
 
-  Group& group_of(std::string_view share);
-  void limit_group(ApplyContext& context, Group& group, std::uint64_t max_records, std::uint64_t before);
-  std::uint64_t delete_oldest(ApplyContext& context, const std::string& share, std::uint64_t wanted);
-  void subtract(Database& database, const std::string& share, std::uint64_t records);
-  static void store(Database& database, const std::string& name, const Share& share);
+  BucketGroup& bucket_group(std::string_view bucket);
+  void enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records, std::uint64_t previous_audit_id);
+  std::uint64_t delete_oldest(ApplyContext& context, const std::string& bucket, std::uint64_t count);
+  void subtract(Database& database, const std::string& bucket, std::uint64_t records);
+  static void store(Database& database, const std::string& name, const Bucket& bucket);
 
-  Group lasting_, changes_, attempts_;
+  BucketGroup retained_, changes_, attempts_;
 };
 
 }  // namespace cc::state

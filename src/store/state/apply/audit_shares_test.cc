@@ -10,34 +10,34 @@ namespace {
 
 class FullAuditLog : public StateTest {
  protected:
-  FullAuditLog() : StateTest({.keep_audited_changes = 10, .keep_audited_attempts = 4}) {}
+  FullAuditLog() : StateTest({.max_audit_changes = 10, .max_audit_attempts = 4}) {}
 
   // Each with another access key of the owner.
-  void publish_as(const std::string& owner, const std::string& key, int times) {
+  void publish_as(const std::string& owner, const std::string& address, int times) {
     for (int i = 0; i < times; ++i) {
-      log::Command command = commands.publish(key, std::to_string(++made), "text");
-      command.set_actor("key:" + std::to_string(made));
-      command.set_owner(owner);
-      done(command);
+      log::Command command = commands.publish(address, std::to_string(++created), "text");
+      command.set_actor("key:" + std::to_string(created));
+      command.set_quota_owner(owner);
+      run_ok(command);
     }
   }
   log::Command sent_records(int count, const std::string& actor, const char* action, const char* outcome) {
     log::Command command = commands.make();
     for (int i = 1; i <= count; ++i) {
-      auto& one = *command.mutable_record_audit()->add_records();
-      one.set_actor(actor);
-      one.set_action(action);
-      one.set_target(std::to_string(i));
-      one.set_outcome(outcome);
-      one.set_number(static_cast<std::uint64_t>(i));
+      auto& item = *command.mutable_record_audit()->add_records();
+      item.set_actor(actor);
+      item.set_action(action);
+      item.set_target(std::to_string(i));
+      item.set_outcome(outcome);
+      item.set_number(static_cast<std::uint64_t>(i));
     }
     return command;
   }
-  void tell_archive_has(std::uint64_t id) {
+  void set_archived_id(std::uint64_t id) {
     log::Command command = commands.make();
-    command.mutable_forget_history()->set_archive_used(true);
-    command.mutable_forget_history()->set_archived_audit(id);
-    done(command);
+    command.mutable_purge_history()->set_archive_enabled(true);
+    command.mutable_purge_history()->set_archived_audit(id);
+    run_ok(command);
   }
   std::vector<std::string> targets(const AuditFilter& filter) {
     std::vector<std::string> found;
@@ -46,31 +46,31 @@ class FullAuditLog : public StateTest {
     return found;
   }
 
-  int made = 0;
+  int created = 0;
 };
 
 TEST(AuditShare, IsLastingForAccessRulesEmergenciesAndSecrets) {
   using enum AuditAction;
-  EXPECT_EQ(share_of_change("li", config_publish, "dev/shop/default/a", "", "{}"), "changes of li in dev");
+  EXPECT_EQ(select_change_bucket("li", config_publish, "dev/shop/default/a", "", "{}"), "changes of li in dev");
   for (const AuditAction action : {grant_add, key_create, environment_update, schema_delete, change_request_approve})
-    EXPECT_EQ(share_of_change("li", action, "dev", "", "{}"), kLastingShare) << to_string(action);
-  EXPECT_EQ(share_of_change("li", config_publish, "dev/a", "", R"({"emergency":true})"), kLastingShare);
-  EXPECT_EQ(share_of_change("li", config_publish, "dev/a", "", R"({"secret":true})"), kLastingShare);
-  EXPECT_EQ(share_of_change("li", config_delete, "dev/a", R"({"secret":true})", ""), kLastingShare);
+    EXPECT_EQ(select_change_bucket("li", action, "dev", "", "{}"), kRetainedAuditBucket) << to_string(action);
+  EXPECT_EQ(select_change_bucket("li", config_publish, "dev/a", "", R"({"emergency":true})"), kRetainedAuditBucket);
+  EXPECT_EQ(select_change_bucket("li", config_publish, "dev/a", "", R"({"secret":true})"), kRetainedAuditBucket);
+  EXPECT_EQ(select_change_bucket("li", config_delete, "dev/a", R"({"secret":true})", ""), kRetainedAuditBucket);
 }
 
 TEST_F(FullAuditLog, KeepsChangesOfEncryptedValues) {
-  const std::string key = "dev/shop/default/a.txt";
-  done(commands.publish(key, "first", "text"));  // creates the application
-  EXPECT_EQ(done(commands.publish(key, "SEALED(x)", "text")).lasting_records(), 0u);
-  EXPECT_EQ(done(commands.publish(key, "SEALED(" + std::string(80, 'x') + ")", "text")).lasting_records(), 1u);
+  const std::string address = "dev/shop/default/a.txt";
+  run_ok(commands.publish(address, "first", "text"));  // creates the application
+  EXPECT_EQ(run_ok(commands.publish(address, "SEALED(x)", "text")).retained_audit_records(), 0u);
+  EXPECT_EQ(run_ok(commands.publish(address, "SEALED(" + std::string(80, 'x') + ")", "text")).retained_audit_records(), 1u);
 }
 
 TEST_F(FullAuditLog, LosesOnlyOrdinaryChangesOfTheOwnerWhoFillsItInThatEnvironment) {
   log::Command prod = commands.make();
   prod.mutable_put_environment()->set_name("live");
-  done(prod);
-  EXPECT_EQ(done(commands.put_user("li")).lasting_records(), 1u);
+  run_ok(prod);
+  EXPECT_EQ(run_ok(commands.put_user("li")).retained_audit_records(), 1u);
   publish_as("wang", "dev/shop/default/wang.txt", 1);
   publish_as("li", "live/shop/default/li.txt", 1);
   publish_as("li", "dev/shop/default/flood.txt", 15);
@@ -86,7 +86,7 @@ TEST_F(FullAuditLog, LosesOnlyOrdinaryChangesOfTheOwnerWhoFillsItInThatEnvironme
 }
 
 TEST_F(FullAuditLog, HasARecordOfEachRemoval) {
-  done(sent_records(5, "li", "config.publish", "permission_denied"));
+  run_ok(sent_records(5, "li", "config.publish", "permission_denied"));
   const auto records = audit();
   EXPECT_EQ(records.at(0).action, "audit.remove");
   EXPECT_EQ(records.at(0).target, "attempts of li");
@@ -95,31 +95,31 @@ TEST_F(FullAuditLog, HasARecordOfEachRemoval) {
 }
 
 TEST_F(FullAuditLog, KeepsAllRevealsAndLoginsAndTheRefusalsOfOthers) {
-  done(sent_records(20, "li", "config.reveal", "done"));
-  done(sent_records(20, "li", "login", "done"));
-  done(sent_records(1, "wang", "config.publish", "permission_denied"));
-  done(sent_records(30, "li", "config.publish", "permission_denied"));
-  done(sent_records(30, "anonymous", "authenticate", "unauthenticated"));
+  run_ok(sent_records(20, "li", "config.reveal", "done"));
+  run_ok(sent_records(20, "li", "login", "done"));
+  run_ok(sent_records(1, "wang", "config.publish", "permission_denied"));
+  run_ok(sent_records(30, "li", "config.publish", "permission_denied"));
+  run_ok(sent_records(30, "anonymous", "authenticate", "unauthenticated"));
   EXPECT_THAT(audit({.actor = "li", .outcome = "done"}), testing::SizeIs(40));
   EXPECT_THAT(audit({.actor = "wang", .outcome = "permission_denied"}), testing::SizeIs(1));
   EXPECT_EQ(audit({.outcome = "permission_denied"}).size() + audit({.actor = "anonymous"}).size(), 4u);
 }
 
 TEST_F(FullAuditLog, KeepsWhatTheArchiveLacks) {
-  tell_archive_has(0);
-  done(sent_records(8, "li", "config.publish", "permission_denied"));
+  set_archived_id(0);
+  run_ok(sent_records(8, "li", "config.publish", "permission_denied"));
   EXPECT_THAT(audit({.actor = "li"}), testing::SizeIs(8));
-  tell_archive_has(audit().at(6).id);
-  done(sent_records(1, "wang", "login", "done"));
+  set_archived_id(audit().at(6).id);
+  run_ok(sent_records(1, "wang", "login", "done"));
   EXPECT_THAT(targets({.actor = "li"}), testing::ElementsAre("8", "7", "6", "5", "4", "3"));
 }
 
 TEST_F(FullAuditLog, CountsWhatWasDeletedByAge) {
-  done(sent_records(4, "li", "config.publish", "permission_denied"));
-  log::Command forget = commands.make();
-  forget.mutable_forget_history()->set_audit_until(audit().at(1).id);
-  done(forget);
-  done(sent_records(3, "li", "config.publish", "permission_denied"));
+  run_ok(sent_records(4, "li", "config.publish", "permission_denied"));
+  log::Command purge = commands.make();
+  purge.mutable_purge_history()->set_max_audit_id(audit().at(1).id);
+  run_ok(purge);
+  run_ok(sent_records(3, "li", "config.publish", "permission_denied"));
   EXPECT_THAT(audit({.action = "audit.remove"}), testing::IsEmpty());
   EXPECT_EQ(queries.counts().value().audit_records, audit().size());
 }
@@ -127,9 +127,9 @@ TEST_F(FullAuditLog, CountsWhatWasDeletedByAge) {
 TEST_F(FullAuditLog, StoresEachRecordOfAJournalOnceWithItsNode) {
   const auto send = [&](const char* node, const char* journal, int count) {
     log::Command command = sent_records(count, "li", "config.reveal", "done");
-    command.set_node(node);
+    command.set_proposer(node);
     command.mutable_record_audit()->set_journal(journal);
-    done(command);
+    run_ok(command);
   };
   send("a", "first", 2);
   send("b", "first", 1);

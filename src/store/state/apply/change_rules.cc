@@ -16,105 +16,105 @@
 namespace cc::state {
 namespace {
 
-std::unexpected<Error> frozen(const ChangeRules& rules, const Frozen& freeze) {
+std::unexpected<Error> frozen_error(const ChangeRules& rules, const ActiveFreeze& freeze) {
   const std::string until = format_time(freeze.until);
   ErrorValue end = until;
-  if (!freeze.reason.empty()) end = errors::FreezeEndWithReason{.time = until, .reason = printable(freeze.reason)};
-  return fail(errors::EnvironmentFrozen{.environment = place_of_rules(rules), .until = end},
-              json_text({{"rule", "freeze"}, {"until", until}, {"reason", freeze.reason}}));
+  if (!freeze.reason.empty()) end = errors::FreezeEndWithReason{.time = until, .reason = escape_unprintable(freeze.reason)};
+  return fail(errors::EnvironmentFrozen{.environment = describe_rules_scope(rules), .until = end},
+              to_json_string({{"rule", "freeze"}, {"until", until}, {"reason", freeze.reason}}));
 }
 
-std::unexpected<Error> not_approved(const ApplyContext& context, const ChangeRules& rules, std::uint32_t approvals) {
+std::unexpected<Error> missing_approvals_error(const ApplyContext& context, const ChangeRules& rules, std::uint32_t approvals) {
   const std::uint32_t needed = rules.approvals;
-  const std::string details = json_text({{"rule", "approvals"}, {"approvals", approvals}, {"needed", needed}});
-  if (!context.reviewed)
-    return fail(errors::ChangeRequestRequired{.environment = place_of_rules(rules), .needed = needed}, details);
-  const std::uint64_t number = context.reviewed->number;
-  if (context.reviewed->hidden)
+  const std::string details = to_json_string({{"rule", "approvals"}, {"approvals", approvals}, {"needed", needed}});
+  if (!context.review)
+    return fail(errors::ChangeRequestRequired{.environment = describe_rules_scope(rules), .needed = needed}, details);
+  const std::uint64_t number = context.review->number;
+  if (context.review->has_hidden_content)
     return fail(errors::ApprovalsOfSecretsMissing{.number = number, .approvals = approvals, .needed = needed}, details);
   return fail(errors::ApprovalsMissing{.number = number, .approvals = approvals, .needed = needed}, details);
 }
 
 }  // namespace
 
-const ChangeRules& ChangeRulesCache::of(Database& database, const ConfigKey& key) {
-  auto known = applications_.find(key.application);
+const ChangeRules& ChangeRulesCache::get(Database& database, const ConfigAddress& address) {
+  auto known = applications_.find(address.application);
   if (known == applications_.end()) {
-    const auto found = find_application(database, key.application);
-    if (!found) return of_team(database, key.environment, "");
-    known = applications_.emplace(key.application, *found).first;
+    const auto found = find_application(database, address.application);
+    if (!found) return get_for_team(database, address.environment, "");
+    known = applications_.emplace(address.application, *found).first;
   }
   const ConfigTeams& owners = known->second.config_teams;
-  const ChangeRules& usual = of_team(database, key.environment, known->second.team);
-  const std::string wanted(team_with_rules_for(owners, key.name));
-  if (usual.name.empty() || (key.name.empty() ? owners.empty() : wanted.empty())) return usual;
+  const ChangeRules& base_rules = get_for_team(database, address.environment, known->second.team);
+  const std::string owner_team(find_governing_team(owners, address.name));
+  if (base_rules.name.empty() || (address.name.empty() ? owners.empty() : owner_team.empty())) return base_rules;
 
-  const std::tuple<std::string, std::string, std::string> place(key.environment, key.application, wanted);
-  if (const auto at = with_owners_.find(place); at != with_owners_.end()) return at->second;
-  ChangeRules rules = usual;
+  const std::tuple<std::string, std::string, std::string> cache_key(address.environment, address.application, owner_team);
+  if (const auto it = shared_config_rules_.find(cache_key); it != shared_config_rules_.end()) return it->second;
+  ChangeRules rules = base_rules;
   std::set<std::string> done{known->second.team};
   for (const auto& [config, team] : owners) {
-    if ((!wanted.empty() && team != wanted) || !done.insert(team).second) continue;
-    for (const TeamRules& added : rules_of_team(database, team)) {
-      if (added.environment != key.environment) continue;
+    if ((!owner_team.empty() && team != owner_team) || !done.insert(team).second) continue;
+    for (const TeamRules& added : load_team_rules(database, team)) {
+      if (added.environment != address.environment) continue;
       const bool had_steps = rules.team_has_steps;
-      rules = rules_with_team(static_cast<const Environment&>(rules), team, added);
+      rules = merge_team_rules(static_cast<const Environment&>(rules), team, added);
       rules.team_has_steps = rules.team_has_steps || had_steps;
     }
   }
-  return with_owners_.emplace(place, std::move(rules)).first->second;
+  return shared_config_rules_.emplace(cache_key, std::move(rules)).first->second;
 }
 
-const ChangeRules& ChangeRulesCache::of_team(Database& database, const std::string& environment,
+const ChangeRules& ChangeRulesCache::get_for_team(Database& database, const std::string& environment,
                                              const std::string& team) {
   static const ChangeRules kNoRules{};
   if (const auto by_team = rules_.find(environment); by_team != rules_.end()) {
     if (const auto known = by_team->second.find(team); known != by_team->second.end()) return known->second;
   }
-  for (const Environment& each : all_environments(database)) {
-    if (each.name != environment) continue;
-    const std::vector<TeamRules> all = rules_of_team(database, team);
-    const auto added = std::ranges::find(all, environment, &TeamRules::environment);
+  for (const Environment& entry : load_environments(database)) {
+    if (entry.name != environment) continue;
+    const std::vector<TeamRules> team_rules = load_team_rules(database, team);
+    const auto added = std::ranges::find(team_rules, environment, &TeamRules::environment);
     ChangeRules& rules = rules_[environment][team];
-    rules = added != all.end() ? rules_with_team(each, team, *added) : ChangeRules{each};
+    rules = added != team_rules.end() ? merge_team_rules(entry, team, *added) : ChangeRules{entry};
     return rules;
   }
   return kNoRules;
 }
 
-const ChangeRules& rules_for(const ApplyContext& context, const ConfigKey& key) {
-  return context.cursor.change_rules.of(context.db, key);
+const ChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address) {
+  return context.cursor.change_rules.get(context.db, address);
 }
 
-ErrorValue place_of_rules(const ChangeRules& rules) {
+ErrorValue describe_rules_scope(const ChangeRules& rules) {
   if (rules.team.empty()) return rules.name;
   return errors::EnvironmentOfTeam{.environment = rules.name, .team = rules.team};
 }
 
-std::uint32_t approvals_for(const ApplyContext& context, const std::string& key) {
-  if (!context.reviewed) return 0;
-  const auto found = context.reviewed->approvers.find(key);
-  return found == context.reviewed->approvers.end() ? 0 : static_cast<std::uint32_t>(found->second.size());
+std::uint32_t count_approvals(const ApplyContext& context, const std::string& address) {
+  if (!context.review) return 0;
+  const auto found = context.review->approvers.find(address);
+  return found == context.review->approvers.end() ? 0 : static_cast<std::uint32_t>(found->second.size());
 }
 
-Result<> check_change_allowed(const ApplyContext& context, const ConfigKey& key, std::optional<Wall> when) {
-  if (!context.command.emergency().empty()) return {};
-  const ChangeRules& rules = rules_for(context, key);
-  if (const auto freeze = frozen_at(rules.freezes, when.value_or(context.now()))) return frozen(rules, *freeze);
+Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address, std::optional<Timestamp> time) {
+  if (!context.command.emergency_reason().empty()) return {};
+  const ChangeRules& rules = get_change_rules(context, address);
+  if (const auto freeze = find_active_freeze(rules.freezes, time.value_or(context.now()))) return frozen_error(rules, *freeze);
   if (rules.approvals == 0) return {};
-  const std::uint32_t approvals = approvals_for(context, key.to_string());
-  if (approvals < rules.approvals) return not_approved(context, rules, approvals);
+  const std::uint32_t approvals = count_approvals(context, address.to_string());
+  if (approvals < rules.approvals) return missing_approvals_error(context, rules, approvals);
   return {};
 }
 
-std::vector<std::string> rules_weakened_by_move(const ApplyContext& context, const std::string& from,
-                                                const std::string& to) {
+std::vector<std::string> find_rules_weakened_by_transfer(const ApplyContext& context, const std::string& from_team,
+                                                const std::string& to_team) {
   ChangeRulesCache& cache = context.cursor.change_rules;
   std::set<std::string> names;
-  for (const Environment& each : all_environments(context.db)) {
-    const std::vector<std::string> here = weakened_rules(cache.of_team(context.db, each.name, from),
-                                                         cache.of_team(context.db, each.name, to), context.now());
-    names.insert(here.begin(), here.end());
+  for (const Environment& entry : load_environments(context.db)) {
+    const std::vector<std::string> weakened = find_weakened_rules(cache.get_for_team(context.db, entry.name, from_team),
+                                                         cache.get_for_team(context.db, entry.name, to_team), context.now());
+    names.insert(weakened.begin(), weakened.end());
   }
   return std::vector<std::string>(names.begin(), names.end());
 }

@@ -25,33 +25,33 @@ class Database;
 class ChangeRulesCache {
  public:
   // The references are valid as long as this object. A key without a name stands for all configs of its application.
-  const ChangeRules& of(Database& database, const ConfigKey& key);
+  const ChangeRules& get(Database& database, const ConfigAddress& address);
   // For all applications of the team; "": for those without one.
-  const ChangeRules& of_team(Database& database, const std::string& environment, const std::string& team);
+  const ChangeRules& get_for_team(Database& database, const std::string& environment, const std::string& team);
 
  private:
   std::unordered_map<std::string, Application> applications_;  // by name
   // Of shared configs: by environment, application and owner; "" for all owners.
-  std::map<std::tuple<std::string, std::string, std::string>, ChangeRules> with_owners_;
+  std::map<std::tuple<std::string, std::string, std::string>, ChangeRules> shared_config_rules_;
   std::unordered_map<std::string, std::unordered_map<std::string, ChangeRules>> rules_;  // by environment and team
 };
 
-const ChangeRules& rules_for(const ApplyContext& context, const ConfigKey& key);
+const ChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address);
 // For errors: the name of the environment, with that of the team if it adds rules.
-ErrorValue place_of_rules(const ChangeRules& rules);
+ErrorValue describe_rules_scope(const ChangeRules& rules);
 
 // The valid approvals that the command has for this config: ApplyContext::reviewed.
-std::uint32_t approvals_for(const ApplyContext& context, const std::string& key);
+std::uint32_t count_approvals(const ApplyContext& context, const std::string& address);
 
 // Must be called before the first write by every handler that changes a published config, or the release of its
 // instances. permission_denied, with a solution, in a freeze time, or if the config has too few approvals. Emergencies
-// are allowed. A key without a name stands for a change that no change request can contain. `when`: checks another time
+// are allowed. A key without a name stands for a change that no change request can contain. `time`: checks another time
 // than that of the command.
-Result<> check_change_allowed(const ApplyContext& context, const ConfigKey& key, std::optional<Wall> when = {});
+Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address, std::optional<Timestamp> time = {});
 
 // The rules that permit more in some environment for an application that moves between these teams, as
-// weakened_rules() names them.
-std::vector<std::string> rules_weakened_by_move(const ApplyContext& context, const std::string& from,
-                                                const std::string& to);
+// find_weakened_rules() names them.
+std::vector<std::string> find_rules_weakened_by_transfer(const ApplyContext& context, const std::string& from_team,
+                                                const std::string& to_team);
 
 }  // namespace cc::state

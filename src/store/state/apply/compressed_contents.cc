@@ -10,9 +10,9 @@ namespace cc::state {
 namespace {
 
 // The other records of a release take about as much, so compressing less would only cost time.
-constexpr std::uint64_t kSmallestCompressed = 1000;
+constexpr std::uint64_t kMinCompressBytes = 1000;
 // Above any content. Limits what a damaged frame can allocate.
-constexpr std::size_t kLargestDecompressed = 256u << 20;
+constexpr std::size_t kMaxDecompressedBytes = 256u << 20;
 
 struct ContentRow {
   std::uint64_t id = 0, base = 0, dependents = 0;
@@ -22,15 +22,15 @@ struct ContentRow {
 std::optional<ContentRow> find_content_row(Database& db, std::uint64_t id) {
   Rows rows = db.query("SELECT base, dependents, frame FROM compressed_content WHERE id = ?", id);
   if (!rows.next()) return std::nullopt;
-  return ContentRow{.id = id, .base = rows.number(0), .dependents = rows.number(1), .frame = rows.text(2)};
+  return ContentRow{.id = id, .base = rows.get_uint(0), .dependents = rows.get_uint(1), .frame = rows.get_string(2)};
 }
 
 void insert_content_row(Database& db, const ContentRow& row) {
-  db.run("INSERT INTO compressed_content VALUES (?, ?, ?, ?)", row.id, row.base, row.dependents, Blob{row.frame});
+  db.execute("INSERT INTO compressed_content VALUES (?, ?, ?, ?)", row.id, row.base, row.dependents, Blob{row.frame});
 }
 
 void delete_content_row(Database& db, std::uint64_t id) {
-  db.run("DELETE FROM compressed_content WHERE id = ?", id);
+  db.execute("DELETE FROM compressed_content WHERE id = ?", id);
 }
 
 // Not an UPDATE: only after a deletion does SQLite merge pages that have become nearly empty.
@@ -41,14 +41,14 @@ void replace_content_row(Database& db, const ContentRow& row) {
 
 // Returns the number of contents that depend on `base` afterwards. A damaged row stays as it is: it must not prevent
 // the publish that replaces it.
-std::uint64_t turn_into_difference(Database& db, std::uint64_t id, std::uint64_t base, std::string_view of_base) {
+std::uint64_t convert_to_delta(Database& db, std::uint64_t id, std::uint64_t base, std::string_view base_content) {
   const auto row = find_content_row(db, id);
-  if (!row || row->dependents >= kMaxDifferences) return 0;
-  const auto content = zstd_decompress(row->frame, kLargestDecompressed);
+  if (!row || row->dependents >= kMaxDeltaChainLength) return 0;
+  const auto content = zstd_decompress(row->frame, kMaxDecompressedBytes);
   if (!content) return 0;
-  std::string difference = zstd_compress(*content, of_base);
-  if (difference.size() > row->frame.size() / 4 * 3) return 0;
-  replace_content_row(db, {.id = id, .base = base, .dependents = row->dependents, .frame = std::move(difference)});
+  std::string delta = zstd_compress(*content, base_content);
+  if (delta.size() > row->frame.size() / 4 * 3) return 0;
+  replace_content_row(db, {.id = id, .base = base, .dependents = row->dependents, .frame = std::move(delta)});
   return row->dependents + 1;
 }
 
@@ -58,30 +58,30 @@ std::optional<ContentRow> find_dependent(Database& db, std::uint64_t id) {
       "SELECT older.id FROM release this JOIN release older ON older.config = this.config AND older.version < "
       "this.version WHERE this.id = ? ORDER BY older.version DESC, older.id DESC LIMIT 1",
       id);
-  auto row = rows.next() ? find_content_row(db, rows.number(0)) : std::nullopt;
+  auto row = rows.next() ? find_content_row(db, rows.get_uint(0)) : std::nullopt;
   return row && row->base == id ? row : std::nullopt;
 }
 
 }  // namespace
 
-bool may_be_compressed(std::uint64_t size, bool secret) {
-  return size >= kSmallestCompressed && !secret;
+bool is_compressible(std::uint64_t size, bool secret) {
+  return size >= kMinCompressBytes && !secret;
 }
 
-bool is_stored_compressed(std::string_view content, bool secret) {
-  return may_be_compressed(content.size(), secret) && !content.contains(kSealedValueBegin);
+bool should_compress(std::string_view content, bool secret) {
+  return is_compressible(content.size(), secret) && !content.contains(kEncryptedValuePrefix);
 }
 
 void add_compressed_content(Database& db, std::uint64_t id, std::string_view content,
-                            std::optional<std::uint64_t> previous) {
-  const std::uint64_t dependents = previous ? turn_into_difference(db, *previous, id, content) : 0;
+                            std::optional<std::uint64_t> previous_id) {
+  const std::uint64_t dependents = previous_id ? convert_to_delta(db, *previous_id, id, content) : 0;
   insert_content_row(db, {.id = id, .dependents = dependents, .frame = zstd_compress(content)});
 }
 
 void delete_compressed_content(Database& db, std::uint64_t id) {
   // Retention deletes the oldest first, on which nothing depends. But a command may name any release.
   if (const auto dependent = find_dependent(db, id)) {
-    CompressedContents contents(db);
+    CompressedContentReader contents(db);
     if (const std::string* const content = contents.read(dependent->id)) {
       replace_content_row(db,
                           {.id = dependent->id, .dependents = dependent->dependents, .frame = zstd_compress(*content)});
@@ -90,12 +90,12 @@ void delete_compressed_content(Database& db, std::uint64_t id) {
   delete_content_row(db, id);
 }
 
-const std::string* CompressedContents::read(std::uint64_t id) {
+const std::string* CompressedContentReader::read(std::uint64_t id) {
   std::vector<std::string> frames;
   std::uint64_t next = id;
   while (next != 0 && !(last_ && next == last_id_)) {
     auto row = find_content_row(db_, next);
-    if (!row || frames.size() > kMaxDifferences) return nullptr;
+    if (!row || frames.size() > kMaxDeltaChainLength) return nullptr;
     frames.push_back(std::move(row->frame));
     next = row->base;
   }
@@ -103,7 +103,7 @@ const std::string* CompressedContents::read(std::uint64_t id) {
   last_id_ = id;
   last_frame_.clear();
   for (const std::string& frame : frames | std::views::reverse) {
-    last_ = zstd_decompress(frame, kLargestDecompressed, *last_);
+    last_ = zstd_decompress(frame, kMaxDecompressedBytes, *last_);
     if (!last_) return nullptr;
   }
   if (next == 0 && frames.size() == 1) last_frame_ = std::move(frames.front());

@@ -15,18 +15,18 @@
 namespace cc::state {
 
 // To read any content takes one frame and at most so many differences.
-constexpr std::uint64_t kMaxDifferences = 31;
+constexpr std::uint64_t kMaxDeltaChainLength = 31;
 
 // Whether its content belongs into this table. A secret is never compressed: the size would tell something about it.
-bool may_be_compressed(std::uint64_t size, bool secret);
+bool is_compressible(std::uint64_t size, bool secret);
 // Nor is a content with encrypted values: a rotation finds and replaces them in the table `release`.
-bool is_stored_compressed(std::string_view content, bool secret);
+bool should_compress(std::string_view content, bool secret);
 
 // Adds the content of the release `id`.
-// `previous`: the release before it in the same config, if that may have a row. It becomes a difference if that is
+// `previous_id`: the release before it in the same config, if that may have a row. It becomes a difference if that is
 // smaller.
 void add_compressed_content(Database& db, std::uint64_t id, std::string_view content,
-                            std::optional<std::uint64_t> previous);
+                            std::optional<std::uint64_t> previous_id);
 
 // Deletes the content of the release `id`, if it has a row. All other contents stay readable.
 // requires: the release is still in its table
@@ -34,15 +34,15 @@ void delete_compressed_content(Database& db, std::uint64_t id);
 
 // Remembers the last content, so that going through the versions of a config from the newest takes one step each.
 // Use it within one transaction.
-class CompressedContents {
+class CompressedContentReader {
  public:
-  explicit CompressedContents(Database& db) : db_(db) {}
+  explicit CompressedContentReader(Database& db) : db_(db) {}
 
   // Null if a row is missing or cannot be decompressed. Damage can also give wrong bytes: compare them with the
   // checksum of the release. Valid until the next call.
   const std::string* read(std::uint64_t id);
   // The frame of that content, if it has just been read and is compressed alone; else empty.
-  std::string_view frame_of(std::uint64_t id) const { return id == last_id_ ? last_frame_ : std::string_view(); }
+  std::string_view cached_frame(std::uint64_t id) const { return id == last_id_ ? last_frame_ : std::string_view(); }
 
  private:
   Database& db_;

@@ -10,30 +10,30 @@
 namespace cc::state {
 namespace {
 
-constexpr std::size_t kQuotedComment = 80;  // bytes
+constexpr std::size_t kMaxQuotedCommentBytes = 80;  // bytes
 
 // The newest release or deletion of a config, as a sentence and as members of the details.
-struct NewestChange {
-  Phrase sentence;  // "alice published version 3 at 2026-12-21T08:00:00.000Z (hotfix)"
+struct LatestChange {
+  LocalizedMessage message;  // "alice published version 3 at 2026-12-21T08:00:00.000Z (hotfix)"
   boost::json::object members;
 };
 
-NewestChange newest_change(ApplyContext& context, const std::string& key) {
+LatestChange describe_latest_change(ApplyContext& context, const std::string& address) {
   Rows rows = context.db.query(
       "SELECT r.version, r.revision, r.deleted, r.author, r.comment, r.time FROM release r JOIN config c "
       "ON r.id = c.release WHERE c.key = ?",
-      key);
-  if (!rows.next()) return {.sentence = errors::ChangeNone{}, .members = {{"key", key}, {"revision", 0}}};
-  const std::string author = rows.text(3), comment = rows.text(4), time = format_time(rows.time(5));
-  Phrase change = errors::ChangeDeleted{.author = author, .time = time};
-  if (!rows.flag(2)) change = errors::ChangePublished{.author = author, .version = rows.number(0), .time = time};
+      address);
+  if (!rows.next()) return {.message = errors::ChangeNone{}, .members = {{"key", address}, {"revision", 0}}};
+  const std::string author = rows.get_string(3), comment = rows.get_string(4), time = format_time(rows.get_time(5));
+  LocalizedMessage change = errors::ChangeDeleted{.author = author, .time = time};
+  if (!rows.get_bool(2)) change = errors::ChangePublished{.author = author, .version = rows.get_uint(0), .time = time};
   if (!comment.empty())
-    change = errors::ChangeWithComment{.change = change, .comment = printable(comment, kQuotedComment)};
-  return {.sentence = std::move(change),
-          .members = {{"key", key},
-                      {"revision", rows.flag(2) ? 0 : rows.number(1)},
-                      {"version", rows.number(0)},
-                      {"deleted", rows.flag(2)},
+    change = errors::ChangeWithComment{.change = change, .comment = escape_unprintable(comment, kMaxQuotedCommentBytes)};
+  return {.message = std::move(change),
+          .members = {{"key", address},
+                      {"revision", rows.get_bool(2) ? 0 : rows.get_uint(1)},
+                      {"version", rows.get_uint(0)},
+                      {"deleted", rows.get_bool(2)},
                       {"author", author},
                       {"comment", comment},
                       {"time", time}}};
@@ -41,77 +41,77 @@ NewestChange newest_change(ApplyContext& context, const std::string& key) {
 
 }  // namespace
 
-Result<> check_expected(ApplyContext& context, const log::Expected& expected, const std::string& key,
+Result<> check_precondition(ApplyContext& context, const log::Precondition& expected, const std::string& address,
                         const std::optional<LatestRelease>& current) {
-  const Revision revision = published(current) ? current->revision : 0;
-  if (expected.any() ? revision != 0 : expected.revision() == revision) return {};
-  auto [change, details] = newest_change(context, key);
-  if (expected.any()) return fail(errors::ExpectedConfigMissing{.key = key, .change = change}, json_text(details));
+  const Revision revision = is_live(current) ? current->revision : 0;
+  if (expected.must_exist() ? revision != 0 : expected.revision() == revision) return {};
+  auto [change, details] = describe_latest_change(context, address);
+  if (expected.must_exist()) return fail(errors::ExpectedConfigMissing{.key = address, .change = change}, to_json_string(details));
   details["expected"] = expected.revision();
   if (expected.revision() == 0) {
-    return fail(errors::ConfigExists{.key = key, .revision = revision, .change = change}, json_text(details));
+    return fail(errors::ConfigExists{.key = address, .revision = revision, .change = change}, to_json_string(details));
   }
-  return fail(errors::ConfigChanged{.key = key, .expected = expected.revision(), .change = change}, json_text(details));
+  return fail(errors::ConfigChanged{.key = address, .expected = expected.revision(), .change = change}, to_json_string(details));
 }
 
-Result<> check_read(ApplyContext& context, const log::PublishConfigs::Read& read) {
-  const std::string& text = read.text();
-  const auto check = [&](const std::string& key, Revision revision) -> Result<> {
+Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& read) {
+  const std::string& text = read.address();
+  const auto check = [&](const std::string& address, Revision revision) -> Result<> {
     if (revision <= read.revision()) return {};
-    auto [change, details] = newest_change(context, key);
+    auto [change, details] = describe_latest_change(context, address);
     details["expected"] = read.revision();
-    return fail(errors::ConfigChangedSinceRead{.key = key, .expected = read.revision(), .change = change},
-                json_text(details));
+    return fail(errors::ConfigChangedSinceRead{.key = address, .expected = read.revision(), .change = change},
+                to_json_string(details));
   };
-  if (!read.prefix()) {
+  if (!read.is_prefix()) {
     const auto current = find_latest_release(context, text);
     return check(text, current ? current->revision : 0);
   }
   Rows rows = context.db.query(
       "SELECT c.key, r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key >= ? ORDER BY c.key",
       text);
-  while (rows.next() && rows.view(0).starts_with(text))
-    TRYV(check(rows.text(0), rows.number(1)));
+  while (rows.next() && rows.get_view(0).starts_with(text))
+    TRYV(check(rows.get_string(0), rows.get_uint(1)));
   return {};
 }
 
-Result<> check_draft(ApplyContext& context, const log::Expected* expected, bool only_own, const std::string& key,
+Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* expected, bool require_own_draft, const std::string& address,
                      const std::optional<Draft>& draft) {
   const Revision revision = draft ? draft->revision : 0;
-  const bool in_order = expected == nullptr ? !only_own || !draft || draft->author == context.command.actor()
-                        : expected->any()   ? revision != 0
+  const bool satisfied = expected == nullptr ? !require_own_draft || !draft || draft->author == context.command.actor()
+                        : expected->must_exist()   ? revision != 0
                                             : expected->revision() == revision;
-  if (in_order) return {};
-  boost::json::object details{{"key", key}, {"revision", revision}};
-  if (expected != nullptr && !expected->any()) details["expected"] = expected->revision();
-  if (!draft) return fail(errors::ExpectedDraftMissing{.key = key}, json_text(details));
+  if (satisfied) return {};
+  boost::json::object details{{"key", address}, {"revision", revision}};
+  if (expected != nullptr && !expected->must_exist()) details["expected"] = expected->revision();
+  if (!draft) return fail(errors::ExpectedDraftMissing{.key = address}, to_json_string(details));
   const std::string time = format_time(draft->time);
   details["author"] = draft->author;
   details["time"] = time;
-  return fail(errors::DraftChanged{.author = draft->author, .key = key, .time = time, .revision = revision},
-              json_text(details));
+  return fail(errors::DraftChanged{.author = draft->author, .key = address, .time = time, .revision = revision},
+              to_json_string(details));
 }
 
-Result<> check_base(ApplyContext& context, const Draft& draft, const std::optional<LatestRelease>& current) {
-  if (draft.base_version == (published(current) ? current->version : 0)) return {};
-  auto [change, details] = newest_change(context, draft.key);
-  details["base_version"] = draft.base_version;
-  const Phrase base = draft.base_version == 0 ? Phrase(errors::DraftBaseNone{})
-                                              : errors::DraftBaseVersion{.version = draft.base_version};
-  return fail(errors::DraftBaseChanged{.key = draft.key, .base = base, .change = change}, json_text(details));
+Result<> check_draft_base(ApplyContext& context, const Draft& draft, const std::optional<LatestRelease>& current) {
+  if (draft.base_release == (is_live(current) ? current->number : 0)) return {};
+  auto [change, details] = describe_latest_change(context, draft.address);
+  details["base_version"] = draft.base_release;
+  const LocalizedMessage base = draft.base_release == 0 ? LocalizedMessage(errors::DraftBaseNone{})
+                                              : errors::DraftBaseVersion{.version = draft.base_release};
+  return fail(errors::DraftBaseChanged{.key = draft.address, .base = base, .change = change}, to_json_string(details));
 }
 
-Result<> check_compared(ApplyContext& context, const std::string& key, const std::optional<LatestRelease>& before,
-                        Revision with) {
-  if (!published(before) || before->revision == with) return {};
+Result<> check_compared_revision(ApplyContext& context, const std::string& address, const std::optional<LatestRelease>& before,
+                        Revision compared_revision) {
+  if (!is_live(before) || before->revision == compared_revision) return {};
   const bool has_values = context.db
                               .query(
                                   "SELECT 1 FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? AND "
                                   "instr(r.content, CAST('SEALED(' AS BLOB)) > 0",
-                                  key)
+                                  address)
                               .next();
   if (!has_values) return {};
-  return context.refuse_outdated(errors::ConfigWasPublished{.key = key});
+  return context.reject_as_outdated(errors::ConfigWasPublished{.key = address});
 }
 
 }  // namespace cc::state

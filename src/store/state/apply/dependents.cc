@@ -23,23 +23,23 @@ struct PermissionLoss {
   std::function<bool(Permission, std::string_view environment, std::string_view application, std::string_view config)>
       includes = [](Permission, std::string_view, std::string_view, std::string_view) { return true; };
   // Whether the user lacked a permission before the command.
-  std::function<bool(Permission, const Scope&)> lacked = [](Permission, const Scope&) { return false; };
+  std::function<bool(Permission, const Scope&)> was_missing = [](Permission, const Scope&) { return false; };
   // The effects that depend on the command.
   std::string_view dependent_keys = "paused", schedules = "ended", approvals = "paused";
 };
 
-void list_dependent(ApplyContext& context, std::string_view kind, const std::string& name, const std::string& scope,
+void report_dependent(ApplyContext& context, std::string_view kind, const std::string& name, const std::string& scope,
                     std::string_view effect) {
-  log::Dependent& one = *context.outcome.add_dependents();
-  one.set_kind(std::string(kind));
-  one.set_name(name);
-  one.set_scope(scope);
-  one.set_effect(std::string(effect));
+  log::Dependent& dependent = *context.outcome.add_dependents();
+  dependent.set_kind(std::string(kind));
+  dependent.set_name(name);
+  dependent.set_scope(scope);
+  dependent.set_effect(std::string(effect));
 }
 
 std::string stored_key_actor(ApplyContext& context, const std::string& id) {
   Rows rows = context.db.query("SELECT name FROM access_key WHERE id = ?", id);
-  return actor_of_key(id, rows.next() ? rows.view(0) : std::string_view());
+  return format_key_actor(id, rows.next() ? rows.get_view(0) : std::string_view());
 }
 
 std::string dependent_scope(std::string_view environment, std::string_view application) {
@@ -47,26 +47,26 @@ std::string dependent_scope(std::string_view environment, std::string_view appli
   return fmt::format("{}/{}", environment.empty() ? kAny : environment, application.empty() ? kAny : application);
 }
 
-bool loses_request(const PermissionLoss& loss, const StoredChangeRequest& request) {
+bool affects_request(const PermissionLoss& loss, const StoredChangeRequest& request) {
   return std::ranges::any_of(request.body.items(), [&](const log::ChangeItem& item) {
-    const log::Key& key = item.key();
-    return loss.includes(Permission::publish, key.environment(), key.application(), key.name());
+    const log::ConfigAddress& address = item.address();
+    return loss.includes(Permission::publish, address.environment(), address.application(), address.name());
   });
 }
 
 // What the leader would do later in the name of a user or key.
-void list_automatic_changes(ApplyContext& context, const std::string& actor, const PermissionLoss& loss) {
+void report_automatic_changes(ApplyContext& context, const std::string& actor, const PermissionLoss& loss) {
   for (const StoredChangeRequest& request : find_scheduled_by(context.db, actor)) {
-    if (loses_request(loss, request))
-      list_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment, loss.schedules);
+    if (affects_request(loss, request))
+      report_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment, loss.schedules);
   }
   // The leader checks the permissions of this actor before each step.
   Rows rows = context.db.query(
       "SELECT name, key FROM gray_release WHERE steps_by = ? AND steps <> '' ORDER BY key, name", actor);
   while (rows.next()) {
-    const KeyParts place = parts_of(rows.view(1));
-    if (loss.includes(Permission::publish, place.environment, place.application, place.name))
-      list_dependent(context, "gray_steps", rows.text(0), rows.text(1), "paused");
+    const AddressParts parts = split_address(rows.get_view(1));
+    if (loss.includes(Permission::publish, parts.environment, parts.application, parts.name))
+      report_dependent(context, "gray_steps", rows.get_string(0), rows.get_string(1), "paused");
   }
 }
 
@@ -78,77 +78,77 @@ std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::st
       "= 0 AND (expires IS NULL OR expires > ?) ORDER BY id",
       user, context.command.time_ms());
   while (rows.next()) {
-    keys.push_back({.id = rows.text(0),
-                    .applications = LinesCodec::parse(rows.view(1)),
-                    .environment = rows.text(2),
-                    .role = parse_role(rows.view(3)).value_or(Role::viewer),
-                    .secrets = rows.flag(4),
-                    .delegated = rows.flag(5)});
+    keys.push_back({.id = rows.get_string(0),
+                    .applications = LineListCodec::parse(rows.get_view(1)),
+                    .environment = rows.get_string(2),
+                    .role = parse_role(rows.get_view(3)).value_or(Role::viewer),
+                    .can_read_secrets = rows.get_bool(4),
+                    .delegated = rows.get_bool(5)});
   }
   return keys;
 }
 
-void list_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
+void report_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   std::vector<AccessKey> keys = find_keys_created_by(context, user);
   const auto is_lost = [&](Permission permission, const Scope& scope) {
     return loss.includes(permission, scope.environment, scope.application, {});
   };
   std::erase_if(keys, [&](const AccessKey& key) {
-    return !lacks_permission_for(key, is_lost) || lacks_permission_for(key, loss.lacked);
+    return !is_missing_key_permission(key, is_lost) || is_missing_key_permission(key, loss.was_missing);
   });
   for (const AccessKey& key : keys) {
     std::string scopes;
-    for (const Scope& scope : scopes_of_key(key.environment, key.applications))
+    for (const Scope& scope : access_key_scopes(key.environment, key.applications))
       scopes += (scopes.empty() ? "" : ",") + dependent_scope(scope.environment, scope.application);
-    list_dependent(context, "access_key", key.id, scopes, key.depends_on_creator() ? loss.dependent_keys : "kept");
+    report_dependent(context, "access_key", key.id, scopes, key.depends_on_creator() ? loss.dependent_keys : "kept");
   }
   for (const AccessKey& key : keys) {
     if (key.depends_on_creator())
-      list_automatic_changes(context, stored_key_actor(context, key.id), {.schedules = loss.schedules});
+      report_automatic_changes(context, stored_key_actor(context, key.id), {.schedules = loss.schedules});
   }
 }
 
-void list_owned_subscriptions(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
+void report_owned_subscriptions(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   Rows rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_NEEDS_OWNER
                                " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
                                user);
   while (rows.next()) {
-    if (!loss.includes(Permission::manage_applications, rows.view(1), rows.view(2), {})) continue;
-    list_dependent(context, "subscription", rows.text(0), dependent_scope(rows.view(1), rows.view(2)),
-                   rows.flag(3) ? "paused" : "kept");
+    if (!loss.includes(Permission::manage_applications, rows.get_view(1), rows.get_view(2), {})) continue;
+    report_dependent(context, "subscription", rows.get_string(0), dependent_scope(rows.get_view(1), rows.get_view(2)),
+                   rows.get_bool(3) ? "paused" : "kept");
   }
 }
 
-void list_dependents(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
-  list_created_keys(context, user, loss);
-  list_owned_subscriptions(context, user, loss);
-  list_automatic_changes(context, user, loss);
+void report_dependents(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
+  report_created_keys(context, user, loss);
+  report_owned_subscriptions(context, user, loss);
+  report_automatic_changes(context, user, loss);
   for (const StoredChangeRequest& request : find_approved_by(context.db, user)) {
     // The approval of a hidden content also needs the permission to see it.
-    const auto loses_sight = [&](const log::ChangeItem& item) {
-      const log::Key& key = item.key();
-      return item.hidden() && loss.includes(Permission::reveal, key.environment(), key.application(), key.name());
+    const auto loses_reveal = [&](const log::ChangeItem& item) {
+      const log::ConfigAddress& address = item.address();
+      return item.hidden() && loss.includes(Permission::reveal, address.environment(), address.application(), address.name());
     };
-    if (loses_request(loss, request) || std::ranges::any_of(request.body.items(), loses_sight))
-      list_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
+    if (affects_request(loss, request) || std::ranges::any_of(request.body.items(), loses_reveal))
+      report_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
   }
 }
 
 // `changed` and `teams`: as the command will leave them.
-void list_dependents_of_change(ApplyContext& context, const User& changed, const std::vector<Team>& teams) {
+void report_permission_change_dependents(ApplyContext& context, const User& changed, const std::vector<Team>& teams) {
   const std::string& user = changed.name;
-  const std::vector<Grant> before = grants_of(context.db, user);
-  const std::vector<Grant> after = Memberships(teams).effective_grants(changed);
+  const std::vector<Grant> before = load_effective_grants(context.db, user);
+  const std::vector<Grant> after = MembershipIndex(teams).effective_grants(changed);
   const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application,
                            std::string_view config) {
     return is_granted(context.db, before, permission, environment, application, config) &&
            !is_granted(context.db, after, permission, environment, application, config);
   };
-  const auto lacked = [&](Permission permission, const Scope& scope) {
+  const auto was_missing = [&](Permission permission, const Scope& scope) {
     return !is_granted(context.db, before, permission, scope.environment, scope.application);
   };
   // Nothing is cancelled, because a role is often revoked just before another one is granted.
-  list_dependents(context, user, {.includes = is_lost, .lacked = lacked, .schedules = "paused"});
+  report_dependents(context, user, {.includes = is_lost, .was_missing = was_missing, .schedules = "paused"});
 }
 
 // Includes all users who have a dependent or a role of their own. Most members of a large group have neither.
@@ -158,7 +158,7 @@ std::set<std::string> find_users_with_dependents(Database& database) {
            database.query("SELECT created_by FROM access_key WHERE revoked = 0 UNION SELECT owner FROM "
                           "subscription UNION SELECT steps_by FROM gray_release UNION SELECT user FROM role_grant");
        rows.next();)
-    names.insert(rows.text(0));
+    names.insert(rows.get_string(0));
   for (const StoredChangeRequest& request : find_open_requests(database)) {
     names.insert(request.body.scheduled_by());
     names.insert(request.body.approvals().begin(), request.body.approvals().end());
@@ -167,67 +167,67 @@ std::set<std::string> find_users_with_dependents(Database& database) {
 }
 
 // An administrator of a team can grant roles to itself. They do not end with its membership.
-void list_own_roles_for_team(ApplyContext& context, const User& user, const std::string& team) {
+void report_direct_team_roles(ApplyContext& context, const User& user, const std::string& team) {
   for (const Grant& grant : user.grants) {
     const Scope& scope = grant.scope;
     if (scope.team != team &&
         !context.db.query("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team).next())
       continue;
-    list_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)),
+    report_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)),
                    dependent_scope(scope.environment, scope.team.empty() ? scope.application : "team " + team), "kept");
   }
 }
 
-// `how`: "deleted", "disabled" or "revoked".
-void cancel_schedules_of(ApplyContext& context, const std::string& actor, std::string_view how) {
-  cancel_publishes_scheduled_by(context, actor, fmt::format("{}, who scheduled it, was {}", actor, how));
+// `cause`: "deleted", "disabled" or "revoked".
+void cancel_actor_schedules(ApplyContext& context, const std::string& actor, std::string_view cause) {
+  cancel_publishes_scheduled_by(context, actor, fmt::format("{}, who scheduled it, was {}", actor, cause));
 }
 
 }  // namespace
 
-void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
-  const std::string_view effect = end == UserEnd::deleted ? "ended" : "paused";
-  list_dependent(context, "sessions", user, "", "ended");
-  list_dependents(context, user, {.dependent_keys = effect, .approvals = effect});
+void report_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation) {
+  const std::string_view effect = deactivation == UserDeactivation::deleted ? "ended" : "paused";
+  report_dependent(context, "sessions", user, "", "ended");
+  report_dependents(context, user, {.dependent_keys = effect, .approvals = effect});
 }
 
-void list_dependents_of_key(ApplyContext& context, const std::string& id) {
-  list_dependent(context, "sessions", id, "", "ended");
-  list_automatic_changes(context, stored_key_actor(context, id), {});
+void report_access_key_dependents(ApplyContext& context, const std::string& id) {
+  report_dependent(context, "sessions", id, "", "ended");
+  report_automatic_changes(context, stored_key_actor(context, id), {});
 }
 
-void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked) {
+void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked) {
   std::optional<User> after = find_enabled_user(context.db, user);
   if (!after) return;
   std::erase(after->grants, revoked);
-  list_dependents_of_change(context, *after, teams_of_user(context.db, *after));
+  report_permission_change_dependents(context, *after, load_user_teams(context.db, *after));
 }
 
-void list_dependents_of_team(ApplyContext& context, const Team& before, const Team& after) {
+void report_team_dependents(ApplyContext& context, const Team& before, const Team& after) {
   const std::vector<Team> only_before(1, before), only_after(1, after);
-  const Memberships earlier(only_before), later(only_after);
+  const MembershipIndex earlier(only_before), later(only_after);
   for (const std::string& name : find_users_with_dependents(context.db)) {
     const std::optional<User> user = find_enabled_user(context.db, name);
     if (!user) continue;
-    const std::vector<Memberships::One> had = earlier.of(*user), has = later.of(*user);
-    const bool is_demoted = (!had.empty() && has.empty()) || (std::ranges::any_of(had, &Memberships::One::admin) &&
-                                                              std::ranges::none_of(has, &Memberships::One::admin));
+    const std::vector<MembershipIndex::Membership> had = earlier.find_memberships(*user), has = later.find_memberships(*user);
+    const bool is_demoted = (!had.empty() && has.empty()) || (std::ranges::any_of(had, &MembershipIndex::Membership::admin) &&
+                                                              std::ranges::none_of(has, &MembershipIndex::Membership::admin));
     if (!is_demoted && (had.empty() || before.grants == after.grants)) continue;
-    std::vector<Team> teams = teams_of_user(context.db, *user);
+    std::vector<Team> teams = load_user_teams(context.db, *user);
     std::erase_if(teams, [&](const Team& team) { return team.name == after.name; });
     teams.push_back(after);
-    list_dependents_of_change(context, *user, teams);
-    if (is_demoted) list_own_roles_for_team(context, *user, after.name);
+    report_permission_change_dependents(context, *user, teams);
+    if (is_demoted) report_direct_team_roles(context, *user, after.name);
   }
 }
 
-Revision list_dependents_of_application(ApplyContext& context, const std::string& application) {
-  Revision newest = 0;
+Revision report_application_dependents(ApplyContext& context, const std::string& application) {
+  Revision latest = 0;
   // The columns: name, scope, effect, revision.
   const auto list = [&](std::string_view kind, Rows rows) {
     while (rows.next()) {
-      list_dependent(context, kind, rows.text(0), rows.text(1), rows.view(2));
-      newest = std::max<Revision>(newest, rows.number(3));
+      report_dependent(context, kind, rows.get_string(0), rows.get_string(1), rows.get_view(2));
+      latest = std::max<Revision>(latest, rows.get_uint(3));
     }
   };
   Database& db = context.db;
@@ -265,30 +265,30 @@ Revision list_dependents_of_application(ApplyContext& context, const std::string
   list("mapping", db.query("SELECT kind || '/' || name, '', 'kept', 0 FROM name_mapping WHERE kind = 'nacos-group' AND "
                            "target = ? ORDER BY name",
                            application));
-  return newest;
+  return latest;
 }
 
-void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
-  const bool is_deleted = end == UserEnd::deleted;
+void deactivate_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation) {
+  const bool is_deleted = deactivation == UserDeactivation::deleted;
   for (const AccessKey& key : find_keys_created_by(context, user)) {
     if (!key.depends_on_creator()) continue;
     if (is_deleted) {
-      context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
+      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
       context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
     }
-    cancel_schedules_of(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");
+    cancel_actor_schedules(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");
   }
   touch_owned_subscriptions(context, user);
-  cancel_schedules_of(context, user, is_deleted ? "deleted" : "disabled");
-  if (is_deleted) release_user_name(context, user);
+  cancel_actor_schedules(context, user, is_deleted ? "deleted" : "disabled");
+  if (is_deleted) detach_deleted_user(context, user);
 }
 
-void end_dependents_of_key(ApplyContext& context, const std::string& id) {
-  cancel_schedules_of(context, stored_key_actor(context, id), "revoked");
+void deactivate_access_key_dependents(ApplyContext& context, const std::string& id) {
+  cancel_actor_schedules(context, stored_key_actor(context, id), "revoked");
 }
 
 void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {
-  context.db.run("UPDATE subscription SET revision = ? WHERE owner = ?", context.revision(), user);
+  context.db.execute("UPDATE subscription SET revision = ? WHERE owner = ?", context.revision(), user);
 }
 
 }  // namespace cc::state

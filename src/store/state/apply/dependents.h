@@ -24,21 +24,21 @@
 
 namespace cc::state {
 
-enum class UserEnd { disabled, deleted };
+enum class UserDeactivation { disabled, deleted };
 
 // These add the dependents to the outcome. Call them before the first write, so that a dry run lists them, too.
-void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
-void list_dependents_of_key(ApplyContext& context, const std::string& id);
-void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked);
+void report_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation);
+void report_access_key_dependents(ApplyContext& context, const std::string& id);
+void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked);
 // For all users who lose roles by this change of a team. Of those who leave it or no longer run it, it also lists their
 // own roles for its applications.
-void list_dependents_of_team(ApplyContext& context, const Team& before, const Team& after);
+void report_team_dependents(ApplyContext& context, const Team& before, const Team& after);
 // Returns the revision of the newest change of those that end with the application.
-Revision list_dependents_of_application(ApplyContext& context, const std::string& application);
+Revision report_application_dependents(ApplyContext& context, const std::string& application);
 
 // Call these after the audit record of the change was written.
-void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
-void end_dependents_of_key(ApplyContext& context, const std::string& id);
+void deactivate_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation);
+void deactivate_access_key_dependents(ApplyContext& context, const std::string& id);
 
 // Makes the leader read the user's subscriptions again. For each change that can pause or resume them.
 void touch_owned_subscriptions(ApplyContext& context, const std::string& user);

@@ -15,37 +15,37 @@ using testing::IsEmpty;
 class Dependents : public ChangeRequests {
  protected:
   Dependents() {
-    done(commands.grant("zhang", "admin"));
-    done(commands.grant("li", "admin"));
-    done(create_key("ck_app", ""));
-    done(create_key("ck_ci", "publisher"));
-    done(subscribe("li", "chat", "slack"));
-    done(subscribe("li", "refresh", "spring-refresh"));
-    done(put("zhang", "a: 2\n"));
-    done(review("li", "approve"));
-    done(schedule_by("li"));
+    run_ok(commands.grant("zhang", "admin"));
+    run_ok(commands.grant("li", "admin"));
+    run_ok(create_key("ck_app", ""));
+    run_ok(create_key("ck_ci", "publisher"));
+    run_ok(subscribe("li", "chat", "slack"));
+    run_ok(subscribe("li", "refresh", "spring-refresh"));
+    run_ok(put("zhang", "a: 2\n"));
+    run_ok(review("li", "approve"));
+    run_ok(schedule_by("li"));
   }
   log::Command create_key(const std::string& id, const std::string& role) {
     log::Command command = commands.make();
     command.set_actor("li");
-    auto& what = *command.mutable_create_access_key();
-    what.set_id(id);
-    what.set_secret_hash("hash of " + id);
-    what.add_applications("shop");
-    what.set_role(role);
+    auto& op = *command.mutable_create_access_key();
+    op.set_id(id);
+    op.set_secret_hash("hash of " + id);
+    op.add_applications("shop");
+    op.set_role(role);
     return command;
   }
   log::Command subscribe(const std::string& actor, const std::string& name, const std::string& form, Revision after = 0,
                          const std::string& address = "address") {
     log::Command command = commands.make();
     command.set_actor(actor);
-    auto& what = *command.mutable_put_subscription();
-    what.set_name(name);
-    what.set_events("publish");
-    what.set_form(form);
-    what.set_language("en");
-    what.set_address(std::string(kSealedMagic) + address);
-    what.set_after(after);
+    auto& op = *command.mutable_put_subscription();
+    op.set_name(name);
+    op.set_events("publish");
+    op.set_receiver_type(form);
+    op.set_language("en");
+    op.set_url(std::string(kEncryptedMagic) + address);
+    op.set_expected_revision(after);
     return command;
   }
   log::Command set_disabled(const std::string& name, bool disabled) {
@@ -55,20 +55,20 @@ class Dependents : public ChangeRequests {
   }
   std::vector<std::string> dependents_after(const log::Command& command) {
     log::Outcome checked;
-    EXPECT_TRUE(checked.ParseFromString(queries.check_command(command.SerializeAsString()).value()));
-    std::vector<std::string> lines = lines_of(done(command));
-    EXPECT_EQ(lines_of(checked), lines) << "a dry run lists the same";
+    EXPECT_TRUE(checked.ParseFromString(queries.dry_run_command(command.SerializeAsString()).value()));
+    std::vector<std::string> lines = format_dependents(run_ok(command));
+    EXPECT_EQ(format_dependents(checked), lines) << "a dry run lists the same";
     return lines;
   }
-  static std::vector<std::string> lines_of(const log::Outcome& outcome) {
+  static std::vector<std::string> format_dependents(const log::Outcome& outcome) {
     std::vector<std::string> lines;
-    for (const log::Dependent& one : outcome.dependents())
-      lines.push_back(one.kind() + " " + one.name() + " (" + one.scope() + ") " + one.effect());
+    for (const log::Dependent& item : outcome.dependents())
+      lines.push_back(item.kind() + " " + item.name() + " (" + item.scope() + ") " + item.effect());
     return lines;
   }
-  AccessKey application_key() { return state->identity().value().keys.at(0); }
-  AccessKey pipeline_key() { return state->identity().value().keys.at(1); }
-  Subscription chat() const { return queries.subscriptions().value().at(0); }
+  AccessKey application_key() { return state->read_identity().value().access_keys.at(0); }
+  AccessKey pipeline_key() { return state->read_identity().value().access_keys.at(1); }
+  Subscription chat() const { return queries.list_subscriptions().value().at(0); }
 };
 
 TEST_F(Dependents, PauseWhileTheirUserIsDisabled) {
@@ -87,7 +87,7 @@ TEST_F(Dependents, PauseWhileTheirUserIsDisabled) {
   EXPECT_FALSE(pipeline_key().paused);
   EXPECT_FALSE(chat().paused);
   EXPECT_THAT(request().approvals, ElementsAre("li"));
-  EXPECT_FALSE(request().due);
+  EXPECT_FALSE(request().publish_at);
 }
 
 TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
@@ -97,40 +97,40 @@ TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
               ElementsAre("sessions li () ended", "access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) ended",
                           "subscription chat (*/*) paused", "subscription refresh (*/*) kept",
                           "scheduled_publish 1 (prod) ended", "approval 1 (prod) ended"));
-  done(commands.put_user("li"));
+  run_ok(commands.put_user("li"));
   EXPECT_FALSE(application_key().revoked);
   EXPECT_TRUE(pipeline_key().revoked);
   EXPECT_TRUE(chat().paused) << "a new user with the same name does not resume it";
-  done(subscribe("zhang", "chat", "slack", chat().revision));
+  run_ok(subscribe("zhang", "chat", "slack", chat().revision));
   EXPECT_FALSE(chat().paused);
 }
 
 TEST_F(Dependents, DelegatedKeyNeedsEachPermissionOfItsCreator) {
-  done(commands.put_user("sun"));
+  run_ok(commands.put_user("sun"));
   for (const char* role : {"viewer", "secrets", "keys"})
-    done(commands.grant("sun", role));
+    run_ok(commands.grant("sun", role));
   log::Command command = create_key("ck_sun", "");
   command.set_actor("sun");
   command.mutable_create_access_key()->set_delegated(true);
-  done(command);
-  const auto key = [&] { return state->identity().value().keys.at(2); };
+  run_ok(command);
+  const auto key = [&] { return state->read_identity().value().access_keys.at(2); };
   for (const char* role : {"viewer", "secrets", "keys"}) {
     EXPECT_FALSE(key().paused) << role;
     EXPECT_THAT(dependents_after(commands.grant("sun", role, "", true)),
                 ElementsAre("access_key ck_sun (*/shop) paused"));
     EXPECT_TRUE(key().paused) << role;
-    done(commands.grant("sun", role));
+    run_ok(commands.grant("sun", role));
   }
-  done(commands.grant("sun", "secrets", "", true));
+  run_ok(commands.grant("sun", "secrets", "", true));
   EXPECT_THAT(dependents_after(commands.grant("sun", "keys", "", true)), IsEmpty()) << "it is paused already";
   log::Command deletion = commands.make();
   deletion.mutable_delete_user()->set_name("sun");
-  done(deletion);
+  run_ok(deletion);
   EXPECT_TRUE(key().revoked);
 }
 
 TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
-  done(commands.grant("li", "admin", "prod"));
+  run_ok(commands.grant("li", "admin", "prod"));
   const Revision before = chat().revision;
   EXPECT_THAT(dependents_after(commands.grant("li", "admin", "", true)),
               ElementsAre("access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) paused",
@@ -143,28 +143,28 @@ TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
   EXPECT_THAT(dependents_after(commands.grant("li", "publisher", "", true)),
               ElementsAre("scheduled_publish 1 (prod) paused", "approval 1 (prod) paused"));
 
-  done(commands.grant("li", "admin"));
+  run_ok(commands.grant("li", "admin"));
   EXPECT_FALSE(pipeline_key().paused);
   EXPECT_FALSE(chat().paused);
-  EXPECT_TRUE(request().due);
+  EXPECT_TRUE(request().publish_at);
 }
 
 TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheTeam) {
   const auto move_to = [&](const std::string& team) {
-    done(commands.put_team(team));
+    run_ok(commands.put_team(team));
     log::Command command = commands.make();
     command.mutable_put_application()->set_name("shop");
     command.mutable_put_application()->set_team(team);
-    done(command);
+    run_ok(command);
   };
   move_to("sales");
   log::Command grant = commands.grant("li", "admin");
   grant.mutable_change_grant()->mutable_scope()->set_team("sales");
-  done(grant);
+  run_ok(grant);
   log::Command narrowed = subscribe("li", "chat", "slack", chat().revision);
   narrowed.mutable_put_subscription()->set_application("shop");
-  done(narrowed);
-  done(commands.grant("li", "admin", "", true));
+  run_ok(narrowed);
+  run_ok(commands.grant("li", "admin", "", true));
   EXPECT_FALSE(pipeline_key().paused);
   EXPECT_FALSE(chat().paused);
   const Revision before = chat().revision;
@@ -175,17 +175,17 @@ TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheTeam) {
 }
 
 TEST_F(Dependents, IncludeASubscriptionWhoseAddressTheUserHasChanged) {
-  done(subscribe("zhang", "chat", "slack", chat().revision, "another address"));
+  run_ok(subscribe("zhang", "chat", "slack", chat().revision, "another address"));
   EXPECT_THAT(dependents_after(set_disabled("zhang", true)),
               ElementsAre("sessions zhang () ended", "subscription chat (*/*) paused"));
 }
 
 TEST_F(Dependents, EndWithARevokedKey) {
-  done(schedule_by("key:ck_ci"));
+  run_ok(schedule_by("key:ck_ci"));
   log::Command revocation = commands.make();
   revocation.mutable_revoke_access_key()->set_id("ck_ci");
   EXPECT_THAT(dependents_after(revocation), ElementsAre("sessions ck_ci () ended", "scheduled_publish 1 (prod) ended"));
-  EXPECT_FALSE(request().due);
+  EXPECT_FALSE(request().publish_at);
 }
 
 }  // namespace

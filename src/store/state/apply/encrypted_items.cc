@@ -58,14 +58,14 @@ constexpr auto kEncryptedColumns = std::to_array<EncryptedColumn>({
      "UPDATE user SET password_hash = ?4 WHERE name = ?1"},
 });
 
-log::ChangeRequest::Event event_in_cell(std::string_view cell) {
+log::ChangeRequest::Event parse_event_cell(std::string_view cell) {
   log::ChangeRequest::Event event;
   event.ParseFromArray(cell.data(), static_cast<int>(cell.size()));
   return event;
 }
 
-// GraySteps::sealed_guard within the JSON of the steps; empty if there is none.
-std::string_view guard_in_cell(std::string_view cell) {
+// GraySteps::encrypted_guard within the JSON of the steps; empty if there is none.
+std::string_view find_guard_in_cell(std::string_view cell) {
   constexpr std::string_view kMember = R"("sealed_guard":")";
   const std::size_t at = cell.find(kMember);
   if (at == std::string_view::npos) return {};
@@ -74,39 +74,39 @@ std::string_view guard_in_cell(std::string_view cell) {
 }
 
 // `rows`: of EncryptedColumn::select.
-EncryptedItem item_in_row(ItemKind kind, const Rows& rows) {
+EncryptedItem read_encrypted_item(ItemKind kind, const Rows& rows) {
   EncryptedItem item{.kind = kind,
-                     .key = rows.text(0),
-                     .name = rows.text(1),
-                     .number = rows.number(2),
-                     .place = rows.text(0),
-                     .bytes = rows.text(3)};
+                     .key = rows.get_string(0),
+                     .name = rows.get_string(1),
+                     .number = rows.get_uint(2),
+                     .encryption_context = rows.get_string(0),
+                     .bytes = rows.get_string(3)};
   if (kind == ItemKind::comment || kind == ItemKind::quote) {
-    const log::ChangeRequest::Event event = event_in_cell(item.bytes);
-    item.place = event.key();
+    const log::ChangeRequest::Event event = parse_event_cell(item.bytes);
+    item.encryption_context = event.address();
     item.bytes = kind == ItemKind::comment ? event.text() : event.quote();
   } else if (kind == ItemKind::guard) {
-    item.place = kPlaceOfGuard;
-    item.bytes = from_base64url(guard_in_cell(item.bytes)).value_or("");
+    item.encryption_context = kGuardEncryptionContext;
+    item.bytes = from_base64url(find_guard_in_cell(item.bytes)).value_or("");
   } else if (kind == ItemKind::receiver_address || kind == ItemKind::receiver_secret) {
-    item.place = place_of_receiver(item.key, kind == ItemKind::receiver_address ? "address" : "secret");
+    item.encryption_context = receiver_encryption_context(item.key, kind == ItemKind::receiver_address ? "address" : "secret");
   } else if (kind == ItemKind::access_key) {
-    item.place = place_of_access_key(item.key, item.name, item.number != 0);
+    item.encryption_context = access_key_encryption_context(item.key, item.name, item.number != 0);
   } else if (kind == ItemKind::password) {
-    item.place = place_of_password(item.key);
+    item.encryption_context = password_encryption_context(item.key);
   }
   return item;
 }
 
 // The cell with the bytes of the item in place of the previous ones.
-std::string cell_with(const EncryptedItem& item, std::string_view cell) {
+std::string replace_in_cell(const EncryptedItem& item, std::string_view cell) {
   if (item.kind == ItemKind::comment || item.kind == ItemKind::quote) {
-    log::ChangeRequest::Event event = event_in_cell(cell);
+    log::ChangeRequest::Event event = parse_event_cell(cell);
     *(item.kind == ItemKind::comment ? event.mutable_text() : event.mutable_quote()) = item.bytes;
     return event.SerializeAsString();
   }
   if (item.kind != ItemKind::guard) return item.bytes;
-  const std::string_view guard = guard_in_cell(cell);
+  const std::string_view guard = find_guard_in_cell(cell);
   if (guard.empty()) return std::string(cell);
   return std::string(cell).replace(static_cast<std::size_t>(guard.data() - cell.data()), guard.size(),
                                    to_base64url(item.bytes));
@@ -118,32 +118,32 @@ void bind_item(SQLite::Statement& statement, const EncryptedItem& item) {
   statement.bind(3, static_cast<std::int64_t>(item.number));
 }
 
-void put_md5_of_proposed_content(Database& db, const EncryptedItem& item) {
+void update_proposed_content_md5(Database& db, const EncryptedItem& item) {
   auto request = find_change_request_body(db, item.number);
   if (!request) return;
-  for (log::ChangeItem& each : *request->body.mutable_items()) {
-    if (key_of(each.key()).to_string() == item.key) each.set_md5(md5_hex(item.bytes));
+  for (log::ChangeItem& entry : *request->body.mutable_items()) {
+    if (to_config_address(entry.address()).to_string() == item.key) entry.set_md5(md5_hex(item.bytes));
   }
-  db.run("UPDATE change_request SET body = ? WHERE number = ?", Blob{request->body.SerializeAsString()}, item.number);
+  db.execute("UPDATE change_request SET body = ? WHERE number = ?", Blob{request->body.SerializeAsString()}, item.number);
 }
 
 }  // namespace
 
-Result<> read_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& each) {
-  const std::string of_documents = fmt::format("substr(cell, 1, {}) = x'{}' OR instr(cell, x'{}') > 0",
-                                               kSealedMagic.size(), to_hex(kSealedMagic), to_hex(kSealedValueBegin));
+Result<> visit_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& visitor) {
+  const std::string document_filter = fmt::format("substr(cell, 1, {}) = x'{}' OR instr(cell, x'{}') > 0",
+                                               kEncryptedMagic.size(), to_hex(kEncryptedMagic), to_hex(kEncryptedValuePrefix));
   for (const EncryptedColumn& stored : kEncryptedColumns) {
     SQLite::Statement select =
-        db.prepare(fmt::format("SELECT * FROM ({}) WHERE {}", stored.select, stored.is_document ? of_documents : "1"));
+        db.prepare(fmt::format("SELECT * FROM ({}) WHERE {}", stored.select, stored.is_document ? document_filter : "1"));
     for (Rows rows(select); rows.next();) {
-      EncryptedItem item = item_in_row(stored.kind, rows);
-      if (stored.is_document || is_sealed(item.bytes)) TRYV(each(item));
+      EncryptedItem item = read_encrypted_item(stored.kind, rows);
+      if (stored.is_document || is_encrypted(item.bytes)) TRYV(visitor(item));
     }
   }
   return {};
 }
 
-void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view before) {
+void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view old_sha256) {
   const auto stored = std::ranges::find(kEncryptedColumns, item.kind, &EncryptedColumn::kind);
   if (stored == kEncryptedColumns.end()) return;
   std::string cell;
@@ -153,9 +153,9 @@ void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string
     bind_item(select, item);
     Rows rows(select);
     if (!rows.next()) return;
-    const std::string bytes = item_in_row(item.kind, rows).bytes;
-    if (sha256(bytes) != before || bytes.size() != item.bytes.size()) return;
-    cell = cell_with(item, rows.view(3));
+    const std::string bytes = read_encrypted_item(item.kind, rows).bytes;
+    if (sha256(bytes) != old_sha256 || bytes.size() != item.bytes.size()) return;
+    cell = replace_in_cell(item, rows.get_view(3));
   }
   const std::string checksum = sha256_hex(cell);
   SQLite::Statement update = db.prepare(std::string(stored->update));
@@ -164,9 +164,9 @@ void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string
   if (update.getBindParameterCount() >= 5) update.bind(5, md5_hex(cell));
   if (update.getBindParameterCount() >= 6) update.bind(6, checksum);
   update.exec();
-  if (item.kind == ItemKind::proposed_content) put_md5_of_proposed_content(db, item);
+  if (item.kind == ItemKind::proposed_content) update_proposed_content_md5(db, item);
   if (item.kind == ItemKind::release)
-    db.run("UPDATE imported SET sha256 = ? WHERE key = ? AND sha256 = ?", checksum, item.key, to_hex(before));
+    db.execute("UPDATE imported SET sha256 = ? WHERE key = ? AND sha256 = ?", checksum, item.key, to_hex(old_sha256));
 }
 
 }  // namespace cc::state

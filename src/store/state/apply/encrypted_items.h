@@ -11,11 +11,11 @@
 
 namespace cc::state {
 
-// Calls `each` for all items. Its first error ends that.
-Result<> read_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& each);
+// Calls `visitor` for all items. Its first error ends that.
+Result<> visit_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& visitor);
 
 // Stores the bytes of the item, and their checksums where these are kept. Does nothing unless the stored bytes have the
-// SHA-256 `before`, and the same length.
-void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view before);
+// SHA-256 `old_sha256`, and the same length.
+void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view old_sha256);
 
 }  // namespace cc::state

@@ -10,8 +10,8 @@ class PutEnvironment;
 namespace cc::state {
 
 // Requires: the change is checked, and its weekly freeze times have their offsets.
-void put(const EnvironmentChange& change, log::PutEnvironment& into);
+void to_proto(const EnvironmentChange& change, log::PutEnvironment& out);
 // The environment with the command's values, except for its freeze times, which depend on the time.
-Environment changed_by(const log::PutEnvironment& what, Environment after);
+Environment merge_environment_change(const log::PutEnvironment& op, Environment environment);
 
 }  // namespace cc::state

@@ -11,12 +11,12 @@
 
 namespace cc::state {
 
-std::vector<Environment> all_environments(Database& db);
+std::vector<Environment> load_environments(Database& db);
 
-std::vector<Application> all_applications(Database& db);
+std::vector<Application> load_applications(Database& db);
 std::optional<Application> find_application(Database& db, const std::string& name);
-// Calls `each` for the applications after this name, until it returns false.
-void walk_applications(Database& db, const std::string& after, const std::function<bool(Application)>& each);
+// Calls `visitor` for the applications after this name, until it returns false.
+void for_each_application(Database& db, const std::string& after, const std::function<bool(Application)>& visitor);
 
 // "" is any environment or application.
 std::vector<Cluster> find_clusters(Database& db, const std::string& environment, const std::string& application);

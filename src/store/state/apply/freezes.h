@@ -13,10 +13,10 @@ class Freeze;
 
 namespace cc::state {
 
-Freeze freeze_of(const log::Freeze& stored);
-void put(const Freeze& freeze, log::Freeze& into);
+Freeze from_proto(const log::Freeze& stored);
+void to_proto(const Freeze& freeze, log::Freeze& out);
 // A serialized log::Freezes, as stored in the table `environment`.
-std::vector<Freeze> read_freezes(std::string_view bytes);
-std::string write_freezes(const std::vector<Freeze>& freezes);
+std::vector<Freeze> decode_freezes(std::string_view bytes);
+std::string encode_freezes(const std::vector<Freeze>& freezes);
 
 }  // namespace cc::state

@@ -4,11 +4,11 @@
 
 namespace cc::state {
 
-bool is_essential(std::string_view bytes) {
+bool is_allowed_on_full_disk(std::string_view bytes) {
   log::Command command;
   if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return false;
-  switch (command.what_case()) {
-    case log::Command::kForgetHistory:
+  switch (command.operation_case()) {
+    case log::Command::kPurgeHistory:
     case log::Command::kDiscardDraft:
     case log::Command::kDeleteConfig:
     case log::Command::kDeleteCluster:
@@ -28,7 +28,7 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kPutUser:
       return command.put_user().disabled() || command.put_user().has_groups();
     case log::Command::kPutApplication:
-      return command.put_application().close_in_size() != 0;
+      return command.put_application().deny_anonymous_read_size() != 0;
     case log::Command::kChangeGrant:
       return command.change_grant().revoke();
     case log::Command::kChangeTeamMember:
@@ -46,7 +46,7 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kRollBackConfig:
     case log::Command::kCreateAccessKey:
     case log::Command::kRecordKeyUses:
-    case log::Command::kWarnOfKeyExpiry:
+    case log::Command::kWarnKeyExpiry:
     case log::Command::kRaiseVersion:
     case log::Command::kWriteProbe:
     case log::Command::kPutKeyring:
@@ -59,7 +59,7 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kStepGrayRelease:
     case log::Command::kRecordFailure:
     case log::Command::kPutSubscription:
-    case log::Command::kRepeatDeliveries:
+    case log::Command::kRetryDeliveries:
     case log::Command::kRecordDeliveries:
     case log::Command::kPutSchema:
     case log::Command::kPutEnvironmentKeys:
@@ -68,7 +68,7 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kPutTeamRules:
     case log::Command::kPutMapping:
     case log::Command::kDeleteMapping:
-    case log::Command::WHAT_NOT_SET:
+    case log::Command::OPERATION_NOT_SET:
       break;
   }
   return false;

@@ -6,6 +6,6 @@
 namespace cc::state {
 
 // Whether a command frees space, or revokes access, which must not wait for free space.
-bool is_essential(std::string_view command);
+bool is_allowed_on_full_disk(std::string_view command);
 
 }  // namespace cc::state

@@ -5,13 +5,13 @@
 
 namespace cc::state {
 
-void put_scope(const Scope& scope, log::Scope& into) {
-  into.set_environment(scope.environment);
-  into.set_application(scope.application);
-  into.set_team(scope.team);
+void scope_to_proto(const Scope& scope, log::Scope& out) {
+  out.set_environment(scope.environment);
+  out.set_application(scope.application);
+  out.set_team(scope.team);
 }
 
-Scope scope_of_command(const log::Scope& scope) {
+Scope scope_from_proto(const log::Scope& scope) {
   return {.environment = scope.environment(), .application = scope.application(), .team = scope.team()};
 }
 
@@ -20,7 +20,7 @@ std::string describe_grant(const Grant& grant) {
                              {"environment", grant.scope.environment},
                              {"application", grant.scope.application}};
   if (!grant.scope.team.empty()) object["team"] = grant.scope.team;
-  return json_text(object);
+  return to_json_string(object);
 }
 
 Result<> require_scope(ApplyContext& context, const Scope& scope) {

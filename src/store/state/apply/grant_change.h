@@ -13,8 +13,8 @@ namespace cc::state {
 
 class ApplyContext;
 
-void put_scope(const Scope& scope, log::Scope& into);
-Scope scope_of_command(const log::Scope& scope);
+void scope_to_proto(const Scope& scope, log::Scope& out);
+Scope scope_from_proto(const log::Scope& scope);
 
 // A JSON object.
 std::string describe_grant(const Grant& grant);

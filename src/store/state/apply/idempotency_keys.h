@@ -6,7 +6,7 @@
 // two commands, and a step back as zero. The clocks of two leaders differ and may jump: by their time a recent request
 // could be forgotten, and applied twice.
 //
-// The outcomes are rows of the table `answered`, in order. A map in memory finds them, because an index on disk over
+// The outcomes are rows of the table `stored_at`, in order. A map in memory finds them, because an index on disk over
 // random ids would write one page for each request.
 #pragma once
 
@@ -31,34 +31,34 @@ class Outcome;
 
 namespace cc::state {
 
-class IdempotencyKeys {
+class IdempotencyStore {
  public:
   // Discards everything and loads the rows of the file.
-  void read(Database& database);
+  void load(Database& database);
   // Loads only what find() needs for this command. For checks, which do not keep the keys in memory.
-  void read_for(Database& database, const log::Command& command);
+  void load_for_command(Database& database, const log::Command& command);
 
   // The outcome of an earlier request with this key by this actor. invalid_argument if that request was different: its
   // outcome would confirm a change that was never made.
   Result<std::optional<log::Outcome>> find(Database& database, const Options& options,
                                            const log::Command& command) const;
   // `outcome`: an encoded log::Outcome. requires: find() has found nothing
-  void remember(Database& database, const Options& options, const log::Command& command, std::string_view outcome);
-  // Forgets outcomes that are older than `age`, and than Options::remember_requests_at_least; a limited number at once.
-  void forget_older_than(Database& database, const Options& options, std::chrono::milliseconds age);
+  void insert(Database& database, const Options& options, const log::Command& command, std::string_view outcome);
+  // Forgets outcomes that are older than `age`, and than Options::min_idempotency_ttl; a limited number at once.
+  void purge_older_than(Database& database, const Options& options, std::chrono::milliseconds age);
 
  private:
-  using Clock = std::chrono::milliseconds;  // time since the first request
+  using LogicalTime = std::chrono::milliseconds;  // time since the first request
 
-  void read_newest(Database& database);
-  Clock clock_at(const log::Command& command) const;
-  bool forgotten(std::uint64_t sequence, Clock answered, Clock now, const Options& options) const;
-  void forget_before(Database& database, std::uint64_t sequence);
+  void load_latest(Database& database);
+  LogicalTime logical_time(const log::Command& command) const;
+  bool is_expired(std::uint64_t sequence, LogicalTime stored_at, LogicalTime now, const Options& options) const;
+  void purge_before(Database& database, std::uint64_t sequence);
 
   boost::unordered_flat_map<Hash128, std::uint64_t, Hash128::Hasher> sequences_;  // by the hash of key and actor
-  std::uint64_t first_ = 1, last_ = 0;  // sequence numbers in the table; first > last if it is empty
-  Wall last_time_{};                    // time of the newest command in the table
-  Clock last_clock_{0};                 // clock at that time
+  std::uint64_t first_sequence_ = 1, last_sequence_ = 0;  // sequence numbers in the table; first > last if it is empty
+  Timestamp last_time_{};                    // time of the newest command in the table
+  LogicalTime last_clock_{0};                 // clock at that time
 };
 
 }  // namespace cc::state

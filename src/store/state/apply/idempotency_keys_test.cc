@@ -13,58 +13,58 @@ class IdempotencyTest : public StateTest {
 };
 
 TEST_F(IdempotencyTest, ReturnTheFirstResultAndChangeNothing) {
-  auto command = commands.publish(kKey, "a: 1\n");
-  const auto first = done(command);
-  done(commands.publish(kKey, "a: 2\n"));
+  auto command = commands.publish(kAddress, "a: 1\n");
+  const auto first = run_ok(command);
+  run_ok(commands.publish(kAddress, "a: 2\n"));
   const auto was = revision();
 
   command.set_time_ms(command.time_ms() + 60'000);  // time of the repeated request
   const auto again = apply(command);
-  EXPECT_TRUE(again.repeated_request());
+  EXPECT_TRUE(again.is_duplicate());
   EXPECT_EQ(again.revision(), first.revision());
-  EXPECT_EQ(again.published(0).version(), 1);
+  EXPECT_EQ(again.published(0).release_number(), 1);
   EXPECT_TRUE(again.created());
   EXPECT_THAT(commit().events, IsEmpty());
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(revision(), was);
   EXPECT_THAT(audit({.action = "config.publish"}), SizeIs(2));
 }
 
 TEST_F(IdempotencyTest, AreRecognisedWithinABatchAndAfterARestart) {
-  const auto command = commands.publish(kKey, "a: 1\n");
-  EXPECT_FALSE(apply(command).repeated_request());
-  EXPECT_TRUE(apply(command).repeated_request());
+  const auto command = commands.publish(kAddress, "a: 1\n");
+  EXPECT_FALSE(apply(command).is_duplicate());
+  EXPECT_TRUE(apply(command).is_duplicate());
   commit();
   reopen();
-  EXPECT_TRUE(run(command).repeated_request());
+  EXPECT_TRUE(run(command).is_duplicate());
 }
 
 TEST_F(IdempotencyTest, RemainRejectedAfterTheReasonIsGone) {
-  const auto command = commands.remove(kKey);
-  EXPECT_THAT(run(command), IsRefused(Code::not_found));
-  done(commands.publish(kKey, "a: 1\n"));
+  const auto command = commands.remove(kAddress);
+  EXPECT_THAT(run(command), IsRejected(Code::not_found));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const auto again = run(command);
-  EXPECT_THAT(again, IsRefused(Code::not_found));
-  EXPECT_TRUE(again.repeated_request());
-  EXPECT_FALSE(release(kKey)->deleted);
+  EXPECT_THAT(again, IsRejected(Code::not_found));
+  EXPECT_TRUE(again.is_duplicate());
+  EXPECT_FALSE(release(kAddress)->deleted);
 }
 
 TEST_F(IdempotencyTest, AreRecognisedDespiteDifferentHashesAndIds) {
   auto command = commands.make();
   command.mutable_create_access_key()->set_id("ck_1");
   command.mutable_create_access_key()->add_applications("shop");
-  done(command);
+  run_ok(command);
   command.mutable_create_access_key()->set_id("ck_2");
-  EXPECT_TRUE(run(command).repeated_request());
-  EXPECT_THAT(state->identity().value().keys, SizeIs(1));
+  EXPECT_TRUE(run(command).is_duplicate());
+  EXPECT_THAT(state->read_identity().value().access_keys, SizeIs(1));
 }
 
 TEST_F(IdempotencyTest, BelongToOneActor) {
-  auto command = commands.publish(kKey, "a: 1\n");
-  done(command);
+  auto command = commands.publish(kAddress, "a: 1\n");
+  run_ok(command);
   command.set_actor("li");
-  EXPECT_FALSE(done(command).repeated_request());
-  EXPECT_EQ(release(kKey)->version, 2);
+  EXPECT_FALSE(run_ok(command).is_duplicate());
+  EXPECT_EQ(release(kAddress)->number, 2);
 }
 
 log::Command with_fingerprint(log::Command command, std::uint64_t fingerprint) {
@@ -74,56 +74,56 @@ log::Command with_fingerprint(log::Command command, std::uint64_t fingerprint) {
 }
 
 TEST_F(IdempotencyTest, RejectTheKeyOfAnotherRequest) {
-  const auto first = with_fingerprint(commands.publish(kKey, "a: 1\n"), 1);
-  done(first);
-  EXPECT_THAT(run(with_fingerprint(commands.publish(kKey, "a: 2\n"), 2)), IsRefused(Code::invalid_argument));
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
-  EXPECT_TRUE(run(first).repeated_request());
+  const auto first = with_fingerprint(commands.publish(kAddress, "a: 1\n"), 1);
+  run_ok(first);
+  EXPECT_THAT(run(with_fingerprint(commands.publish(kAddress, "a: 2\n"), 2)), IsRejected(Code::invalid_argument));
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_TRUE(run(first).is_duplicate());
 }
 
 TEST_F(IdempotencyTest, NeverGiveACommandTheOutcomeOfAnotherType) {
-  done(with_fingerprint(commands.publish(kKey, "a: 1\n"), 1));
-  EXPECT_THAT(run(with_fingerprint(commands.remove(kKey), 1)), IsRefused(Code::invalid_argument));
+  run_ok(with_fingerprint(commands.publish(kAddress, "a: 1\n"), 1));
+  EXPECT_THAT(run(with_fingerprint(commands.remove(kAddress), 1)), IsRejected(Code::invalid_argument));
 }
 
 TEST_F(IdempotencyTest, NeedAKey) {
-  auto command = commands.publish(kKey, "a: 1\n");
+  auto command = commands.publish(kAddress, "a: 1\n");
   command.clear_request_id();
-  done(command);
-  EXPECT_FALSE(done(command).repeated_request());
-  EXPECT_EQ(release(kKey)->version, 2);
+  run_ok(command);
+  EXPECT_FALSE(run_ok(command).is_duplicate());
+  EXPECT_EQ(release(kAddress)->number, 2);
 }
 
 TEST_F(IdempotencyTest, AreRecognisedDespiteAClockJump) {
-  auto command = commands.publish(kKey, "a: 1\n");
-  done(command);
+  auto command = commands.publish(kAddress, "a: 1\n");
+  run_ok(command);
   const auto time = command.time_ms();
   for (const int hours : {1, -1, 72, -72, 24 * 366}) {
     auto other = commands.publish("prod/shop/default/other.yaml", std::to_string(hours));
     other.set_time_ms(time + hours * 3'600'000LL);
-    done(other);
+    run_ok(other);
     command.set_time_ms(other.time_ms());
-    EXPECT_TRUE(run(command).repeated_request()) << hours;
+    EXPECT_TRUE(run(command).is_duplicate()) << hours;
   }
-  EXPECT_EQ(release(kKey)->version, 1);
+  EXPECT_EQ(release(kAddress)->number, 1);
 }
 
 class ShortIdempotencyTest : public IdempotencyTest {
  protected:
-  ShortIdempotencyTest() : IdempotencyTest({.remember_requests = std::chrono::milliseconds(1500)}) {}
+  ShortIdempotencyTest() : IdempotencyTest({.idempotency_ttl = std::chrono::milliseconds(1500)}) {}
 };
 
 TEST_F(ShortIdempotencyTest, ExpireWithClockGapsCountedAsOneSecond) {
-  auto command = commands.publish(kKey, "a: 1\n");
-  done(command);
+  auto command = commands.publish(kAddress, "a: 1\n");
+  run_ok(command);
   const auto again = [&](std::int64_t after_ms) {
     auto later = command;
     later.set_time_ms(command.time_ms() + after_ms);
-    return run(later).repeated_request();
+    return run(later).is_duplicate();
   };
   auto other = commands.publish("prod/shop/default/other.yaml", "a: 1\n");
   other.set_time_ms(command.time_ms() + 3'600'000);
-  done(other);
+  run_ok(other);
   EXPECT_TRUE(again(3'600'000 + 500)) << "exactly that old is not older";
   reopen();
   EXPECT_TRUE(again(3'600'000 + 500));
@@ -132,24 +132,24 @@ TEST_F(ShortIdempotencyTest, ExpireWithClockGapsCountedAsOneSecond) {
 }
 
 TEST_F(IdempotencyTest, EndWithTheHistoryButLastAMinute) {
-  auto command = commands.publish(kKey, "a: 1\n");
-  done(command);
+  auto command = commands.publish(kAddress, "a: 1\n");
+  run_ok(command);
   const auto pass_seconds = [&](int seconds) {
     for (int second = 0; second < seconds; ++second) {
       command.set_time_ms(command.time_ms() + 1000);
-      auto other = commands.publish(kOther, "a: 1\n");
+      auto other = commands.publish(kOtherAddress, "a: 1\n");
       other.set_time_ms(command.time_ms());
-      done(other);
+      run_ok(other);
     }
-    log::Command forget = commands.make();
-    forget.set_time_ms(command.time_ms());
-    forget.mutable_forget_history()->set_outcomes_age_ms(1000);
-    done(forget);
+    log::Command purge = commands.make();
+    purge.set_time_ms(command.time_ms());
+    purge.mutable_purge_history()->set_outcome_ttl_ms(1000);
+    run_ok(purge);
   };
   pass_seconds(60);
-  EXPECT_TRUE(run(command).repeated_request());
+  EXPECT_TRUE(run(command).is_duplicate());
   pass_seconds(1);
-  EXPECT_FALSE(run(command).repeated_request());
+  EXPECT_FALSE(run(command).is_duplicate());
 }
 
 class LimitedIdempotencyTest : public IdempotencyTest {
@@ -158,29 +158,29 @@ class LimitedIdempotencyTest : public IdempotencyTest {
 
   LimitedIdempotencyTest()
       : IdempotencyTest(
-            {.max_remembered_requests = 3, .remember_requests_at_least = std::chrono::milliseconds(kShort)}) {}
+            {.max_idempotency_keys = 3, .min_idempotency_ttl = std::chrono::milliseconds(kShort)}) {}
 
   log::Command publish(std::int64_t after_ms) {
-    log::Command command = commands.publish(kKey, "a: 1\n");
-    command.set_time_ms(kStart + after_ms);
+    log::Command command = commands.publish(kAddress, "a: 1\n");
+    command.set_time_ms(kStartTimeMs + after_ms);
     return command;
   }
   void publish_at(std::int64_t after_ms) {
-    made.push_back(publish(after_ms));
-    done(made.back());
+    created.push_back(publish(after_ms));
+    run_ok(created.back());
   }
   // Whether the command is recognized as repeated at this time.
   bool repeated(log::Command command, std::int64_t after_ms) {
-    command.set_time_ms(kStart + after_ms);
-    return run(command).repeated_request();
+    command.set_time_ms(kStartTimeMs + after_ms);
+    return run(command).is_duplicate();
   }
   std::uint64_t rows() {
-    Database reader(file, Database::Access::read);
+    Database reader(file, Database::OpenMode::read);
     Rows counted = reader.query("SELECT count(*) FROM answered");
-    return counted.next() ? counted.number(0) : 0;
+    return counted.next() ? counted.get_uint(0) : 0;
   }
 
-  std::vector<log::Command> made;
+  std::vector<log::Command> created;
 };
 
 TEST_F(LimitedIdempotencyTest, DeleteTheOldestBeyondTheLimit) {
@@ -189,18 +189,18 @@ TEST_F(LimitedIdempotencyTest, DeleteTheOldestBeyondTheLimit) {
   const auto later = 5 * kShort + 1;
   reopen();
   for (std::size_t i = 2; i < 5; ++i)
-    EXPECT_TRUE(repeated(made[i], later)) << i;
-  EXPECT_FALSE(repeated(made[1], later));
+    EXPECT_TRUE(repeated(created[i], later)) << i;
+  EXPECT_FALSE(repeated(created[1], later));
 }
 
 TEST_F(LimitedIdempotencyTest, KeepEachKeyForAShortTimeWhateverTheNumber) {
   for (int i = 0; i < 200; ++i)  // more than the number of new rows after which old rows are removed
     publish_at(i);
   reopen();
-  EXPECT_TRUE(repeated(made[0], kShort)) << "exactly that old is not older";
-  EXPECT_TRUE(repeated(made[150], kShort));
-  EXPECT_FALSE(repeated(made[0], kShort + 1));
-  EXPECT_TRUE(repeated(made[2], kShort + 1));
+  EXPECT_TRUE(repeated(created[0], kShort)) << "exactly that old is not older";
+  EXPECT_TRUE(repeated(created[150], kShort));
+  EXPECT_FALSE(repeated(created[0], kShort + 1));
+  EXPECT_TRUE(repeated(created[2], kShort + 1));
 }
 
 TEST_F(LimitedIdempotencyTest, LimitTheirSize) {

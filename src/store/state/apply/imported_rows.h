@@ -10,13 +10,13 @@
 
 namespace cc::state {
 
-// Checks the origin and the earlier releases of `one`, which must outlive `planned`.
-Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::One& one, PlannedRelease& planned);
+// Checks the origin and the earlier releases of `item`, which must outlive `planned`.
+Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned);
 // Writes the earlier releases that are newer than the history here, and sets PlannedRelease::by. The times of a config
 // never decrease, and are never after that of the command. requires: RolloutGate::plan()
 void store_imported_history(ApplyContext& context, PlannedRelease& planned);
 
 // Notes the latest release of the config as that of its last import, or forgets a deleted config.
-void note_imported(ApplyContext& context, const std::string& key, const std::string& source);
+void record_import(ApplyContext& context, const std::string& address, const std::string& source);
 
 }  // namespace cc::state

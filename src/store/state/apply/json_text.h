@@ -10,12 +10,12 @@
 
 namespace cc::state {
 
-inline std::string json_text(const boost::json::object& object) {
+inline std::string to_json_string(const boost::json::object& object) {
   return boost::json::serialize(object);
 }
 
 // `object` is a JSON object, or "".
-inline std::string with_members(const std::string& object, const std::string& members) {
+inline std::string append_json_members(const std::string& object, const std::string& members) {
   if (object.size() <= 2) return "{" + members + "}";
   return object.substr(0, object.size() - 1) + "," + members + "}";
 }

@@ -14,10 +14,10 @@ namespace cc::state {
 
 // The newest release of a config, or its tombstone, without content.
 struct LatestRelease {
-  std::uint64_t number = 0;  // config.number
+  std::uint64_t config_id = 0;  // config.number
   std::uint64_t id = 0;      // release.id
-  Version version = 0;
-  Revision revision = 0, created = 0;
+  ReleaseNumber number = 0;
+  Revision revision = 0, created_revision = 0;
   bool deleted = false, secret = false;
   std::string format, md5, sha256;
   std::uint64_t size = 0, flags = 0;
@@ -28,19 +28,19 @@ struct LatestRelease {
 // the file each time.
 class LatestReleaseCache {
  public:
-  const LatestRelease* find(const std::string& key) const {
-    const auto at = all_.find(key);
-    return at == all_.end() ? nullptr : &at->second;
+  const LatestRelease* find(const std::string& address) const {
+    const auto it = entries_.find(address);
+    return it == entries_.end() ? nullptr : &it->second;
   }
-  void put(const std::string& key, LatestRelease current) {
-    if (all_.size() >= kMax) all_.clear();
-    all_.insert_or_assign(key, std::move(current));
+  void put(const std::string& address, LatestRelease current) {
+    if (entries_.size() >= kMaxEntries) entries_.clear();
+    entries_.insert_or_assign(address, std::move(current));
   }
-  void erase(const std::string& key) { all_.erase(key); }
+  void erase(const std::string& address) { entries_.erase(address); }
 
  private:
-  static constexpr std::size_t kMax = 2048;
-  boost::unordered_flat_map<std::string, LatestRelease> all_;
+  static constexpr std::size_t kMaxEntries = 2048;
+  boost::unordered_flat_map<std::string, LatestRelease> entries_;
 };
 
 }  // namespace cc::state

@@ -8,7 +8,7 @@
 namespace cc::state {
 namespace {
 
-constexpr std::chrono::seconds kRightTime{1};
+constexpr std::chrono::seconds kMaxClockSkew{1};
 
 // Removes a number in the encoding of Protocol Buffers from the beginning of the bytes.
 std::optional<std::uint64_t> take_varint(std::string_view& bytes) {
@@ -23,7 +23,7 @@ std::optional<std::uint64_t> take_varint(std::string_view& bytes) {
 }
 
 // Fields are written in the order of their numbers: the request id, then the time.
-std::optional<Wall> time_in(std::string_view command) {
+std::optional<Timestamp> peek_command_time(std::string_view command) {
   constexpr char kRequestId = 0x0a, kTime = 0x10;
   if (command.starts_with(kRequestId)) {
     command.remove_prefix(1);
@@ -35,14 +35,14 @@ std::optional<Wall> time_in(std::string_view command) {
   command.remove_prefix(1);
   const auto time = take_varint(command);
   if (!time) return std::nullopt;
-  return Wall(std::chrono::milliseconds(static_cast<std::int64_t>(*time)));
+  return Timestamp(std::chrono::milliseconds(static_cast<std::int64_t>(*time)));
 }
 
 }  // namespace
 
-std::optional<std::string> with_leader_time(std::string_view command, Wall now) {
-  const auto time = time_in(command);
-  if (!time || (*time >= now - kRightTime && *time <= now + kRightTime)) return std::nullopt;
+std::optional<std::string> correct_command_time(std::string_view command, Timestamp now) {
+  const auto time = peek_command_time(command);
+  if (!time || (*time >= now - kMaxClockSkew && *time <= now + kMaxClockSkew)) return std::nullopt;
   // If a field occurs twice, the last one counts.
   log::Command correction;
   correction.set_time_ms(now.time_since_epoch().count());

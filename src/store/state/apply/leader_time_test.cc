@@ -12,22 +12,22 @@ using namespace std::chrono_literals;
 class LeaderTimeTest : public testing::Test {
  protected:
   // The command as it gets into the log of a leader with that time.
-  static log::Command in_log(const log::Command& command, Wall now) {
+  static log::Command in_log(const log::Command& command, Timestamp now) {
     const std::string bytes = command.SerializeAsString();
     log::Command result;
-    EXPECT_TRUE(result.ParseFromString(with_leader_time(bytes, now).value_or(bytes)));
+    EXPECT_TRUE(result.ParseFromString(correct_command_time(bytes, now).value_or(bytes)));
     return result;
   }
 
-  Commands commands;
-  const log::Command command = commands.publish(kKey, "a: 1\n");
-  const Wall time{std::chrono::milliseconds(command.time_ms())};
+  CommandFactory commands;
+  const log::Command command = commands.publish(kAddress, "a: 1\n");
+  const Timestamp time{std::chrono::milliseconds(command.time_ms())};
 };
 
 TEST_F(LeaderTimeTest, ReplacesAWrongTimeAndNothingElse) {
-  for (const auto wrong : std::initializer_list<std::chrono::milliseconds>{-2h, 3h, 24h * 365}) {
-    log::Command result = in_log(command, time - wrong);
-    EXPECT_EQ(result.time_ms(), (time - wrong).time_since_epoch().count());
+  for (const auto skew : std::initializer_list<std::chrono::milliseconds>{-2h, 3h, 24h * 365}) {
+    log::Command result = in_log(command, time - skew);
+    EXPECT_EQ(result.time_ms(), (time - skew).time_since_epoch().count());
     result.set_time_ms(command.time_ms());
     EXPECT_EQ(result.SerializeAsString(), command.SerializeAsString());
   }
@@ -38,13 +38,13 @@ TEST_F(LeaderTimeTest, ReplacesAWrongTimeAndNothingElse) {
 
 TEST_F(LeaderTimeTest, KeepsATimeThatIsRight) {
   for (const std::chrono::milliseconds late : {-1000ms, 0ms, 1000ms})
-    EXPECT_FALSE(with_leader_time(command.SerializeAsString(), time + late));
+    EXPECT_FALSE(correct_command_time(command.SerializeAsString(), time + late));
 }
 
 TEST_F(LeaderTimeTest, LeavesOtherBytesAlone) {
   for (const std::string_view bytes :
        {"", "\n", "\n\xff\xff", "\x10", "\x10\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01", "none"})
-    EXPECT_FALSE(with_leader_time(bytes, time));
+    EXPECT_FALSE(correct_command_time(bytes, time));
 }
 
 }  // namespace

@@ -9,7 +9,7 @@ class Database;
 
 struct MappingChange {
   Revision revision = 0;
-  Wall time{};
+  Timestamp time{};
   Mapping before{};  // its target is empty if there was none
 };
 

@@ -14,15 +14,15 @@ class Command;
 namespace cc::state {
 
 // Appended to the bytes of a command, it names the node that proposes it.
-std::string stamp_of_node(std::string_view node);
+std::string encode_proposer(std::string_view node);
 
 // The node of the command's audit records: "1", or "1 for far-away" if that observer has forwarded the request.
-// `through`: the observer of a single record.
-std::string node_of(const log::Command& command, std::string_view through = {});
+// `forwarded_by`: the observer of a single record.
+std::string format_audit_node(const log::Command& command, std::string_view forwarded_by = {});
 
 // An observer may only propose audit records. Returns a new command with these, the observer's name and the time `now`.
 // A record of something that only a voter can do is kept as a claim, in the observer's own name. permission_denied for
 // all other bytes.
-Result<std::string> from_observer(std::string_view command, std::string_view observer, Wall now);
+Result<std::string> sanitize_observer_command(std::string_view command, std::string_view observer, Timestamp now);
 
 }  // namespace cc::state

@@ -7,39 +7,39 @@
 namespace cc::state {
 namespace {
 
-const Wall kTimeOfLeader = Wall(std::chrono::seconds(5));
+const Timestamp kLeaderTime = Timestamp(std::chrono::seconds(5));
 
 log::Command accepted_from_observer(const log::Command& sent) {
   log::Command accepted;
-  EXPECT_TRUE(accepted.ParseFromString(from_observer(sent.SerializeAsString(), "far", kTimeOfLeader).value()));
+  EXPECT_TRUE(accepted.ParseFromString(sanitize_observer_command(sent.SerializeAsString(), "far", kLeaderTime).value()));
   return accepted;
 }
 
-log::RecordAudit::One record_from_observer(const std::string& action, const std::string& outcome) {
+log::RecordAudit::Record record_from_observer(const std::string& action, const std::string& outcome) {
   log::Command sent;
-  log::RecordAudit::One& record = *sent.mutable_record_audit()->add_records();
+  log::RecordAudit::Record& record = *sent.mutable_record_audit()->add_records();
   record.set_actor("ann");
   record.set_action(action);
   record.set_outcome(outcome);
-  record.set_through("other");
+  record.set_forwarded_by("other");
   return accepted_from_observer(sent).record_audit().records(0);
 }
 
 TEST(ObserverCommands, AreRefusedExceptAuditRecords) {
   log::Command audit;
   audit.mutable_record_audit();
-  const auto* const kinds = log::Command::descriptor()->FindOneofByName("what");
+  const auto* const kinds = log::Command::descriptor()->FindOneofByName("operation");
   for (int i = 0; i < kinds->field_count(); ++i) {
     log::Command command;
     command.GetReflection()->MutableMessage(&command, kinds->field(i));
     const std::string bytes = command.SerializeAsString();
     for (const std::string& sent : {bytes, audit.SerializeAsString() + bytes})
-      EXPECT_EQ(from_observer(sent, "far", kTimeOfLeader).has_value(), command.has_record_audit())
+      EXPECT_EQ(sanitize_observer_command(sent, "far", kLeaderTime).has_value(), command.has_record_audit())
           << kinds->field(i)->name();
   }
   audit.mutable_record_audit()->set_unlocked_user("admin");
   for (const std::string& bytes : {audit.SerializeAsString(), std::string("no command"), std::string()})
-    EXPECT_EQ(from_observer(bytes, "far", kTimeOfLeader).error().code, Code::permission_denied);
+    EXPECT_EQ(sanitize_observer_command(bytes, "far", kLeaderTime).error().code, Code::permission_denied);
 }
 
 TEST(ObserverCommands, KeepNoTextOfTheObserverExceptTheRequestId) {
@@ -59,7 +59,7 @@ TEST(ObserverCommands, KeepNoTextOfTheObserverExceptTheRequestId) {
   expected.set_idempotency_key("far forged");
   expected.set_time_ms(5000);
   expected.set_actor("system");
-  expected.set_node("far");
+  expected.set_proposer("far");
   expected.mutable_record_audit();
   EXPECT_EQ(accepted_from_observer(sent).DebugString(), expected.DebugString());
 }
@@ -67,7 +67,7 @@ TEST(ObserverCommands, KeepNoTextOfTheObserverExceptTheRequestId) {
 TEST(ObserverCommands, ReportRevealsAndRefusals) {
   EXPECT_EQ(record_from_observer("config.reveal", "done").actor(), "ann");
   EXPECT_EQ(record_from_observer("config.read", "permission_denied").actor(), "ann");
-  EXPECT_EQ(record_from_observer("config.reveal", "done").through(), "");
+  EXPECT_EQ(record_from_observer("config.reveal", "done").forwarded_by(), "");
 }
 
 TEST(ObserverCommands, ReportChangesAndLoginsOnlyInTheNameOfTheObserver) {
@@ -82,9 +82,9 @@ TEST(ObserverCommands, ReportChangesAndLoginsOnlyInTheNameOfTheObserver) {
 
 TEST(NodeOfACommand, IsItsLastStampAndTheObserverThatForwardedIt) {
   log::Command command;
-  ASSERT_TRUE(command.ParseFromString(stamp_of_node("2") + stamp_of_node("1")));
-  EXPECT_EQ(node_of(command), "1");
-  EXPECT_EQ(node_of(command, "far"), "1 for far");
+  ASSERT_TRUE(command.ParseFromString(encode_proposer("2") + encode_proposer("1")));
+  EXPECT_EQ(format_audit_node(command), "1");
+  EXPECT_EQ(format_audit_node(command, "far"), "1 for far");
 }
 
 }  // namespace

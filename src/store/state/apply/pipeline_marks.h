@@ -12,10 +12,10 @@ class ApplyContext;
 
 // Refuses the command as outdated if the config was changed by hand or rolled back after the node's check, or if one of
 // its gray releases was abandoned.
-Result<> check_pipeline_is_current(ApplyContext& context, const std::string& key);
+Result<> check_pipeline_is_current(ApplyContext& context, const std::string& address);
 
 // For a config that is equal to the pipeline's file, and so gets no release: notes that the file has all changes so
 // far.
-void mark_as_equal(ApplyContext& context, const std::string& key);
+void mark_pipeline_in_sync(ApplyContext& context, const std::string& address);
 
 }  // namespace cc::state

@@ -12,26 +12,26 @@ using testing::HasSubstr;
 
 constexpr auto kOtherWords = "the words of another release";
 
-class StoredRefusals : public StateTest {
+class StoredRejections : public StateTest {
  protected:
-  StoredRefusals() {
-    done(commands.publish(kKey, "a: 1\n"));
+  StoredRejections() {
+    run_ok(commands.publish(kAddress, "a: 1\n"));
     refused.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(0);
     first = run(refused);
   }
 
   // Changes the stored outcome of the latest request.
   static void store_outcome(const Path& state_file, const log::Outcome& outcome) {
-    Database(state_file, Database::Access::write)
-        .run("UPDATE answered SET outcome = ? WHERE sequence = (SELECT max(sequence) FROM answered)",
+    Database(state_file, Database::OpenMode::write)
+        .execute("UPDATE answered SET outcome = ? WHERE sequence = (SELECT max(sequence) FROM answered)",
              Blob{outcome.SerializeAsString()});
   }
   // The state of a node that has applied the same log, but has another message for the latest refusal.
   std::unique_ptr<State> state_with_other_words(log::Outcome latest) {
     EXPECT_TRUE(state->begin_snapshot().value()->write(other_file));
     {
-      Database database(other_file, Database::Access::write);
-      database.execute(fmt::format("UPDATE attempt SET message = '{}'", kOtherWords));
+      Database database(other_file, Database::OpenMode::write);
+      database.execute_script(fmt::format("UPDATE attempt SET message = '{}'", kOtherWords));
     }
     latest.set_reason("other");
     latest.set_values(fmt::format(R"({{"text":"{}"}})", kOtherWords));
@@ -39,35 +39,35 @@ class StoredRefusals : public StateTest {
     return State::open(other_file).value();
   }
 
-  log::Command refused = commands.publish(kKey, "a: 2\n");
+  log::Command refused = commands.publish(kAddress, "a: 2\n");
   log::Outcome first;
   Path other_file = directory.path() / "other.db";
 };
 
-TEST_F(StoredRefusals, KeepTheirMessageForRepeatedRequestsAndTheAuditLog) {
-  ASSERT_THAT(first, IsRefused(Code::conflict));
-  EXPECT_THAT(message_of(first), HasSubstr(kKey));
+TEST_F(StoredRejections, KeepTheirMessageForRepeatedRequestsAndTheAuditLog) {
+  ASSERT_THAT(first, IsRejected(Code::conflict));
+  EXPECT_THAT(error_message(first), HasSubstr(kAddress));
   reopen();
-  EXPECT_EQ(audit().front().message, message_of(first));
+  EXPECT_EQ(audit().front().message, error_message(first));
   const log::Outcome again = run(refused);
-  EXPECT_TRUE(again.repeated_request());
-  EXPECT_EQ(message_of(again), message_of(first));
+  EXPECT_TRUE(again.is_duplicate());
+  EXPECT_EQ(error_message(again), error_message(first));
   EXPECT_EQ(again.details(), first.details());
 }
 
-TEST_F(StoredRefusals, HaveReasonAndValuesButNoSentence) {
-  const Error again = refusal_of(run(refused));
+TEST_F(StoredRejections, HaveReasonAndValuesButNoSentence) {
+  const Error again = outcome_to_error(run(refused));
   EXPECT_TRUE(again.is<errors::ConfigExists>());
-  EXPECT_EQ(again.values.at("key").as_string(), kKey);
+  EXPECT_EQ(again.values.at("key").as_string(), kAddress);
   EXPECT_THAT(again.message, HasSubstr("already exists"));
   EXPECT_THAT(first.SerializeAsString(), testing::Not(HasSubstr("already exists")));
 }
 
-TEST_F(StoredRefusals, WithOtherMessagesAreTheSameState) {
-  log::Command anonymous = commands.remove(kOther);
+TEST_F(StoredRejections, WithOtherMessagesAreTheSameState) {
+  log::Command anonymous = commands.remove(kOtherAddress);
   anonymous.set_actor("anonymous");
   const log::Outcome latest = run(anonymous);
-  ASSERT_THAT(latest, IsRefused(Code::not_found));
+  ASSERT_THAT(latest, IsRejected(Code::not_found));
   const auto other = state_with_other_words(latest);
   EXPECT_EQ(other->checksum().value(), checksum());
 
@@ -79,11 +79,11 @@ TEST_F(StoredRefusals, WithOtherMessagesAreTheSameState) {
     EXPECT_EQ(other->checksum().value(), checksum());
     return outcome;
   };
-  EXPECT_EQ(message_of(apply_to_both(anonymous)), kOtherWords);
-  EXPECT_EQ(apply_to_both(commands.publish(kKey, "a: 3\n")).code(), 0);
+  EXPECT_EQ(error_message(apply_to_both(anonymous)), kOtherWords);
+  EXPECT_EQ(apply_to_both(commands.publish(kAddress, "a: 3\n")).code(), 0);
 }
 
-TEST_F(StoredRefusals, WithAnotherCodeOrOtherDetailsAreAnotherState) {
+TEST_F(StoredRejections, WithAnotherCodeOrOtherDetailsAreAnotherState) {
   const std::string same = checksum();
   log::Outcome other_code = first, other_details = first;
   other_code.set_code(1 + static_cast<int>(Code::not_found));
@@ -94,7 +94,7 @@ TEST_F(StoredRefusals, WithAnotherCodeOrOtherDetailsAreAnotherState) {
   }
   store_outcome(file, first);
   ASSERT_EQ(checksum(), same);
-  Database(file, Database::Access::write).execute("UPDATE attempt SET outcome = 'not_found'");
+  Database(file, Database::OpenMode::write).execute_script("UPDATE attempt SET outcome = 'not_found'");
   EXPECT_NE(checksum(), same);
 }
 

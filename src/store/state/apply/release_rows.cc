@@ -19,10 +19,10 @@ namespace {
 
 // Formats and checksums hold nothing to escape.
 std::string describe_release(const auto& release, std::string_view format, std::uint64_t size,
-                             std::optional<Version> rolled_back_from) {
+                             std::optional<ReleaseNumber> rolled_back_from) {
   fmt::memory_buffer text;
   const fmt::appender out(text);
-  fmt::format_to(out, FMT_COMPILE(R"({{"version":{},"revision":{},"format":"{}")"), release.version, release.revision,
+  fmt::format_to(out, FMT_COMPILE(R"({{"version":{},"revision":{},"format":"{}")"), release.number, release.revision,
                  format);
   if (release.secret) {
     fmt::format_to(out, R"(,"secret":true)");
@@ -35,95 +35,95 @@ std::string describe_release(const auto& release, std::string_view format, std::
 }
 
 // As far as the archive has them.
-void delete_versions_until(ApplyContext& context, std::uint64_t config, Version last) {
+void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, ReleaseNumber last) {
   std::vector<std::uint64_t> ids;
   for (Rows rows =
            context.db.query("SELECT id FROM release WHERE config = ? AND version <= ? AND id <= ? ORDER BY version",
-                            config, last, context.cursor.archived.forgettable_release());
+                            config_id, last, context.cursor.archived.max_purgeable_release_id());
        rows.next();)
-    ids.push_back(rows.number(0));
+    ids.push_back(rows.get_uint(0));
   for (const std::uint64_t id : ids)
     delete_old_release(context.db, id);
 }
 
 }  // namespace
 
-std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& key) {
-  if (const LatestRelease* known = context.cursor.configs.find(key)) return *known;
+std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& address) {
+  if (const LatestRelease* known = context.cursor.latest_releases.find(address)) return *known;
   Rows rows = context.db.query(
       "SELECT c.number, c.version, c.deleted, r.revision, r.format, r.md5, r.sha256, r.size, r.secret, c.created, "
       "c.flags, c.release, r.declared_type, r.encrypted_data_key FROM config c "
       "JOIN release r ON r.id = c.release WHERE c.key = ?",
-      key);
+      address);
   if (!rows.next()) return std::nullopt;
-  LatestRelease current{.number = rows.number(0),
-                        .id = rows.number(11),
-                        .version = rows.number(1),
-                        .revision = rows.number(3),
-                        .created = rows.number(9),
-                        .deleted = rows.flag(2),
-                        .secret = rows.flag(8),
-                        .format = rows.text(4),
-                        .md5 = rows.text(5),
-                        .sha256 = rows.text(6),
-                        .size = rows.number(7),
-                        .flags = rows.number(10),
-                        .declared_type = rows.text(12),
-                        .encrypted_data_key = rows.text(13)};
-  context.cursor.configs.put(key, current);
+  LatestRelease current{.config_id = rows.get_uint(0),
+                        .id = rows.get_uint(11),
+                        .number = rows.get_uint(1),
+                        .revision = rows.get_uint(3),
+                        .created_revision = rows.get_uint(9),
+                        .deleted = rows.get_bool(2),
+                        .secret = rows.get_bool(8),
+                        .format = rows.get_string(4),
+                        .md5 = rows.get_string(5),
+                        .sha256 = rows.get_string(6),
+                        .size = rows.get_uint(7),
+                        .flags = rows.get_uint(10),
+                        .declared_type = rows.get_string(12),
+                        .encrypted_data_key = rows.get_string(13)};
+  context.cursor.latest_releases.put(address, current);
   return current;
 }
 
-std::shared_ptr<Release> read_release(Database& db, const Rows& rows, std::string_view key) {
+std::shared_ptr<Release> read_release(Database& db, const Rows& rows, std::string_view address) {
   auto release = std::make_shared<Release>();
-  CompressedContents contents(db);
-  read_release(contents, rows, key, *release);
+  CompressedContentReader contents(db);
+  read_release(contents, rows, address, *release);
   return release;
 }
 
-void read_release(CompressedContents& contents, const Rows& rows, std::string_view key, Release& release) {
-  const KeyParts parts = parts_of(key);
-  release.key.environment = parts.environment;
-  release.key.application = parts.application;
-  release.key.cluster = parts.cluster;
-  release.key.name = parts.name;
-  release.key_text = key;
+void read_release(CompressedContentReader& contents, const Rows& rows, std::string_view address, Release& release) {
+  const AddressParts parts = split_address(address);
+  release.address.environment = parts.environment;
+  release.address.application = parts.application;
+  release.address.cluster = parts.cluster;
+  release.address.name = parts.name;
+  release.address_text = address;
   kReleaseTable.read(rows, release);
-  release.content = rows.view(decltype(kReleaseTable)::kColumns);
+  release.content = rows.get_view(decltype(kReleaseTable)::kColumnCount);
   if (release.content.empty() && release.size != 0) {
-    if (const std::string* const content = contents.read(rows.number(kReleaseIdColumn))) release.content = *content;
+    if (const std::string* const content = contents.read(rows.get_uint(kReleaseIdColumn))) release.content = *content;
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   // SQLite detects only damage to its own structure.
-  if (!release.deleted && sha256_hex(release.content.unguarded()) != release.sha256) {
+  if (!release.deleted && sha256_hex(release.content.unchecked_bytes()) != release.sha256) {
     throw SQLite::Exception(
-        fmt::format("the content of {} release {} is not what was published", release.key_text, release.version),
+        fmt::format("the content of {} release {} is not what was published", release.address_text, release.number),
         SQLITE_CORRUPT);
   }
 }
 
-void read_all_releases(Database& db, const std::function<bool(const Release&)>& each) {
-  CompressedContents contents(db);
+void for_each_release(Database& db, const std::function<bool(const Release&)>& visitor) {
+  CompressedContentReader contents(db);
   Release release;
   Rows rows = select_releases<
       ", c.key FROM release CROSS JOIN config c ON c.number = release.config "
       "ORDER BY release.config DESC, release.version DESC, release.id DESC">(db);
   while (rows.next()) {
-    read_release(contents, rows, rows.view(kReleaseColumns), release);
-    if (!each(release)) return;
+    read_release(contents, rows, rows.get_view(kReleaseColumnCount), release);
+    if (!visitor(release)) return;
   }
 }
 
-FirstInRevision first_release_in_revision(Database& db, std::uint64_t config, FirstInRevision last, Revision revision) {
+ReleaseRef first_release_in_revision(Database& db, std::uint64_t config_id, ReleaseRef last, Revision revision) {
   Rows rows = db.query(
       "SELECT id, version, revision FROM release WHERE config = ? AND version < ? ORDER BY version DESC, id DESC",
-      config, last.version);
-  while (rows.next() && rows.number(2) == revision)
-    last = {.id = rows.number(0), .version = rows.number(1)};
+      config_id, last.release_number);
+  while (rows.next() && rows.get_uint(2) == revision)
+    last = {.id = rows.get_uint(0), .release_number = rows.get_uint(1)};
   return last;
 }
 
-bool was_never_served(Database& db, std::uint64_t id) {
+bool is_history_only(Database& db, std::uint64_t id) {
   return db
       .query(
           "SELECT 1 FROM release this JOIN release next ON next.config = this.config AND next.version = this.version + "
@@ -134,84 +134,84 @@ bool was_never_served(Database& db, std::uint64_t id) {
 
 void delete_old_release(Database& db, std::uint64_t id) {
   Revision revision = 0;
-  std::string key;
+  std::string address;
   if (Rows rows = db.query("SELECT r.revision, c.key FROM release r JOIN config c ON c.number = r.config "
                            "WHERE r.id = ? AND c.release <> r.id",
                            id);
       rows.next()) {
-    revision = rows.number(0);
-    key = rows.text(1);
+    revision = rows.get_uint(0);
+    address = rows.get_string(1);
   }
   if (revision == 0) return;
   delete_compressed_content(db, id);
-  db.run("DELETE FROM release WHERE id = ?", id);
-  forget_change_of_release(db, id, revision);
-  forget_gray_periods(db, key, revision + 1);
+  db.execute("DELETE FROM release WHERE id = ?", id);
+  purge_release_change(db, id, revision);
+  purge_gray_periods(db, address, revision + 1);
 }
 
-Release release_of(const log::Key& key) {
+Release make_empty_release(const log::ConfigAddress& address) {
   Release release;
-  release.key = key_of(key);
-  release.key_text = release.key.to_string();
+  release.address = to_config_address(address);
+  release.address_text = release.address.to_string();
   return release;
 }
 
-std::string declared_type_after(const std::optional<LatestRelease>& before, const Release& release) {
+std::string resolve_declared_type(const std::optional<LatestRelease>& before, const Release& release) {
   const std::string_view format = to_string(release.format);
-  const bool inherits = published(before) && (before->declared_type == kApolloNamespace ||
+  const bool inherits = is_live(before) && (before->declared_type == kApolloDeclaredType ||
                                               (release.declared_type.empty() && before->format == format));
   if (inherits) return before->declared_type;
   return release.declared_type == format ? "" : release.declared_type;
 }
 
 std::uint64_t store_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release& release,
-                            std::optional<std::uint64_t> flags, const Authorship& by) {
-  const std::uint64_t id = ++context.cursor.last_release;
-  const std::uint64_t config = before ? before->number : id;
-  const Version last = before ? before->version : 0;
-  release.version = release.deleted ? last : std::max(last, context.cursor.floors.version) + 1;
+                            std::optional<std::uint64_t> flags, const Authorship& authorship) {
+  const std::uint64_t id = ++context.cursor.last_release_id;
+  const std::uint64_t config_id = before ? before->config_id : id;
+  const ReleaseNumber last = before ? before->number : 0;
+  release.number = release.deleted ? last : std::max(last, context.cursor.floors.release_number) + 1;
   release.revision = context.revision();
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
-  release.author = by.author;
-  release.time = by.time;
+  release.author = authorship.author;
+  release.time = authorship.time;
   release.size = release.content.size();
-  release.change_request = context.reviewed ? context.reviewed->number : 0;
-  release.emergency = context.command.emergency();
+  release.change_request = context.review ? context.review->number : 0;
+  release.emergency_reason = context.command.emergency_reason();
   if (!release.deleted) {
-    release.created = published(before) ? before->created : release.revision;
-    release.flags = flags.value_or(published(before) ? before->flags : 0);
-    release.declared_type = declared_type_after(before, release);
+    release.create_revision = is_live(before) ? before->created_revision : release.revision;
+    release.flags = flags.value_or(is_live(before) ? before->flags : 0);
+    release.declared_type = resolve_declared_type(before, release);
   }
 
   const std::string format(to_string(release.format));
-  const bool compressed = is_stored_compressed(release.content.unguarded(), release.secret);
+  const bool compressed = should_compress(release.content.unchecked_bytes(), release.secret);
   kReleaseTable.with_values(release, [&](const auto&... values) {
-    context.db.insert_later("release",
-                            {id, config, values..., compressed ? Blob{} : Blob{release.content.unguarded()}});
+    context.db.defer_insert("release",
+                            {id, config_id, values..., compressed ? Blob{} : Blob{release.content.unchecked_bytes()}});
   });
   if (compressed) {
-    const bool follows_compressed = before && may_be_compressed(before->size, before->secret);
-    add_compressed_content(context.db, id, release.content.unguarded(),
+    const bool follows_compressed = before && is_compressible(before->size, before->secret);
+    add_compressed_content(context.db, id, release.content.unchecked_bytes(),
                            follows_compressed ? std::optional(before->id) : std::nullopt);
   }
   if (before) {
-    context.db.update_later(
+    context.db.defer_update(
         "config", "UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
-        release.key_text, {release.version, release.deleted, id, release.created, release.flags});
+        release.address_text, {release.number, release.deleted, id, release.create_revision, release.flags});
   } else {
-    context.db.run("INSERT INTO config VALUES (?, ?, ?, ?, ?, ?, ?)", release.key_text, config, release.version,
-                   release.deleted, id, release.created, release.flags);
+    context.db.execute("INSERT INTO config VALUES (?, ?, ?, ?, ?, ?, ?)", release.address_text, config_id, release.number,
+                   release.deleted, id, release.create_revision, release.flags);
   }
 
   // Versions that a restore has skipped do not count.
-  if (release.version > context.cursor.floors.version + context.options.keep_versions)
-    delete_versions_until(context, config, release.version - context.options.keep_versions);
+  if (release.number > context.cursor.floors.release_number + context.options.max_releases_per_config)
+    delete_releases_up_to(context, config_id, release.number - context.options.max_releases_per_config);
 
-  context.cursor.configs.put(release.key_text, {.number = config,
+  context.cursor.latest_releases.put(release.address_text, {.config_id = config_id,
                                                 .id = id,
-                                                .version = release.version,
+                                                .number = release.number,
                                                 .revision = release.revision,
-                                                .created = release.created,
+                                                .created_revision = release.create_revision,
                                                 .deleted = release.deleted,
                                                 .secret = release.secret,
                                                 .format = format,
@@ -225,16 +225,16 @@ std::uint64_t store_release(ApplyContext& context, const std::optional<LatestRel
 }
 
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
-                 std::optional<std::uint64_t> flags, Revision promoted, const std::optional<Authorship>& by) {
+                 std::optional<std::uint64_t> flags, Revision promoted_content_id, const std::optional<Authorship>& authorship) {
   const std::uint64_t id =
-      store_release(context, before, release, flags, by.value_or(Authorship{context.author(), context.now()}));
-  log_release(context, release, id);
-  if (context.cursor.gray.contains(release.key_text)) release.gray = gray_releases_after(context, release, promoted);
+      store_release(context, before, release, flags, authorship.value_or(Authorship{context.author(), context.now()}));
+  add_release_to_change_log(context, release, id);
+  if (context.cursor.gray_addresses.contains(release.address_text)) release.gray_releases = update_gray_releases(context, release, promoted_content_id);
 
-  log::Published& published = *context.outcome.add_published();
-  published.set_key(release.key_text);
-  published.set_version(release.version);
-  published.set_first(!before);
+  log::PublishResult& published = *context.outcome.add_published();
+  published.set_address(release.address_text);
+  published.set_release_number(release.number);
+  published.set_is_first_release(!before);
   published.set_revision(release.revision);
   published.set_md5(release.md5);
   published.set_sha256(release.sha256);
@@ -244,19 +244,19 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
       {.revision = release.revision, .release = std::make_shared<const Release>(std::move(release))});
 }
 
-bool published(const std::optional<LatestRelease>& current) {
+bool is_live(const std::optional<LatestRelease>& current) {
   return current && !current->deleted;
 }
 
 std::string describe(const std::optional<LatestRelease>& current) {
-  return published(current) ? describe_release(*current, current->format, current->size, {}) : "";
+  return is_live(current) ? describe_release(*current, current->format, current->size, {}) : "";
 }
 
 std::string describe(const Release& release) {
   if (release.deleted) return "";
   return mark_encrypted_values(
       describe_release(release, to_string(release.format), release.content.size(), release.rolled_back_from),
-      release.content.unguarded());
+      release.content.unchecked_bytes());
 }
 
 }  // namespace cc::state

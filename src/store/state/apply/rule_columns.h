@@ -18,24 +18,24 @@ struct FreezesCodec {
     operator Blob() const { return {bytes}; }
     std::string bytes;
   };
-  static void read(const Rows& rows, int at, std::vector<Freeze>& value) { value = read_freezes(rows.view(at)); }
-  static Bytes write(const std::vector<Freeze>& value) { return {write_freezes(value)}; }
+  static void read(const Rows& rows, int index, std::vector<Freeze>& value) { value = decode_freezes(rows.get_view(index)); }
+  static Bytes write(const std::vector<Freeze>& value) { return {encode_freezes(value)}; }
 };
 
 struct RequiredStepsCodec {
   static std::optional<RequiredSteps> parse(std::string_view text) {
-    const auto steps = parse_steps(text);
+    const auto steps = parse_gray_steps(text);
     if (text.empty() || !steps) return std::nullopt;
-    return RequiredSteps::of(*steps);
+    return RequiredSteps::from_gray_steps(*steps);
   }
-  static void read(const Rows& rows, int at, std::optional<RequiredSteps>& value) { value = parse(rows.view(at)); }
+  static void read(const Rows& rows, int index, std::optional<RequiredSteps>& value) { value = parse(rows.get_view(index)); }
   static std::string write(const std::optional<RequiredSteps>& value) {
-    return value ? to_text(value->with_promotion()) : "";
+    return value ? serialize(value->to_gray_steps()) : "";
   }
 };
 
 // Without the column `team`.
-inline constexpr auto kTeamRulesTable = table_of<TeamRules>(
+inline constexpr auto kTeamRulesTable = make_table<TeamRules>(
     "team_rule", column("environment", &TeamRules::environment), column("approvals", &TeamRules::approvals),
     column<FreezesCodec>("freezes", &TeamRules::freezes), column<RequiredStepsCodec>("steps", &TeamRules::steps));
 

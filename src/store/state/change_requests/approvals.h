@@ -17,43 +17,43 @@
 namespace cc::state {
 
 // What the permissions of a user allow for the items of a change request.
-struct Reviewer {
-  std::vector<bool> approves{};  // by item
-  std::string hidden{};          // the key of a content that the user may publish but not see; "": none
+struct ReviewerPermissions {
+  std::vector<bool> can_approve_item{};  // by item
+  std::string hidden_address{};          // the key of a content that the user may publish but not see; "": none
 
-  bool approves_any() const { return std::ranges::find(approves, true) != approves.end(); }
+  bool can_approve_any() const { return std::ranges::find(can_approve_item, true) != can_approve_item.end(); }
 };
-Reviewer find_reviewer(Database& database, const std::string& user, const log::ChangeRequest& request);
+ReviewerPermissions get_reviewer_permissions(Database& database, const std::string& user, const log::ChangeRequest& request);
 
 // Whether the user can approve a config of the request.
 bool can_approve(Database& database, const std::string& user, const log::ChangeRequest& request);
 // Who can approve the configs that are visible.
-PossibleApprovers find_possible_approvers(Database& database, const StoredChangeRequest& request,
-                                          const Visible& visible, std::size_t limit);
+EligibleApprovers collect_eligible_approvers(Database& database, const StoredChangeRequest& request,
+                                          const VisibilityFilter& visible, std::size_t limit);
 // Whether it is the user's turn. A request that was sent back waits for its authors. A config of an open one waits for
 // the named reviewers who can approve it, until they have. Without such reviewers, it waits for all who can, until it
-// has the approvals that it needs, and at least one. requires: `request` comes from put_review(), with all its configs
-bool waits_for_user(Database& database, const ChangeRequest& request, const log::ChangeRequest& body,
+// has the approvals that it needs, and at least one. requires: `request` comes from fill_review(), with all its configs
+bool is_waiting_for_user(Database& database, const ChangeRequest& request, const log::ChangeRequest& body,
                     const std::string& user);
 
 // Adds the user's approval for the items that `reviewer` approves. Returns false if it had all of them.
-bool add_approval(log::ChangeRequest& request, const std::string& user, const Reviewer& reviewer);
+bool add_approval(log::ChangeRequest& request, const std::string& user, const ReviewerPermissions& reviewer);
 void remove_approvals(log::ChangeRequest& request);
 // By item: the users who have approved it.
-std::vector<std::vector<std::string>> given_approvals(const log::ChangeRequest& request);
+std::vector<std::vector<std::string>> recorded_approvals(const log::ChangeRequest& request);
 // Those of them who still can.
 std::vector<std::vector<std::string>> valid_approvals(Database& database, const log::ChangeRequest& request);
 
 // Whether the command may depend on whether two hidden contents of the config are equal: they have the same author, or
 // its request has opened them, which leaves a record. Otherwise, the user could find out a secret by guessing. An
 // access key opens none. An empty author is unknown.
-bool may_compare(const ApplyContext& context, const ConfigKey& key, const std::string& author,
+bool can_compare_secrets(const ApplyContext& context, const ConfigAddress& address, const std::string& author,
                  const std::string& other_author);
 // Who has written the content that the command publishes. Empty if its user need not know the content: for a
 // rollback, and for other protocols, since Apollo's Open API can release the published content again.
-std::string author_of_content(const ApplyContext& context, const Release& release);
+std::string content_author(const ApplyContext& context, const Release& release);
 
 // The value for ApplyContext::reviewed.
-ReviewedChange review_of(ApplyContext& context, const StoredChangeRequest& request);
+ChangeRequestReview build_review(ApplyContext& context, const StoredChangeRequest& request);
 
 }  // namespace cc::state

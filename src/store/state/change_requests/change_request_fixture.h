@@ -14,13 +14,13 @@ class ChangeRequests : public StateTest {
  protected:
   ChangeRequests() {
     for (const char* user : {"li", "zhang"}) {
-      done(commands.put_user(user));
-      done(commands.grant(user, "publisher"));
+      run_ok(commands.put_user(user));
+      run_ok(commands.grant(user, "publisher"));
     }
-    done(commands.publish(kKey, "a: 1\n"));
-    done(ask_for(1));
+    run_ok(commands.publish(kAddress, "a: 1\n"));
+    run_ok(require_approvals(1));
   }
-  log::Command ask_for(std::uint32_t approvals) {
+  log::Command require_approvals(std::uint32_t approvals) {
     log::Command command = commands.make();
     command.mutable_put_environment()->set_name("prod");
     command.mutable_put_environment()->set_approvals(approvals);
@@ -29,11 +29,11 @@ class ChangeRequests : public StateTest {
   log::Command put(const std::string& actor, const std::string& content, std::uint64_t number = 0) {
     log::Command command = commands.make();
     command.set_actor(actor);
-    auto& what = *command.mutable_put_change_request();
-    what.set_number(number);
-    what.set_title("Raise a");
-    auto& item = *what.add_items();
-    set_key(*item.mutable_key(), kKey);
+    auto& op = *command.mutable_put_change_request();
+    op.set_number(number);
+    op.set_title("Raise a");
+    auto& item = *op.add_items();
+    set_address(*item.mutable_address(), kAddress);
     item.set_format("yaml");
     item.set_content(content);
     item.set_md5(md5_hex(content));
@@ -42,42 +42,42 @@ class ChangeRequests : public StateTest {
   log::Command review(const std::string& actor, const std::string& verdict, Revision seen = 0) {
     log::Command command = commands.make();
     command.set_actor(actor);
-    auto& what = *command.mutable_review_change_request();
-    what.set_number(1);
-    what.set_verdict(verdict);
-    what.set_revision(seen == 0 ? request().revision : seen);
+    auto& op = *command.mutable_review_change_request();
+    op.set_number(1);
+    op.set_verdict(verdict);
+    op.set_revision(seen == 0 ? request().revision : seen);
     return command;
   }
   log::Command publish(const std::string& actor, const std::string& content = "a: 2\n") {
     log::Command command = commands.make();
     command.set_actor(actor);
-    auto& what = *command.mutable_publish_change_request();
-    what.set_number(1);
-    what.set_revision(request().revision);
-    Commands::add(*what.mutable_configs(), kKey, content);
+    auto& op = *command.mutable_publish_change_request();
+    op.set_number(1);
+    op.set_revision(request().revision);
+    CommandFactory::add(*op.mutable_configs(), kAddress, content);
     return command;
   }
   // Opens a change request with the same content for two configs, and has it approved.
   void open_for_two_configs(const std::string& content = "a: 2\n") {
-    log::Command other = commands.publish(kOther, "b: 1\n");
-    other.set_emergency("a test");
-    done(other);
+    log::Command other = commands.publish(kOtherAddress, "b: 1\n");
+    other.set_emergency_reason("a test");
+    run_ok(other);
     log::Command open = put("li", content);
     log::ChangeItem& item = *open.mutable_put_change_request()->add_items();
     item = open.put_change_request().items(0);
-    set_key(*item.mutable_key(), kOther);
-    done(open);
-    done(review("zhang", "approve"));
+    set_address(*item.mutable_address(), kOtherAddress);
+    run_ok(open);
+    run_ok(review("zhang", "approve"));
   }
   // Publishes both for some instances.
   log::Command publish_both_gray(std::uint32_t percent, const GraySteps& steps = {},
                                  const std::string& content = "a: 2\n") {
     log::Command command = publish("li", content);
-    log::PublishChangeRequest& what = *command.mutable_publish_change_request();
-    Commands::add(*what.mutable_configs(), kOther, content);
-    what.mutable_gray()->set_name("canary");
-    what.mutable_gray()->set_share(percent * 100);
-    if (steps != GraySteps()) what.mutable_gray()->set_steps(to_text(steps));
+    log::PublishChangeRequest& op = *command.mutable_publish_change_request();
+    CommandFactory::add(*op.mutable_configs(), kOtherAddress, content);
+    op.mutable_gray()->set_name("canary");
+    op.mutable_gray()->set_share(percent * 100);
+    if (steps != GraySteps()) op.mutable_gray()->set_steps(serialize(steps));
     return command;
   }
   // Publishes the contents of the change request for some instances.
@@ -91,43 +91,43 @@ class ChangeRequests : public StateTest {
   // `other`: the config whose gray release changes together with it.
   log::Command end_gray(const std::string& config, bool promote, const std::string& other = "") {
     log::Command command = commands.make();
-    auto& what = *command.mutable_end_gray_release();
-    set_key(*what.mutable_key(), config);
-    what.set_name("canary");
-    what.set_promote(promote);
-    if (!other.empty()) set_key(*what.add_others(), other);
+    auto& op = *command.mutable_end_gray_release();
+    set_address(*op.mutable_address(), config);
+    op.set_name("canary");
+    op.set_promote(promote);
+    if (!other.empty()) set_address(*op.add_linked_configs(), other);
     return command;
   }
   log::Command publish_as(bool secret, const std::string& content) {
-    log::Command command = commands.publish(kKey, content);
+    log::Command command = commands.publish(kAddress, content);
     command.mutable_publish_configs()->mutable_configs(0)->set_secret(secret);
-    command.set_emergency("a test");
+    command.set_emergency_reason("a test");
     return command;
   }
   log::Command schedule_by(const std::string& actor) {
     log::Command command = commands.make();
     command.set_actor(actor);
-    auto& what = *command.mutable_schedule_change_request();
-    what.set_number(1);
-    what.set_revision(request().revision);
-    what.set_at_ms(kStart + 1'000'000);
+    auto& op = *command.mutable_schedule_change_request();
+    op.set_number(1);
+    op.set_revision(request().revision);
+    op.set_at_ms(kStartTimeMs + 1'000'000);
     return command;
   }
   // Deletes the user, and creates another user with the same name.
   void replace_user(const std::string& name) {
     log::Command remove = commands.make();
     remove.mutable_delete_user()->set_name(name);
-    done(remove);
-    done(commands.put_user(name));
-    done(commands.grant(name, "publisher"));
+    run_ok(remove);
+    run_ok(commands.put_user(name));
+    run_ok(commands.grant(name, "publisher"));
   }
-  std::vector<GrayRelease> gray_releases(const std::string& key = kKey) const {
-    return queries.gray_releases(key, false, {}).value();
+  std::vector<GrayRelease> gray_releases(const std::string& address = kAddress) const {
+    return queries.list_gray_releases(address, false, {}).value();
   }
   static void put_freeze(log::Command& command, const Freeze& freeze) {
-    state::put(freeze, *command.mutable_put_environment()->add_add_freezes());
+    state::to_proto(freeze, *command.mutable_put_environment()->add_add_freezes());
   }
-  ChangeRequest request() { return queries.change_request(1).value(); }
+  ChangeRequest request() { return queries.get_change_request(1).value(); }
 };
 
 }  // namespace cc::state

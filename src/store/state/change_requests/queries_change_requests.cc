@@ -16,23 +16,23 @@
 namespace cc::state {
 namespace {
 
-constexpr char kByNumber = 'c';
+constexpr char kChangeRequestCursor = 'c';
 
-bool is_wanted(const ChangeRequestFilter& filter, const Visible& visible, const ChangeRequest& request) {
-  const auto is = [](const std::string& wanted, const std::string& given) { return wanted.empty() || wanted == given; };
+bool matches_filter(const ChangeRequestFilter& filter, const VisibilityFilter& visible, const ChangeRequest& request) {
+  const auto is = [](const std::string& expected, const std::string& actual) { return expected.empty() || expected == actual; };
   const bool has_status = filter.status == "all" || filter.status == request.status ||
                           filter.status == (request.is_closed() ? "closed" : "");
   return has_status && is(filter.environment, request.environment) && is(filter.author, request.author) &&
          std::ranges::any_of(request.configs, [&](const ProposedConfig& config) {
-           return is(filter.application, config.key.application) && (!visible || visible(config.key));
+           return is(filter.application, config.address.application) && (!visible || visible(config.address));
          });
 }
 
 }  // namespace
 
-Result<Page<ChangeRequest>> Queries::change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
-                                                     const Visible& visible) const {
-  TRY(const std::uint64_t before, decode_numbered_cursor(page, kByNumber, std::numeric_limits<std::int64_t>::max()));
+Result<Page<ChangeRequest>> Queries::list_change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
+                                                     const VisibilityFilter& visible) const {
+  TRY(const std::uint64_t before, decode_numeric_cursor(page, kChangeRequestCursor, std::numeric_limits<std::int64_t>::max()));
   return query([&](Database& db) -> Result<Page<ChangeRequest>> {
     Page<ChangeRequest> found;
     ChangeRulesCache rules;
@@ -49,77 +49,77 @@ Result<Page<ChangeRequest>> Queries::change_requests(const ChangeRequestFilter& 
     while (rows.next()) {
       const log::ChangeRequest body = read_change_request_body(rows);
       ChangeRequest request = read_change_request(rows, body);
-      if (!is_wanted(filter, visible, request)) continue;
-      put_review(db, rules, body, request);
-      if (filter.waiting && !waits_for_user(db, request, body, filter.caller)) continue;
-      if (visible) keep_visible_part(request, visible);
-      if (!add_to_page(found, page.limit, kByNumber, std::move(request), name)) break;
+      if (!matches_filter(filter, visible, request)) continue;
+      fill_review(db, rules, body, request);
+      if (filter.awaiting_caller && !is_waiting_for_user(db, request, body, filter.caller)) continue;
+      if (visible) remove_hidden_configs(request, visible);
+      if (!add_to_page(found, page.limit, kChangeRequestCursor, std::move(request), name)) break;
     }
     return found;
   });
 }
 
-Result<ChangeRequest> Queries::change_request(std::uint64_t number, const Visible& with_content) const {
+Result<ChangeRequest> Queries::get_change_request(std::uint64_t number, const VisibilityFilter& content_filter) const {
   return query([&](Database& db) -> Result<ChangeRequest> {
     Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
     if (!rows.next()) return fail(errors::ChangeRequestNotFound{.number = number});
     const log::ChangeRequest body = read_change_request_body(rows);
     ChangeRequest request = read_change_request(rows, body);
     ChangeRulesCache rules;
-    put_review(db, rules, body, request);
-    put_events(db, request);
-    put_contents(db, with_content, request);  // `rows` is still open, so this reads the same commit
+    fill_review(db, rules, body, request);
+    fill_events(db, request);
+    fill_contents(db, content_filter, request);  // `rows` is still open, so this reads the same commit
     return request;
   });
 }
 
-Result<PossibleApprovers> Queries::possible_approvers(std::uint64_t number, const Visible& visible,
+Result<EligibleApprovers> Queries::find_eligible_approvers(std::uint64_t number, const VisibilityFilter& visible,
                                                       std::size_t limit) const {
-  return query([&](Database& db) -> Result<PossibleApprovers> {
+  return query([&](Database& db) -> Result<EligibleApprovers> {
     const auto request = find_change_request_body(db, number);
-    if (!request || request->is_closed()) return PossibleApprovers();
-    return find_possible_approvers(db, *request, visible, limit);
+    if (!request || request->is_closed()) return EligibleApprovers();
+    return collect_eligible_approvers(db, *request, visible, limit);
   });
 }
 
-Result<std::vector<RulesOfApplications>> Queries::rules_of_teams(const Visible& visible) const {
-  return query([&](Database& db) -> Result<std::vector<RulesOfApplications>> {
+Result<std::vector<TeamRulesInfo>> Queries::list_team_rules(const VisibilityFilter& visible) const {
+  return query([&](Database& db) -> Result<std::vector<TeamRulesInfo>> {
     std::map<std::string, std::vector<std::string>> applications;  // by team
     for (Rows rows =
              db.query("SELECT team, name FROM application WHERE team IN (SELECT team FROM team_rule) ORDER BY name");
          rows.next();)
-      applications[rows.text(0)].push_back(rows.text(1));
+      applications[rows.get_string(0)].push_back(rows.get_string(1));
     std::multimap<std::string, std::pair<std::string, std::string>> owned;  // by team: application and config
     for (Rows rows = db.query("SELECT name FROM application WHERE config_teams <> '' ORDER BY name"); rows.next();) {
-      const Application shared = find_application(db, rows.text(0)).value_or(Application{});
+      const Application shared = find_application(db, rows.get_string(0)).value_or(Application{});
       for (const auto& [config, owner] : shared.config_teams)
         owned.emplace(owner, std::pair(shared.name, config));
     }
     ChangeRulesCache rules;
-    std::vector<RulesOfApplications> all;
+    std::vector<TeamRulesInfo> all;
     for (Rows rows = db.query("SELECT environment, team FROM team_rule ORDER BY environment, team"); rows.next();) {
-      const std::string environment = rows.text(0), team = rows.text(1);
+      const std::string environment = rows.get_string(0), team = rows.get_string(1);
       std::vector<std::string> names = applications[team];
-      std::erase_if(names, [&](const std::string& name) { return !visible(ConfigKey{environment, name, {}, {}}); });
+      std::erase_if(names, [&](const std::string& name) { return !visible(ConfigAddress{environment, name, {}, {}}); });
       std::vector<std::string> configs;
       for (auto [at, end] = owned.equal_range(team); at != end; ++at) {
         const auto& [shared, config] = at->second;
-        if (visible(ConfigKey{environment, shared, {}, {}})) configs.push_back(fmt::format("{}/{}", shared, config));
+        if (visible(ConfigAddress{environment, shared, {}, {}})) configs.push_back(fmt::format("{}/{}", shared, config));
       }
       if (!names.empty() || !configs.empty())
-        all.push_back({rules.of_team(db, environment, team), std::move(names), std::move(configs)});
+        all.push_back({rules.get_for_team(db, environment, team), std::move(names), std::move(configs)});
     }
     return all;
   });
 }
 
-Result<std::vector<DueChangeRequest>> Queries::due_change_requests(Wall now) const {
+Result<std::vector<DueChangeRequest>> Queries::list_due_change_requests(Timestamp now) const {
   return query_committed([&](Database& db) -> Result<std::vector<DueChangeRequest>> {
     std::vector<DueChangeRequest> due;
     Rows rows = db.query("SELECT number, due FROM change_request WHERE due <> 0 AND due <= ? ORDER BY due, number",
-                         milliseconds(now));
+                         to_unix_ms(now));
     while (rows.next())
-      due.push_back({.number = rows.number(0), .due = rows.time(1)});
+      due.push_back({.number = rows.get_uint(0), .due_at = rows.get_time(1)});
     return due;
   });
 }

@@ -7,15 +7,15 @@
 namespace cc::state {
 
 struct ArchiveProgress {
-  bool used = false;
-  std::uint64_t release = 0, audit = 0;
+  bool enabled = false;
+  std::uint64_t release_id = 0, audit_id = 0;
   // Rows up to these ids may be removed.
-  std::uint64_t forgettable_release() const { return used ? release : kAll; }
-  std::uint64_t forgettable_audit() const { return used ? audit : kAll; }
+  std::uint64_t max_purgeable_release_id() const { return enabled ? release_id : kMaxId; }
+  std::uint64_t max_purgeable_audit_id() const { return enabled ? audit_id : kMaxId; }
 
   bool operator==(const ArchiveProgress&) const = default;
 
-  static constexpr std::uint64_t kAll = std::numeric_limits<std::int64_t>::max();
+  static constexpr std::uint64_t kMaxId = std::numeric_limits<std::int64_t>::max();
 };
 
 }  // namespace cc::state

@@ -20,8 +20,8 @@ namespace cc::state {
 
 class NotificationFeed {
  public:
-  // `connections`: maximum number of concurrent queries; others wait.
-  NotificationFeed(Path file, std::size_t connections);
+  // `max_connections`: maximum number of concurrent queries; others wait.
+  NotificationFeed(Path file, std::size_t max_connections);
   ~NotificationFeed();
 
   // Changes when a subscription is created, changed or deleted, or when a retry is requested.
@@ -30,24 +30,24 @@ class NotificationFeed {
     Revision revision = 0;
     bool operator==(const Generation&) const = default;
   };
-  Result<Generation> generation(const Deadline& until) const;
+  Result<Generation> generation(const Deadline& deadline) const;
   // Sorted by name. Includes subscriptions of deleted scopes that have not sent their last message.
-  Result<std::vector<Subscription>> subscriptions(const Deadline& until) const;
+  Result<std::vector<Subscription>> list_subscriptions(const Deadline& deadline) const;
   // Deliveries for which a retry was requested, and, after the position of the subscription, the one that its receiver
   // does not accept at the moment. In the order of the changes.
-  Result<std::vector<Delivery>> waiting(const std::string& subscription, const Deadline& until) const;
+  Result<std::vector<Delivery>> list_pending_deliveries(const std::string& subscription, const Deadline& deadline) const;
 
-  struct Changes {
+  struct AuditBatch {
     std::vector<AuditRecord> records{};
-    std::uint64_t until = 0;  // all records up to this id have been read
-    bool all = true;          // there are no further records
+    std::uint64_t last_id = 0;  // all records up to this id have been read
+    bool caught_up = true;          // there are no further records
   };
-  Result<Changes> changes(std::uint64_t after, std::size_t limit, const Deadline& until) const;
-  Result<std::uint64_t> newest(const Deadline& until) const;  // id of an audit record
+  Result<AuditBatch> read_changes(std::uint64_t after_id, std::size_t limit, const Deadline& deadline) const;
+  Result<std::uint64_t> latest_audit_id(const Deadline& deadline) const;  // id of an audit record
 
   // The highest id of audit records that are older than `age`, by the clock of the cluster
   // (store/state/cluster_clock.h).
-  Result<std::uint64_t> older_than(std::chrono::milliseconds age, const Deadline& until) const;
+  Result<std::uint64_t> last_audit_id_older_than(std::chrono::milliseconds age, const Deadline& deadline) const;
 
   // A config after and before a commit. `after` is null if the node no longer has this release, `before` if the config
   // did not exist.
@@ -55,13 +55,13 @@ class NotificationFeed {
     ReleasePtr after{}, before{};
     bool secret = false;  // the config is secret now
   };
-  Result<ConfigChange> config_change(const std::string& key, Revision revision, const Deadline& until) const;
+  Result<ConfigChange> get_config_change(const std::string& address, Revision revision, const Deadline& deadline) const;
 
   // Without contents and events; nothing if the node no longer has it.
-  Result<std::optional<ChangeRequest>> change_request(std::uint64_t number, const Deadline& until) const;
-  // As it is stored. Empty if it has more than `largest` bytes, or the request is closed or has other contents by now.
-  Result<std::string> proposed_content(const ChangeRequest& request, const std::string& key, std::size_t largest,
-                                       const Deadline& until) const;
+  Result<std::optional<ChangeRequest>> find_change_request(std::uint64_t number, const Deadline& deadline) const;
+  // As it is stored. Empty if it has more than `max_bytes` bytes, or the request is closed or has other contents by now.
+  Result<std::string> get_proposed_content(const ChangeRequest& request, const std::string& address, std::size_t max_bytes,
+                                       const Deadline& deadline) const;
 
  private:
   struct Impl;

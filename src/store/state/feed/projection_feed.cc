@@ -17,56 +17,56 @@
 namespace cc::state {
 namespace {
 
-FeedPosition newest_of(Database& db) {
-  return {.release = db.number("SELECT max(id) FROM release"),
-          .audit = std::max(db.number("SELECT max(id) FROM audit"), db.number("SELECT max(id) FROM attempt"))};
+FeedPosition read_head_position(Database& db) {
+  return {.release_id = db.query_uint("SELECT max(id) FROM release"),
+          .audit_id = std::max(db.query_uint("SELECT max(id) FROM audit"), db.query_uint("SELECT max(id) FROM attempt"))};
 }
 
-FeedRelease feed_release_of(Database& db, std::uint64_t id, const ReleasePtr& release) {
-  FeedRelease one{.id = id, .release = release, .committed = release->time};
-  if (!is_imported_author(release->author)) return one;
-  one.is_only_history = was_never_served(db, id);
+FeedRelease make_feed_release(Database& db, std::uint64_t id, const ReleasePtr& release) {
+  FeedRelease item{.id = id, .release = release, .committed_at = release->time};
+  if (!is_imported_author(release->author)) return item;
+  item.history_only = is_history_only(db, id);
   if (Rows rows = db.query("SELECT time FROM change_log WHERE revision = ? LIMIT 1", release->revision); rows.next())
-    one.committed = rows.time(0);
-  return one;
+    item.committed_at = rows.get_time(0);
+  return item;
 }
 
-void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const FeedLimits& limits) {
+void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const FeedReadOptions& limits) {
   Rows rows = select_releases<
       ", c.key FROM release JOIN config c ON c.number = release.config WHERE release.id > ? ORDER BY "
       "release.id">(db, after);
   std::uint64_t bytes = 0;
   while (rows.next()) {
-    const ReleasePtr release = read_release(db, rows, rows.text(kReleaseColumns));
+    const ReleasePtr release = read_release(db, rows, rows.get_string(kReleaseColumnCount));
     bytes += release->content.size();
-    if (batch.releases.size() == limits.releases || (!batch.releases.empty() && bytes > limits.bytes)) return;
-    batch.until.release = rows.number(kReleaseIdColumn);
-    batch.releases.push_back(feed_release_of(db, batch.until.release, release));
+    if (batch.releases.size() == limits.max_releases || (!batch.releases.empty() && bytes > limits.max_bytes)) return;
+    batch.end_position.release_id = rows.get_uint(kReleaseIdColumn);
+    batch.releases.push_back(make_feed_release(db, batch.end_position.release_id, release));
   }
-  batch.until.release = std::max(after, batch.newest.release);
+  batch.end_position.release_id = std::max(after, batch.head.release_id);
 }
 
 // The contents of gray releases follow the audit records of their configs, so they need no position of their own.
-void read_audits(Database& db, FeedBatch& batch, std::uint64_t after, const FeedLimits& limits) {
+void read_audits(Database& db, FeedBatch& batch, std::uint64_t after, const FeedReadOptions& limits) {
   std::set<std::pair<std::string, Revision>> gray_contents;
   std::uint64_t bytes = 0;
   Rows rows = db.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after);
   while (rows.next()) {
-    if (batch.audits.size() == limits.audits || bytes > limits.bytes) return;
+    if (batch.audits.size() == limits.max_audits || bytes > limits.max_bytes) return;
     const AuditRecord& record = batch.audits.emplace_back(kAuditTable.read(rows));
-    batch.until.audit = record.id;
-    if (!limits.gray_contents || record.revision == 0) continue;
-    for (GrayContentInfo& each : gray_contents_around(db, record.target, record.revision)) {
-      if (!gray_contents.emplace(each.key, each.revision).second) continue;
-      batch.gray_contents.push_back({find_gray_content(db, each.key, each.revision), std::move(each.status)});
+    batch.end_position.audit_id = record.id;
+    if (!limits.include_gray_contents || record.revision == 0) continue;
+    for (GrayContentInfo& entry : find_gray_contents_changed_at(db, record.target, record.revision)) {
+      if (!gray_contents.emplace(entry.address, entry.revision).second) continue;
+      batch.gray_contents.push_back({find_gray_content(db, entry.address, entry.revision), std::move(entry.status)});
       bytes += batch.gray_contents.back().content->content.size();
     }
   }
-  batch.until.audit = std::max(after, batch.newest.audit);
+  batch.end_position.audit_id = std::max(after, batch.head.audit_id);
 }
 
 // An application or cluster that was created by a publish has its own audit record.
-bool may_change_hierarchy(const FeedBatch& batch) {
+bool can_change_hierarchy(const FeedBatch& batch) {
   constexpr std::array<std::string_view, 4> kActions{"environment.", "application.", "cluster.", "initialize"};
   return std::ranges::any_of(batch.audits, [&](const AuditRecord& record) {
     return std::ranges::any_of(kActions, [&](std::string_view start) { return record.action.starts_with(start); });
@@ -74,17 +74,17 @@ bool may_change_hierarchy(const FeedBatch& batch) {
 }
 
 ConfigHierarchy read_hierarchy(Database& db) {
-  return {.environments = all_environments(db),
-          .applications = all_applications(db),
+  return {.environments = load_environments(db),
+          .applications = load_applications(db),
           .clusters = find_clusters(db, "", "")};
 }
 
 // The newest revision that is complete with this batch: a revision may have several releases and records.
-Revision complete_revision(const FeedBatch& batch, Revision newest) {
-  Revision complete = newest;
-  if (batch.until.release < batch.newest.release && !batch.releases.empty())
+Revision complete_revision(const FeedBatch& batch, Revision latest) {
+  Revision complete = latest;
+  if (batch.end_position.release_id < batch.head.release_id && !batch.releases.empty())
     complete = std::min(complete, batch.releases.back().release->revision - 1);
-  if (batch.until.audit < batch.newest.audit) {
+  if (batch.end_position.audit_id < batch.head.audit_id) {
     const auto changed = std::ranges::find_if(batch.audits.rbegin(), batch.audits.rend(),
                                               [](const AuditRecord& record) { return record.revision != 0; });
     complete = changed == batch.audits.rend() ? 0 : std::min(complete, changed->revision - 1);
@@ -102,43 +102,43 @@ struct ChangeFeed::Impl {
 ChangeFeed::ChangeFeed(Path file) : impl_(std::make_unique<Impl>(std::move(file))) {}
 ChangeFeed::~ChangeFeed() = default;
 
-Result<FeedBatch> ChangeFeed::read(const FeedPosition& after, const FeedLimits& limits, const Deadline& until) const {
-  return guarded(impl_->connections.file(), [&]() -> Result<FeedBatch> {
-    const auto db = impl_->connections.take(until);
+Result<FeedBatch> ChangeFeed::read(const FeedPosition& after, const FeedReadOptions& limits, const Deadline& deadline) const {
+  return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedBatch> {
+    const auto db = impl_->connections.acquire(deadline);
     const Position position = read_position(*db);
-    FeedBatch batch{.until = after, .newest = newest_of(*db), .cluster_id = position.cluster_id};
+    FeedBatch batch{.end_position = after, .head = read_head_position(*db), .cluster_id = position.cluster_id};
     const ArchiveProgress archived = read_archive_progress(*db);
-    batch.forgotten = read_forgotten(*db).release;
-    batch.archived = {.release = archived.release, .audit = archived.audit};
-    read_releases(*db, batch, after.release, limits);
-    read_audits(*db, batch, after.audit, limits);
-    if (limits.hierarchy || may_change_hierarchy(batch)) batch.hierarchy = read_hierarchy(*db);
+    batch.purged_release_id = read_purge_watermark(*db).release_id;
+    batch.archived = {.release_id = archived.release_id, .audit_id = archived.audit_id};
+    read_releases(*db, batch, after.release_id, limits);
+    read_audits(*db, batch, after.audit_id, limits);
+    if (limits.include_hierarchy || can_change_hierarchy(batch)) batch.hierarchy = read_hierarchy(*db);
     batch.revision = complete_revision(batch, position.revision);
     return batch;
   });
 }
 
-Result<FeedNewest> ChangeFeed::newest(const Deadline& until) const {
-  return guarded(impl_->connections.file(), [&]() -> Result<FeedNewest> {
-    const auto db = impl_->connections.take(until);
+Result<FeedHead> ChangeFeed::read_head(const Deadline& deadline) const {
+  return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedHead> {
+    const auto db = impl_->connections.acquire(deadline);
     Position position = read_position(*db);
     const ArchiveProgress archived = read_archive_progress(*db);
-    return FeedNewest{.at = newest_of(*db),
+    return FeedHead{.position = read_head_position(*db),
                       .cluster_id = std::move(position.cluster_id),
                       .revision = position.revision,
-                      .archived = {.release = archived.release, .audit = archived.audit}};
+                      .archived = {.release_id = archived.release_id, .audit_id = archived.audit_id}};
   });
 }
 
-Result<FeedPosition> ChangeFeed::published(const std::function<Result<>(FeedRelease)>& each,
-                                           const Deadline& until) const {
-  return guarded(impl_->connections.file(), [&]() -> Result<FeedPosition> {
-    const auto db = impl_->connections.take(until);
+Result<FeedPosition> ChangeFeed::for_each_published(const std::function<Result<>(FeedRelease)>& visitor,
+                                           const Deadline& deadline) const {
+  return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedPosition> {
+    const auto db = impl_->connections.acquire(deadline);
     Rows rows = select_releases<
         ", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 ORDER BY c.key">(*db);
     while (rows.next())
-      TRYV(each({.id = rows.number(kReleaseIdColumn), .release = read_release(*db, rows, rows.text(kReleaseColumns))}));
-    return newest_of(*db);
+      TRYV(visitor({.id = rows.get_uint(kReleaseIdColumn), .release = read_release(*db, rows, rows.get_string(kReleaseColumnCount))}));
+    return read_head_position(*db);
   });
 }
 

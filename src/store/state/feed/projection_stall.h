@@ -10,25 +10,25 @@
 
 namespace cc::state {
 
-inline constexpr std::string_view kStalledProjection =
+inline constexpr std::string_view kProjectionStalledMessage =
     "changes are missing, and none was written for at least 10 seconds. The status on the leader shows the reason";
 
-class ProjectionStall {
+class StallDetector {
  public:
-  // Call it after each check. `behind`: whether the state has changes after `at`. A projection that is catching up is
+  // Call it after each check. `behind`: whether the state has changes after `position`. A projection that is catching up is
   // not stalled, however old the missing changes are.
-  bool is_stalled(const FeedPosition& at, bool behind, Mono now) {
-    if (!behind || at != at_) since_.reset();
-    if (behind && !since_) since_ = now;
-    at_ = at;
-    return since_ && now - *since_ >= kLongestPause;
+  bool is_stalled(const FeedPosition& position, bool behind, SteadyTime now) {
+    if (!behind || position != position_) behind_since_.reset();
+    if (behind && !behind_since_) behind_since_ = now;
+    position_ = position;
+    return behind_since_ && now - *behind_since_ >= kStallTimeout;
   }
 
  private:
-  static constexpr std::chrono::seconds kLongestPause{10};
+  static constexpr std::chrono::seconds kStallTimeout{10};
 
-  FeedPosition at_;
-  std::optional<Mono> since_;  // when it was first found behind at `at_`
+  FeedPosition position_;
+  std::optional<SteadyTime> behind_since_;  // when it was first found behind at `position_`
 };
 
 }  // namespace cc::state

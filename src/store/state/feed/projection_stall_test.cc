@@ -5,23 +5,23 @@
 namespace cc::state {
 namespace {
 
-Mono at_second(int second) {
-  return Mono() + std::chrono::seconds(second);
+SteadyTime at_second(int second) {
+  return SteadyTime() + std::chrono::seconds(second);
 }
 
 TEST(ProjectionStall, IsStalledAfterTenSecondsBehindAtOnePosition) {
-  ProjectionStall stall;
-  EXPECT_FALSE(stall.is_stalled({.release = 1}, true, at_second(0)));
-  EXPECT_FALSE(stall.is_stalled({.release = 1}, true, at_second(9)));
-  EXPECT_TRUE(stall.is_stalled({.release = 1}, true, at_second(10)));
-  EXPECT_FALSE(stall.is_stalled({.release = 2}, true, at_second(11))) << "it is catching up";
+  StallDetector stall;
+  EXPECT_FALSE(stall.is_stalled({.release_id = 1}, true, at_second(0)));
+  EXPECT_FALSE(stall.is_stalled({.release_id = 1}, true, at_second(9)));
+  EXPECT_TRUE(stall.is_stalled({.release_id = 1}, true, at_second(10)));
+  EXPECT_FALSE(stall.is_stalled({.release_id = 2}, true, at_second(11))) << "it is catching up";
 }
 
 TEST(ProjectionStall, DoesNotCountTheTimeWithoutChanges) {
-  ProjectionStall stall;
-  EXPECT_FALSE(stall.is_stalled({.release = 1}, false, at_second(0)));
-  EXPECT_FALSE(stall.is_stalled({.release = 1}, false, at_second(60)));
-  EXPECT_FALSE(stall.is_stalled({.release = 1}, true, at_second(120)));
+  StallDetector stall;
+  EXPECT_FALSE(stall.is_stalled({.release_id = 1}, false, at_second(0)));
+  EXPECT_FALSE(stall.is_stalled({.release_id = 1}, false, at_second(60)));
+  EXPECT_FALSE(stall.is_stalled({.release_id = 1}, true, at_second(120)));
 }
 
 }  // namespace

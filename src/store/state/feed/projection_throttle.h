@@ -13,35 +13,35 @@ namespace cc::state {
 
 class ProjectionThrottle {
  public:
-  static constexpr std::chrono::milliseconds kThrottled{2000};
-  static constexpr std::uint64_t kFollows = 6000;  // releases a second
+  static constexpr std::chrono::milliseconds kThrottledInterval{2000};
+  static constexpr std::uint64_t kMaxReleasesPerSecond = 6000;  // releases a second
 
-  // `ordinary`: the normal interval between batches. The batch size must allow more than kFollows releases a second.
-  explicit ProjectionThrottle(std::chrono::milliseconds ordinary) : ordinary_(ordinary) {}
+  // `normal_interval`: the normal interval between batches. The batch size must allow more than kMaxReleasesPerSecond releases a second.
+  explicit ProjectionThrottle(std::chrono::milliseconds normal_interval) : normal_interval_(normal_interval) {}
 
-  // When the next batch may begin. `began`: the start of the current batch; `newest`: the newest release at that time.
-  Mono next_batch(Mono began, std::uint64_t newest) {
-    if (!last_ || newest < last_->newest) {
-      last_ = Seen{.at = began, .newest = newest};
-      faster_ = false;
+  // When the next batch may begin. `started_at`: the start of the current batch; `latest_release_id`: the newest release at that time.
+  SteadyTime next_batch_time(SteadyTime started_at, std::uint64_t latest_release_id) {
+    if (!last_sample_ || latest_release_id < last_sample_->latest_release_id) {
+      last_sample_ = Sample{.time = started_at, .latest_release_id = latest_release_id};
+      throttled_ = false;
     }
     // Shorter measurements would be inaccurate: commits come in groups.
-    if (const std::chrono::duration<double> apart = began - last_->at; apart >= kMeasured) {
-      faster_ = static_cast<double>(newest - last_->newest) > kFollows * apart.count();
-      last_ = Seen{.at = began, .newest = newest};
+    if (const std::chrono::duration<double> elapsed = started_at - last_sample_->time; elapsed >= kSampleWindow) {
+      throttled_ = static_cast<double>(latest_release_id - last_sample_->latest_release_id) > kMaxReleasesPerSecond * elapsed.count();
+      last_sample_ = Sample{.time = started_at, .latest_release_id = latest_release_id};
     }
-    return began + (faster_ ? kThrottled : ordinary_);
+    return started_at + (throttled_ ? kThrottledInterval : normal_interval_);
   }
 
  private:
-  static constexpr std::chrono::seconds kMeasured{1};
-  struct Seen {
-    Mono at;
-    std::uint64_t newest;
+  static constexpr std::chrono::seconds kSampleWindow{1};
+  struct Sample {
+    SteadyTime time;
+    std::uint64_t latest_release_id;
   };
-  std::chrono::milliseconds ordinary_;
-  std::optional<Seen> last_;
-  bool faster_ = false;
+  std::chrono::milliseconds normal_interval_;
+  std::optional<Sample> last_sample_;
+  bool throttled_ = false;
 };
 
 }  // namespace cc::state

@@ -23,18 +23,18 @@ constexpr std::string_view kNotApproved =
     "the new content has no approvals: publish a change request with it for this gray release (config-center change "
     "publish --gray), or change the percentage by hand";
 
-bool lacks_approvals(const ApplyContext& context, const ConfigKey& key) {
-  return approvals_for(context, key.to_string()) < rules_for(context, key).approvals;
+bool is_missing_approvals(const ApplyContext& context, const ConfigAddress& address) {
+  return count_approvals(context, address.to_string()) < get_change_rules(context, address).approvals;
 }
 
-Result<> check_steps_allowed(const ApplyContext& context, const log::PutGrayRelease& what, const ConfigKey& key) {
-  if (what.steps().empty() || !lacks_approvals(context, key)) return {};
-  return fail(errors::GrayStepsWithoutApprovals{.environment = place_of_rules(rules_for(context, key))});
+Result<> check_steps_allowed(const ApplyContext& context, const log::PutGrayRelease& op, const ConfigAddress& address) {
+  if (op.steps().empty() || !is_missing_approvals(context, address)) return {};
+  return fail(errors::GrayStepsWithoutApprovals{.environment = describe_rules_scope(get_change_rules(context, address))});
 }
 
 // Whether the command only pauses the steps, which is always allowed.
-bool only_pauses(const log::PutGrayRelease& what, const log::PublishConfigs::One* content) {
-  return what.held() && content == nullptr && !what.has_rule() && !what.has_share() && !what.has_steps();
+bool only_pauses(const log::PutGrayRelease& op, const log::PublishConfigs::Item* content) {
+  return op.paused() && content == nullptr && !op.has_rule() && !op.has_share() && !op.has_steps();
 }
 
 void write(ApplyContext& context, const GrayRelease& gray, const std::string& content) {
@@ -42,143 +42,143 @@ void write(ApplyContext& context, const GrayRelease& gray, const std::string& co
 }
 
 // The number of slots of the gray release. `before`: the number that it has, unless it starts.
-Result<std::uint32_t> share_of(const log::PutGrayRelease& what, const GraySteps& steps,
+Result<std::uint32_t> compute_share(const log::PutGrayRelease& op, const GraySteps& steps,
                                std::optional<std::uint32_t> before) {
   const bool has_steps = !steps.shares.empty();
-  if (what.has_share()) {
+  if (op.has_share()) {
     if (steps.instances != 0) return fail(errors::GrayFirstStepGivenTwice{});
-    if (!has_steps || steps.shares.front() > what.share()) return what.share();
-    return fail(errors::GrayFirstStepTooSmall{.step = percent_text(steps.shares.front()),
-                                              .percentage = percent_text(what.share())});
+    if (!has_steps || steps.shares.front() > op.share()) return op.share();
+    return fail(errors::GrayFirstStepTooSmall{.step = format_slot_percent(steps.shares.front()),
+                                              .percentage = format_slot_percent(op.share())});
   }
-  if (steps.instances != 0 || !what.rule().members().empty()) return before.value_or(0);
-  const bool loses_its_members = before == 0U && what.has_rule();
+  if (steps.instances != 0 || !op.rule().members().empty()) return before.value_or(0);
+  const bool loses_its_members = before == 0U && op.has_rule();
   if (before && !loses_its_members) return *before;
-  return has_steps ? steps.shares.front() : kSlots;
+  return has_steps ? steps.shares.front() : kGraySlotCount;
 }
 
-Result<> take_content(ApplyContext& context, const log::PublishConfigs::One& given, const ConfigWithGray& of,
+Result<> assign_content(ApplyContext& context, const log::PublishConfigs::Item& item, const ConfigWithGray& gray_config,
                       GrayRelease& gray) {
-  TRY(gray.format, parse_format(given.format()));
-  TRYV(check_pipeline_is_current(context, of.key));
-  gray.secret = of.current.secret;
-  if (gray.secret && context.cursor.keyring == 0) return fail(errors::NoKeyringYet{});
-  TRYV(check_sealed(context, of.key, given.content(), gray.secret));
-  TRYV(check_schemas(context, of.key, given.schemas()));
-  if (given.has_compared_with()) TRYV(check_compared(context, of.key, of.current, given.compared_with()));
-  gray.md5 = given.md5();
-  gray.sha256 = given.sha256();
-  gray.size = given.content().size();
-  gray.base_version = of.current.version;
+  TRY(gray.format, parse_format(item.format()));
+  TRYV(check_pipeline_is_current(context, gray_config.address));
+  gray.secret = gray_config.current.secret;
+  if (gray.secret && context.cursor.keyring_generation == 0) return fail(errors::NoKeyringYet{});
+  TRYV(check_encryption(context, gray_config.address, item.content(), gray.secret));
+  TRYV(check_schemas_unchanged(context, gray_config.address, item.schema_revision()));
+  if (item.has_compared_revision()) TRYV(check_compared_revision(context, gray_config.address, gray_config.current, item.compared_revision()));
+  gray.md5 = item.md5();
+  gray.sha256 = item.sha256();
+  gray.size = item.content().size();
+  gray.base_release = gray_config.current.number;
   return {};
 }
 
-void take_steps(ApplyContext& context, const log::PutGrayRelease& what, GrayRelease& gray, GraySteps steps) {
-  if (what.has_steps()) gray.steps = std::move(steps);
-  if (what.has_steps() || what.has_held()) {
-    gray.held = what.held();
+void assign_steps(ApplyContext& context, const log::PutGrayRelease& op, GrayRelease& gray, GraySteps steps) {
+  if (op.has_steps()) gray.steps = std::move(steps);
+  if (op.has_steps() || op.has_paused()) {
+    gray.paused = op.paused();
     gray.problem.clear();
-    gray.steps.tried.clear();
-    gray.due = end_of_step(context, gray.steps);
+    gray.steps.tried_members.clear();
+    gray.due_at = step_deadline(context, gray.steps);
   }
-  if (what.has_steps() || (what.has_held() && !what.held()))
-    gray.steps_by = gray.steps == GraySteps() ? std::string() : context.command.actor();
+  if (op.has_steps() || (op.has_paused() && !op.paused()))
+    gray.steps_actor = gray.steps == GraySteps() ? std::string() : context.command.actor();
 }
 
 // Removes steps that would change nothing.
 void drop_reached_steps(GrayRelease& gray) {
-  std::erase_if(gray.steps.shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });
-  if (!gray.steps.goes_on() && !gray.steps.has_guard()) gray.due = Wall{};
+  std::erase_if(gray.steps.shares, [&](std::uint32_t share) { return share <= gray.rule.slot_count(); });
+  if (!gray.steps.has_next_step() && !gray.steps.has_guard()) gray.due_at = Timestamp{};
 }
 
 // After a change of the content or the instances by hand. The next step waits for the whole time again, so that each
 // content and percentage lasts as long as a step. Content from an emergency has no approvals, so the leader could not
 // continue: the steps are paused until a change request with this content is published for the gray release.
-void adjust_steps(const ApplyContext& context, const ConfigKey& key, bool has_new_content, GrayRelease& gray) {
-  gray.due = end_of_step(context, gray.steps);
-  if (!gray.steps.goes_on() || !has_new_content) return;
-  const bool is_approved = context.reviewed || !lacks_approvals(context, key);
-  if (!is_approved && !gray.held) {
-    gray.held = true;
+void adjust_steps(const ApplyContext& context, const ConfigAddress& address, bool has_new_content, GrayRelease& gray) {
+  gray.due_at = step_deadline(context, gray.steps);
+  if (!gray.steps.has_next_step() || !has_new_content) return;
+  const bool is_approved = context.review || !is_missing_approvals(context, address);
+  if (!is_approved && !gray.paused) {
+    gray.paused = true;
     gray.problem = kNotApproved;
   } else if (is_approved && gray.problem == kNotApproved) {
-    gray.held = false;
+    gray.paused = false;
     gray.problem.clear();
   }
 }
 
 // Changes the other members of the group like `changed`.
-Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context, const log::PutGrayRelease& what,
+Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context, const log::PutGrayRelease& op,
                                                            const GrayRelease& changed, const GrayGroup& group) {
-  const bool pauses = only_pauses(what, what.has_content() ? &what.content() : nullptr);
-  std::vector<PlannedGrayRelease> all;
+  const bool pauses = only_pauses(op, op.has_content() ? &op.content() : nullptr);
+  std::vector<PlannedGrayRelease> plans;
   for (const GrayRelease& member : group.members) {
-    if (member.key == changed.key || common_part(member) == common_part(changed)) continue;
-    context.set_action(AuditAction::gray_change, member.key);
-    TRY(const ConfigWithGray of, find_config_with_gray(context, member.key, member.name));
-    take_approvals(context, member);
-    const ConfigKey key = ConfigKey::of(parts_of(member.key));
-    if (!pauses) TRYV(check_change_allowed(context, key));
-    TRYV(check_steps_allowed(context, what, key));
-    if (what.has_rule() || changed.rule.share() > member.rule.share())
-      TRYV(check_may_reach_more(context, member, of.current, what.schemas()));
-    PlannedGrayRelease& planned = all.emplace_back(PlannedGrayRelease{.before = member, .release = member});
-    common_part(planned.release) = common_part(changed);
-    TRYV(check_gray_by_hand(context, what, planned));
+    if (member.address == changed.address || tie_shared_fields(member) == tie_shared_fields(changed)) continue;
+    context.set_action(AuditAction::gray_change, member.address);
+    TRY(const ConfigWithGray gray_config, find_config_with_gray(context, member.address, member.name));
+    load_gray_review(context, member);
+    const ConfigAddress address = ConfigAddress::from_parts(split_address(member.address));
+    if (!pauses) TRYV(check_change_allowed(context, address));
+    TRYV(check_steps_allowed(context, op, address));
+    if (op.has_rule() || changed.rule.slot_count() > member.rule.slot_count())
+      TRYV(check_can_expand(context, member, gray_config.current, op.schema_revision()));
+    PlannedGrayRelease& planned = plans.emplace_back(PlannedGrayRelease{.before = member, .release = member});
+    tie_shared_fields(planned.release) = tie_shared_fields(changed);
+    TRYV(check_manual_gray_change(context, op, planned));
   }
-  return all;
+  return plans;
 }
 
 }  // namespace
 
-Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& what,
-                                             const log::Key& config, const log::PublishConfigs::One* content,
+Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& op,
+                                             const log::ConfigAddress& config, const log::PublishConfigs::Item* content,
                                              const GrayGroup& group) {
-  const ConfigKey key = key_of(config);
-  context.set_action(AuditAction::gray_start, key.to_string());
-  TRY(const ConfigWithGray of, find_config_with_gray(context, context.target(), what.name()));
-  const bool starts = !of.named;
-  if (!starts) context.set_action(AuditAction::gray_change, of.key);
-  if (!starts && content == nullptr) take_approvals(context, *of.named);
-  if (!only_pauses(what, content)) TRYV(check_change_allowed(context, key));
-  TRYV(check_steps_allowed(context, what, key));
-  if (what.has_expected()) TRYV(check_expected_gray(what.expected(), of, what.name()));
-  if (starts && content == nullptr) return fail(errors::GrayReleaseNeedsContent{.key = of.key, .name = what.name()});
-  if (starts && of.all.size() >= kMaxGrayReleases) {
-    return fail(errors::TooManyGrayReleases{.key = of.key, .limit = of.all.size()});
+  const ConfigAddress address = to_config_address(config);
+  context.set_action(AuditAction::gray_start, address.to_string());
+  TRY(const ConfigWithGray gray_config, find_config_with_gray(context, context.target(), op.name()));
+  const bool starts = !gray_config.selected;
+  if (!starts) context.set_action(AuditAction::gray_change, gray_config.address);
+  if (!starts && content == nullptr) load_gray_review(context, *gray_config.selected);
+  if (!only_pauses(op, content)) TRYV(check_change_allowed(context, address));
+  TRYV(check_steps_allowed(context, op, address));
+  if (op.has_expected()) TRYV(check_gray_precondition(op.expected(), gray_config, op.name()));
+  if (starts && content == nullptr) return fail(errors::GrayReleaseNeedsContent{.key = gray_config.address, .name = op.name()});
+  if (starts && gray_config.gray_releases.size() >= kMaxGrayReleases) {
+    return fail(errors::TooManyGrayReleases{.key = gray_config.address, .limit = gray_config.gray_releases.size()});
   }
-  PlannedGrayRelease planned{.before = of.named,
-                             .release = of.named.value_or(GrayRelease{.key = of.key, .name = what.name()}),
+  PlannedGrayRelease planned{.before = gray_config.selected,
+                             .release = gray_config.selected.value_or(GrayRelease{.address = gray_config.address, .name = op.name()}),
                              .content = content};
   GrayRelease& gray = planned.release;
-  if (group.joined) common_part(gray) = common_part(*group.joined);
+  if (group.prototype) tie_shared_fields(gray) = tie_shared_fields(*group.prototype);
   gray.rule.group = group.number;
-  TRY(GraySteps steps, parse_steps(what.steps()));
+  TRY(GraySteps steps, parse_gray_steps(op.steps()));
   TRY(const std::uint32_t share,
-      share_of(what, steps, starts && !group.joined ? std::nullopt : std::optional(gray.rule.share())));
-  const bool reaches_more = what.has_rule() || share > gray.rule.share();
-  if (content == nullptr && reaches_more) TRYV(check_may_reach_more(context, gray, of.current, what.schemas()));
-  if (what.has_rule()) {
-    gray.rule.labels.assign(what.rule().labels().begin(), what.rule().labels().end());
-    gray.rule.addresses.assign(what.rule().addresses().begin(), what.rule().addresses().end());
-    gray.rule.members.assign(what.rule().members().begin(), what.rule().members().end());
+      compute_share(op, steps, starts && !group.prototype ? std::nullopt : std::optional(gray.rule.slot_count())));
+  const bool expands = op.has_rule() || share > gray.rule.slot_count();
+  if (content == nullptr && expands) TRYV(check_can_expand(context, gray, gray_config.current, op.schema_revision()));
+  if (op.has_rule()) {
+    gray.rule.labels.assign(op.rule().labels().begin(), op.rule().labels().end());
+    gray.rule.ip_ranges.assign(op.rule().addresses().begin(), op.rule().addresses().end());
+    gray.rule.members.assign(op.rule().members().begin(), op.rule().members().end());
   }
-  if (starts || what.has_rule() || what.has_share() || group.joined) TRYV(allot(gray.rule, share, group.others));
+  if (starts || op.has_rule() || op.has_share() || group.prototype) TRYV(allocate_slots(gray.rule, share, group.other_rules));
   if (content != nullptr) {
-    TRYV(take_content(context, *content, of, gray));
+    TRYV(assign_content(context, *content, gray_config, gray));
     gray.author = context.command.actor();
-    gray.source = context.source_of(of.key);
-    gray.change_request = context.reviewed ? context.reviewed->number : 0;
-    gray.reviewed = context.reviewed ? context.reviewed->contents : 0;
-    if (context.reviewed) {
-      const auto author = context.reviewed->authors.find(of.key);
-      if (author != context.reviewed->authors.end()) gray.author = author->second;
+    gray.source = context.release_source(gray_config.address);
+    gray.change_request = context.review ? context.review->number : 0;
+    gray.reviewed_revision = context.review ? context.review->content_revision : 0;
+    if (context.review) {
+      const auto author = context.review->authors.find(gray_config.address);
+      if (author != context.review->authors.end()) gray.author = author->second;
     }
   }
-  take_steps(context, what, gray, std::move(steps));
+  assign_steps(context, op, gray, std::move(steps));
   drop_reached_steps(gray);
-  if (content != nullptr || reaches_more) adjust_steps(context, key, content != nullptr, gray);
-  if (what.has_comment()) gray.comment = what.comment();
+  if (content != nullptr || expands) adjust_steps(context, address, content != nullptr, gray);
+  if (op.has_comment()) gray.comment = op.comment();
   return planned;
 }
 
@@ -187,41 +187,41 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   GrayRelease& gray = planned.release;
   gray.revision = context.revision();
   if (starts) {
-    gray.begun = gray.revision;
-    gray.started = context.now();
+    gray.start_revision = gray.revision;
+    gray.started_at = context.now();
     gray.started_by = context.command.actor();
   }
   if (planned.content != nullptr) {
     gray.content_revision = gray.revision;
-    gray.content_id = content_id_of(context, gray);
+    gray.content_id = resolve_content_id(context, gray);
     write(context, gray, planned.content->content());
   } else {
-    write_without_content(context, gray);
+    update_gray_metadata(context, gray);
   }
-  note_gray_period(context, gray);
+  record_gray_period(context, gray);
   context.outcome.set_created(starts);
-  log_gray_change(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray, gray.comment);
-  tell_of_gray_releases(context, gray.key, planned.content != nullptr);
+  add_gray_to_change_log(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray, gray.comment);
+  notify_gray_change(context, gray.address, planned.content != nullptr);
   const std::string_view content = planned.content != nullptr ? planned.content->content() : std::string_view();
-  context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.key,
+  context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.address,
                        starts ? "" : describe(*planned.before), mark_encrypted_values(describe(gray), content));
 }
 
-Result<> apply(ApplyContext& context, const log::PutGrayRelease& what) {
-  const GrayGroup group = find_gray_group(context.db, key_of(what.key()).to_string(), what.name());
+Result<> apply(ApplyContext& context, const log::PutGrayRelease& op) {
+  const GrayGroup group = find_gray_group(context.db, to_config_address(op.address()).to_string(), op.name());
   TRY(PlannedGrayRelease planned,
-      plan_gray_release(context, what, what.key(), what.has_content() ? &what.content() : nullptr, group));
-  TRYV(check_gray_by_hand(context, what, planned));
-  auto reviewed = std::exchange(context.reviewed, std::nullopt);
-  TRY(std::vector<PlannedGrayRelease> others, plan_other_members(context, what, planned.release, group));
-  if (!others.empty()) TRYV(check_known_members(context, what.others(), group));
+      plan_gray_release(context, op, op.address(), op.has_content() ? &op.content() : nullptr, group));
+  TRYV(check_manual_gray_change(context, op, planned));
+  auto reviewed = std::exchange(context.review, std::nullopt);
+  TRY(std::vector<PlannedGrayRelease> others, plan_other_members(context, op, planned.release, group));
+  if (!others.empty()) TRYV(check_known_members(context, op.linked_configs(), group));
 
-  context.reviewed = std::move(reviewed);
+  context.review = std::move(reviewed);
   store_gray_release(context, planned);
   for (PlannedGrayRelease& other : others) {
-    take_approvals(context, other.release);
+    load_gray_review(context, other.release);
     store_gray_release(context, other);
-    context.outcome.add_others(other.release.key);
+    context.outcome.add_linked_configs(other.release.address);
   }
   return {};
 }

@@ -17,45 +17,45 @@ namespace {
 
 // Whether the change request has the content of this gray release, such as one from an emergency that is approved now.
 // `item`: that of its config.
-bool has_content_of(const ApplyContext& context, const log::PublishConfigs& configs, const log::ChangeItem& item,
+bool has_gray_content(const ApplyContext& context, const log::PublishConfigs& configs, const log::ChangeItem& item,
                     const GrayRelease& gray) {
-  const bool equal = std::ranges::any_of(configs.configs(), [&](const log::PublishConfigs::One& one) {
-    return one.sha256() == gray.sha256 && one.format() == to_string(gray.format) &&
-           key_of(one.key()).to_string() == gray.key;
+  const bool equal = std::ranges::any_of(configs.configs(), [&](const log::PublishConfigs::Item& config) {
+    return config.sha256() == gray.sha256 && config.format() == to_string(gray.format) &&
+           to_config_address(config.address()).to_string() == gray.address;
   });
-  return equal && (!gray.secret || may_compare(context, key_of(item.key()), gray.author, item.author()));
+  return equal && (!gray.secret || can_compare_secrets(context, to_config_address(item.address()), gray.author, item.author()));
 }
 
 Result<> check_gray_item(ApplyContext& context, const StoredChangeRequest& request, const log::ChangeItem& item,
-                         const log::PublishChangeRequest& what) {
-  const std::string& name = what.gray().name();
-  const std::string key = key_of(item.key()).to_string();
+                         const log::PublishChangeRequest& op) {
+  const std::string& name = op.gray().name();
+  const std::string address = to_config_address(item.address()).to_string();
   if (item.remove()) {
-    return fail(errors::GrayCannotDelete{.number = request.number, .key = key});
+    return fail(errors::GrayCannotDelete{.number = request.number, .key = address});
   }
-  const auto current = find_latest_release(context, key);
-  if (published(current) && item.has_secret() && item.secret() != current->secret) {
-    return fail(errors::GrayCannotChangeSecrecy{.number = request.number, .key = key});
+  const auto current = find_latest_release(context, address);
+  if (is_live(current) && item.has_secret() && item.secret() != current->secret) {
+    return fail(errors::GrayCannotChangeSecrecy{.number = request.number, .key = address});
   }
-  for (const GrayRelease& gray : find_gray_releases(context.db, key)) {
+  for (const GrayRelease& gray : find_gray_releases(context.db, address)) {
     if (gray.name != name || gray.change_request == request.number) continue;
-    if (has_content_of(context, what.configs(), item, gray)) continue;
-    return fail(errors::GrayNameTaken{.key = key, .name = name, .number = request.number});
+    if (has_gray_content(context, op.configs(), item, gray)) continue;
+    return fail(errors::GrayNameTaken{.key = address, .name = name, .number = request.number});
   }
   return {};
 }
 
 // Refuses gray releases that would leave a group, because other configs of the group are not in the change request.
 Result<> check_groups_are_complete(ApplyContext& context, const StoredChangeRequest& request, const GrayGroup& group) {
-  std::set<std::string> keys;
+  std::set<std::string> addresses;
   for (const log::ChangeItem& item : request.body.items())
-    keys.insert(key_of(item.key()).to_string());
+    addresses.insert(to_config_address(item.address()).to_string());
   std::set<std::uint64_t> groups;
   for (const GrayRelease& member : group.members) {
     if (member.rule.group == 0 || !groups.insert(member.rule.group).second) continue;
-    for (const GrayRelease& each : find_gray_members(context.db, member.name, member.rule.group)) {
-      if (keys.contains(each.key)) continue;
-      return fail(errors::GrayReleaseHasOtherConfigs{.name = each.name, .key = each.key, .number = request.number});
+    for (const GrayRelease& entry : find_gray_members(context.db, member.name, member.rule.group)) {
+      if (addresses.contains(entry.address)) continue;
+      return fail(errors::GrayReleaseHasOtherConfigs{.name = entry.name, .key = entry.address, .number = request.number});
     }
   }
   return {};
@@ -66,20 +66,20 @@ Result<> check_groups_are_complete(ApplyContext& context, const StoredChangeRequ
 Result<GrayGroup> group_to_start(ApplyContext& context, const StoredChangeRequest& request, const std::string& name) {
   GrayGroup group{.number = request.number};
   for (const log::ChangeItem& item : request.body.items()) {
-    for (GrayRelease& each : find_gray_releases(context.db, key_of(item.key()).to_string())) {
-      if (each.name == name) {
-        group.members.push_back(std::move(each));
+    for (GrayRelease& entry : find_gray_releases(context.db, to_config_address(item.address()).to_string())) {
+      if (entry.name == name) {
+        group.members.push_back(std::move(entry));
       } else {
-        group.add_other(each.rule);
+        group.add_other_rule(entry.rule);
       }
     }
   }
   if (group.members.empty()) return group;
   TRYV(check_groups_are_complete(context, request, group));
-  const auto of_group =
-      std::ranges::find_if(group.members, [](const GrayRelease& each) { return each.rule.group != 0; });
-  group.joined = of_group != group.members.end() ? *of_group : group.members.front();
-  const std::uint64_t number = group.joined->rule.group;
+  const auto grouped =
+      std::ranges::find_if(group.members, [](const GrayRelease& entry) { return entry.rule.group != 0; });
+  group.prototype = grouped != group.members.end() ? *grouped : group.members.front();
+  const std::uint64_t number = group.prototype->rule.group;
   if (number != 0 || request.body.items_size() == 1) group.number = number;
   return group;
 }
@@ -87,35 +87,35 @@ Result<GrayGroup> group_to_start(ApplyContext& context, const StoredChangeReques
 }  // namespace
 
 Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& context, const StoredChangeRequest& request,
-                                                            const log::PublishChangeRequest& what) {
-  const log::PutGrayRelease& gray = what.gray();
+                                                            const log::PublishChangeRequest& op) {
+  const log::PutGrayRelease& gray = op.gray();
   for (const log::ChangeItem& item : request.body.items())
-    TRYV(check_gray_item(context, request, item, what));
+    TRYV(check_gray_item(context, request, item, op));
   TRY(const GrayGroup group, group_to_start(context, request, gray.name()));
-  std::vector<PlannedGrayRelease> all;
-  for (const auto& one : what.configs().configs()) {
-    TRY(PlannedGrayRelease planned, plan_gray_release(context, gray, one.key(), &one, group));
-    TRYV(check_gray_by_hand(context, gray, planned));
-    all.push_back(std::move(planned));
+  std::vector<PlannedGrayRelease> plans;
+  for (const auto& config : op.configs().configs()) {
+    TRY(PlannedGrayRelease planned, plan_gray_release(context, gray, config.address(), &config, group));
+    TRYV(check_manual_gray_change(context, gray, planned));
+    plans.push_back(std::move(planned));
   }
-  for (PlannedGrayRelease& planned : all)
+  for (PlannedGrayRelease& planned : plans)
     store_gray_release(context, planned);
-  return all;
+  return plans;
 }
 
-void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
+void record_gray_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
                   const std::string& reason) {
-  std::set<std::uint64_t> noted;
+  std::set<std::uint64_t> recorded;
   for (const GrayRelease& gray : stopped) {
-    if (gray.change_request == 0 || !noted.insert(gray.change_request).second) continue;
+    if (gray.change_request == 0 || !recorded.insert(gray.change_request).second) continue;
     auto request = find_change_request_body(context.db, gray.change_request);
     if (!request || request->is_closed()) continue;
     const std::string& title = request->body.title();
-    add_event(context, *request, verb_of(action), reason.empty() ? gray.name : gray.name + ": " + reason);
-    request->body.mutable_events()->rbegin()->set_revision(gray.reviewed);  // the request can have newer contents
-    context.audit_change(action, request->target(), "",
-                         event_details(*request, {{"title", title}, {"gray", gray.name}, {"text", reason}}));
-    if (request->revision == gray.reviewed) cancel_schedule(context, *request, "its gray release was stopped");
+    add_event(context, *request, action_verb(action), reason.empty() ? gray.name : gray.name + ": " + reason);
+    request->body.mutable_events()->rbegin()->set_revision(gray.reviewed_revision);  // the request can have newer contents
+    context.audit_change(action, request->audit_target(), "",
+                         format_event_details(*request, {{"title", title}, {"gray", gray.name}, {"text", reason}}));
+    if (request->revision == gray.reviewed_revision) cancel_schedule(context, *request, "its gray release was stopped");
     write_change_request(context.db, *request);
   }
 }

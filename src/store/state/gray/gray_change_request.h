@@ -16,11 +16,11 @@ namespace cc::state {
 // Starts or changes a gray release for each config of the change request, with the same instances, and returns them.
 // requires: context.reviewed
 Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& context, const StoredChangeRequest& request,
-                                                            const log::PublishChangeRequest& what);
+                                                            const log::PublishChangeRequest& op);
 
 // Adds the event of `action` to the open change requests whose contents these gray releases have: they were paused or
 // abandoned. `reason` can be empty. A scheduled publish of these contents for all instances is cancelled.
-void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
+void record_gray_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
                   const std::string& reason);
 
 }  // namespace cc::state

@@ -16,16 +16,16 @@ namespace cc::state {
 namespace {
 
 // Applies also where changes need no approvals.
-Result<> check_request_stands(ApplyContext& context, const GrayRelease& gray) {
+Result<> check_request_current(ApplyContext& context, const GrayRelease& gray) {
   if (gray.change_request == 0) return {};
   const auto request = find_change_request_body(context.db, gray.change_request);
   if (!request || request->is_closed()) {
-    const Phrase end = !request                         ? Phrase(errors::RequestWasDeleted{})
-                       : request->status == "published" ? Phrase(errors::RequestWasPublished{})
-                                                        : Phrase(errors::RequestWasWithdrawn{});
+    const LocalizedMessage end = !request                         ? LocalizedMessage(errors::RequestWasDeleted{})
+                       : request->status == "published" ? LocalizedMessage(errors::RequestWasPublished{})
+                                                        : LocalizedMessage(errors::RequestWasWithdrawn{});
     return fail(errors::GrayChangeRequestClosed{.name = gray.name, .number = gray.change_request, .end = end});
   }
-  if (request->revision != gray.reviewed) {
+  if (request->revision != gray.reviewed_revision) {
     return fail(errors::GrayChangeRequestChanged{.name = gray.name, .number = gray.change_request});
   }
   if (request->status != "sent_back") return {};
@@ -34,83 +34,83 @@ Result<> check_request_stands(ApplyContext& context, const GrayRelease& gray) {
 
 }  // namespace
 
-Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& key, const std::string& name) {
-  ConfigWithGray found{.key = key};
-  auto current = find_latest_release(context, found.key);
-  if (!published(current)) {
-    return fail(errors::GrayNeedsPublishedConfig{.key = found.key});
+Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& address, const std::string& name) {
+  ConfigWithGray found{.address = address};
+  auto current = find_latest_release(context, found.address);
+  if (!is_live(current)) {
+    return fail(errors::GrayNeedsPublishedConfig{.key = found.address});
   }
   found.current = *std::move(current);
-  found.all = find_gray_releases(context.db, found.key);
-  const auto named = std::ranges::find(found.all, name, &GrayRelease::name);
-  if (named != found.all.end()) found.named = *named;
+  found.gray_releases = find_gray_releases(context.db, found.address);
+  const auto selected = std::ranges::find(found.gray_releases, name, &GrayRelease::name);
+  if (selected != found.gray_releases.end()) found.selected = *selected;
   return found;
 }
 
-std::unexpected<Error> no_such_gray_release(const std::string& key, const std::string& name) {
-  return fail(errors::GrayReleaseNotFound{.key = key, .name = name});
+std::unexpected<Error> gray_not_found_error(const std::string& address, const std::string& name) {
+  return fail(errors::GrayReleaseNotFound{.key = address, .name = name});
 }
 
-Result<> check_expected_gray(const log::Expected& expected, const ConfigWithGray& of, const std::string& name) {
-  const Revision revision = of.named ? of.named->revision : 0;
-  if (expected.any() ? revision != 0 : expected.revision() == revision) return {};
-  const std::string details = json_text({{"key", of.key}, {"revision", revision}});
-  if (!of.named) return fail(errors::ExpectedGrayReleaseMissing{.key = of.key, .name = name}, details);
+Result<> check_gray_precondition(const log::Precondition& expected, const ConfigWithGray& gray_config, const std::string& name) {
+  const Revision revision = gray_config.selected ? gray_config.selected->revision : 0;
+  if (expected.must_exist() ? revision != 0 : expected.revision() == revision) return {};
+  const std::string details = to_json_string({{"key", gray_config.address}, {"revision", revision}});
+  if (!gray_config.selected) return fail(errors::ExpectedGrayReleaseMissing{.key = gray_config.address, .name = name}, details);
   if (expected.revision() == 0) {
-    return fail(errors::GrayReleaseExists{.key = of.key, .name = name}, details);
+    return fail(errors::GrayReleaseExists{.key = gray_config.address, .name = name}, details);
   }
   return fail(
-      errors::GrayReleaseChanged{.name = name, .key = of.key, .expected = expected.revision(), .revision = revision},
+      errors::GrayReleaseChanged{.name = name, .key = gray_config.address, .expected = expected.revision(), .revision = revision},
       details);
 }
 
-Result<> check_known_members(ApplyContext& context, const google::protobuf::RepeatedPtrField<log::Key>& known,
+Result<> check_known_members(ApplyContext& context, const google::protobuf::RepeatedPtrField<log::ConfigAddress>& known,
                              const GrayGroup& group) {
   if (group.members.size() < 2) return {};
-  std::set<std::string> keys{group.members.front().key};
-  for (const log::Key& key : known)
-    keys.insert(key_of(key).to_string());
+  std::set<std::string> addresses{group.members.front().address};
+  for (const log::ConfigAddress& address : known)
+    addresses.insert(to_config_address(address).to_string());
   const auto unknown =
-      std::ranges::find_if(group.members, [&](const GrayRelease& each) { return !keys.contains(each.key); });
+      std::ranges::find_if(group.members, [&](const GrayRelease& entry) { return !addresses.contains(entry.address); });
   if (unknown == group.members.end()) return {};
-  return context.refuse_outdated(errors::ConfigGotGrayRelease{.key = unknown->key, .name = unknown->name});
+  return context.reject_as_outdated(errors::ConfigGotGrayRelease{.key = unknown->address, .name = unknown->name});
 }
 
-void take_approvals(ApplyContext& context, const GrayRelease& gray) {
-  const bool is_known = context.reviewed && context.reviewed->number == gray.change_request &&
-                        context.reviewed->contents == gray.reviewed;  // from another member of the group
+void load_gray_review(ApplyContext& context, const GrayRelease& gray) {
+  const bool is_known = context.review && context.review->number == gray.change_request &&
+                        context.review->content_revision == gray.reviewed_revision;  // from another member of the group
   if (is_known) return;
-  context.reviewed.reset();
+  context.review.reset();
   if (gray.change_request == 0) return;
   const auto request = find_change_request_body(context.db, gray.change_request);
-  if (request && request->revision == gray.reviewed && request->status != "withdrawn" && request->status != "published")
-    context.reviewed = review_of(context, *request);
+  if (request && request->revision == gray.reviewed_revision && request->status != "withdrawn" && request->status != "published")
+    context.review = build_review(context, *request);
 }
 
-Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
-                              Revision schemas) {
-  const std::string& key = gray.key;
-  TRYV(check_change_allowed(context, ConfigKey::of(parts_of(key))));
-  TRYV(check_request_stands(context, gray));
-  if (gray.base_version != current.version) {
+Result<> check_can_expand(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
+                              Revision schema_revision) {
+  const std::string& address = gray.address;
+  TRYV(check_change_allowed(context, ConfigAddress::from_parts(split_address(address))));
+  TRYV(check_request_current(context, gray));
+  if (gray.base_release != current.number) {
     return fail(
         errors::GrayBaseChanged{
-            .key = key, .name = gray.name, .base_version = gray.base_version, .version = current.version},
-        json_text({{"key", key}, {"base_version", gray.base_version}, {"version", current.version}}));
+            .key = address, .name = gray.name, .base_version = gray.base_release, .version = current.number},
+        to_json_string({{"key", address}, {"base_version", gray.base_release}, {"version", current.number}}));
   }
-  return check_schemas(context, key, std::max(schemas, gray.content_revision));
+  return check_schemas_unchanged(context, address, std::max(schema_revision, gray.content_revision));
 }
 
-Wall end_of_step(const ApplyContext& context, const GraySteps& steps) {
-  return steps.goes_on() || steps.has_guard() ? context.now() + steps.every : Wall{};
+Timestamp step_deadline(const ApplyContext& context, const GraySteps& steps) {
+  return steps.has_next_step() || steps.has_guard() ? context.now() + steps.interval : Timestamp{};
 }
 
-void write_without_content(ApplyContext& context, const GrayRelease& gray) {
-  context.db.run(
+void update_gray_metadata(ApplyContext& context, const GrayRelease& gray) {
+  context.db.execute(
       "UPDATE gray_release SET revision = ?, rule = ?, steps = ?, due = ?, held = ?, problem = ?, comment = ?, "
       "change_request = ?, reviewed = ?, steps_by = ? WHERE key = ? AND name = ?",
-      gray.revision, to_text(gray.rule), to_text(gray.steps), milliseconds(gray.due), gray.held, gray.problem,
-      gray.comment, gray.change_request, gray.reviewed, gray.steps_by, gray.key, gray.name);
+      gray.revision, serialize(gray.rule), serialize(gray.steps), to_unix_ms(gray.due_at), gray.paused, gray.problem,
+      gray.comment, gray.change_request, gray.reviewed_revision, gray.steps_actor, gray.address, gray.name);
 }
 
 }  // namespace cc::state

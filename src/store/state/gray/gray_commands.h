@@ -16,39 +16,39 @@ namespace cc::state {
 
 // A published config with its gray releases.
 struct ConfigWithGray {
-  std::string key;
+  std::string address;
   LatestRelease current{};
-  std::vector<GrayRelease> all{};
-  std::optional<GrayRelease> named{};  // the one with the given name
+  std::vector<GrayRelease> gray_releases{};
+  std::optional<GrayRelease> selected{};  // the one with the given name
 };
 // not_found if the config is not published.
-Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& key, const std::string& name);
+Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& address, const std::string& name);
 
-std::unexpected<Error> no_such_gray_release(const std::string& key, const std::string& name);
+std::unexpected<Error> gray_not_found_error(const std::string& address, const std::string& name);
 
 // conflict unless the gray release is in the state that the client has seen.
-Result<> check_expected_gray(const log::Expected& expected, const ConfigWithGray& of, const std::string& name);
+Result<> check_gray_precondition(const log::Precondition& expected, const ConfigWithGray& gray_config, const std::string& name);
 
 // Returns outdated if the group has members in configs other than `known`: the proposing node has not checked the
 // permissions of the user for these.
-Result<> check_known_members(ApplyContext& context, const google::protobuf::RepeatedPtrField<log::Key>& known,
+Result<> check_known_members(ApplyContext& context, const google::protobuf::RepeatedPtrField<log::ConfigAddress>& known,
                              const GrayGroup& group);
 
 // Sets ApplyContext::reviewed to the change request whose contents the gray release has. It has no approvals if the
 // request has other contents now or is closed.
-void take_approvals(ApplyContext& context, const GrayRelease& gray);
+void load_gray_review(ApplyContext& context, const GrayRelease& gray);
 
 // The gate for every command that gives the content of a gray release to more instances: another percentage or rule, an
 // automatic step, a promotion. Checks approvals and freeze times, that its change request still has this content, that
-// the config was not published since, and that the content was checked with the current schemas. `schemas`: see
-// log::EndGrayRelease. requires: take_approvals()
-Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
-                              Revision schemas);
+// the config was not published since, and that the content was checked with the current schemas. `schema_revision`: see
+// log::EndGrayRelease. requires: load_gray_review()
+Result<> check_can_expand(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
+                              Revision schema_revision);
 
 // GrayRelease::due for a step that begins now. The last step lasts as long as the others if a guard watches it.
-Wall end_of_step(const ApplyContext& context, const GraySteps& steps);
+Timestamp step_deadline(const ApplyContext& context, const GraySteps& steps);
 
 // Writes everything except the content.
-void write_without_content(ApplyContext& context, const GrayRelease& gray);
+void update_gray_metadata(ApplyContext& context, const GrayRelease& gray);
 
 }  // namespace cc::state

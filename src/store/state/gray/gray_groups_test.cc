@@ -13,33 +13,33 @@ constexpr std::chrono::minutes kEvery{30};
 
 class GrayGroups : public ChangeRequests {
  protected:
-  log::Command change(const std::string& key, const std::string& other = "") {
+  log::Command change(const std::string& address, const std::string& other = "") {
     log::Command command = commands.make();
-    log::PutGrayRelease& what = *command.mutable_put_gray_release();
-    set_key(*what.mutable_key(), key);
-    what.set_name("canary");
-    if (!other.empty()) set_key(*what.add_others(), other);
+    log::PutGrayRelease& op = *command.mutable_put_gray_release();
+    set_address(*op.mutable_address(), address);
+    op.set_name("canary");
+    if (!other.empty()) set_address(*op.add_linked_configs(), other);
     return command;
   }
-  log::Command step(const std::string& key, bool hold = false) {
+  log::Command step(const std::string& address, bool hold = false) {
     log::Command command = commands.make();
-    log::StepGrayRelease& what = *command.mutable_step_gray_release();
-    set_key(*what.mutable_key(), key);
-    what.set_name("canary");
-    what.set_revision(canary(key).revision);
-    what.set_hold(hold);
-    if (hold) what.set_problem("many errors");
+    log::StepGrayRelease& op = *command.mutable_step_gray_release();
+    set_address(*op.mutable_address(), address);
+    op.set_name("canary");
+    op.set_revision(canary(address).revision);
+    op.set_hold(hold);
+    if (hold) op.set_problem("many errors");
     return command;
   }
-  GrayRelease canary(const std::string& key) const { return gray_releases(key).at(0); }
+  GrayRelease canary(const std::string& address) const { return gray_releases(address).at(0); }
   // The number of 100 instances with the new contents. Each of them has both or none.
   int count_with_both() const {
-    const ReleasePtr one = release(kKey), other = release(kOther);
+    const ReleasePtr item = release(kAddress), other = release(kOtherAddress);
     int found = 0;
     for (int i = 0; i < 100; ++i) {
-      const InstanceIdentity who = identify("shop-" + std::to_string(i), "", "");
-      const bool is_new = one->gray->release_for(one, who)->content.unguarded() == "a: 2\n";
-      EXPECT_EQ(other->gray->release_for(other, who)->content.unguarded() == "a: 2\n", is_new) << i;
+      const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
+      const bool is_new = item->gray_releases->select_release(item, who)->content.unchecked_bytes() == "a: 2\n";
+      EXPECT_EQ(other->gray_releases->select_release(other, who)->content.unchecked_bytes() == "a: 2\n", is_new) << i;
       found += is_new ? 1 : 0;
     }
     return found;
@@ -48,50 +48,50 @@ class GrayGroups : public ChangeRequests {
 
 TEST_F(GrayGroups, HaveTheSameInstances) {
   open_for_two_configs();
-  done(publish_both_gray(20));
-  EXPECT_THAT(canary(kKey).together_with, ElementsAre(kOther));
+  run_ok(publish_both_gray(20));
+  EXPECT_THAT(canary(kAddress).grouped_configs, ElementsAre(kOtherAddress));
   EXPECT_NEAR(count_with_both(), 20, 3);
-  log::Command more = change(kOther, kKey);
+  log::Command more = change(kOtherAddress, kAddress);
   more.mutable_put_gray_release()->set_share(5000);
-  EXPECT_THAT(done(more).others(), ElementsAre(kKey));
+  EXPECT_THAT(run_ok(more).linked_configs(), ElementsAre(kAddress));
   EXPECT_NEAR(count_with_both(), 50, 3);
 }
 
 TEST_F(GrayGroups, HaveTheSameShareBesideAnotherGrayReleaseOfOneConfig) {
   open_for_two_configs();
-  log::Command beside = change(kOther);
-  beside.set_emergency("a test");
-  log::PutGrayRelease& what = *beside.mutable_put_gray_release();
-  what.set_name("beside");
-  what.set_share(3000);
+  log::Command beside = change(kOtherAddress);
+  beside.set_emergency_reason("a test");
+  log::PutGrayRelease& op = *beside.mutable_put_gray_release();
+  op.set_name("beside");
+  op.set_share(3000);
   log::PublishConfigs content;
-  *what.mutable_content() = Commands::add(content, kOther, "b: 3\n");
-  done(beside);
-  EXPECT_THAT(run(publish_both_gray(80)), IsRefused(Code::conflict)) << "70 % are left";
-  done(publish_both_gray(20));
-  EXPECT_EQ(canary(kKey).rule, gray_releases(kOther).at(1).rule);
+  *op.mutable_content() = CommandFactory::add(content, kOtherAddress, "b: 3\n");
+  run_ok(beside);
+  EXPECT_THAT(run(publish_both_gray(80)), IsRejected(Code::conflict)) << "70 % are left";
+  run_ok(publish_both_gray(20));
+  EXPECT_EQ(canary(kAddress).rule, gray_releases(kOtherAddress).at(1).rule);
 }
 
 TEST_F(GrayGroups, TakeTheirStepsTogether) {
   open_for_two_configs();
-  done(publish_both_gray(10, {.shares = {5000, 10'000}, .every = kEvery}));
-  done(step(kKey));
-  EXPECT_EQ(canary(kOther).rule.share(), 5000u);
-  EXPECT_EQ(canary(kOther).due, canary(kKey).due);
-  done(step(kOther, true));
-  EXPECT_TRUE(canary(kKey).held);
-  EXPECT_EQ(canary(kKey).problem, "many errors");
+  run_ok(publish_both_gray(10, {.shares = {5000, 10'000}, .interval = kEvery}));
+  run_ok(step(kAddress));
+  EXPECT_EQ(canary(kOtherAddress).rule.slot_count(), 5000u);
+  EXPECT_EQ(canary(kOtherAddress).due_at, canary(kAddress).due_at);
+  run_ok(step(kOtherAddress, true));
+  EXPECT_TRUE(canary(kAddress).paused);
+  EXPECT_EQ(canary(kAddress).problem, "many errors");
 }
 
 TEST_F(GrayGroups, ArePromotedInOneCommit) {
   open_for_two_configs();
-  done(publish_both_gray(20));
-  const log::Outcome outcome = done(end_gray(kOther, true, kKey));
+  run_ok(publish_both_gray(20));
+  const log::Outcome outcome = run_ok(end_gray(kOtherAddress, true, kAddress));
   ASSERT_EQ(outcome.published_size(), 2);
-  EXPECT_EQ(outcome.published(0).key(), kOther) << "the named one is the first";
+  EXPECT_EQ(outcome.published(0).address(), kOtherAddress) << "the named one is the first";
   EXPECT_EQ(outcome.published(0).revision(), outcome.published(1).revision());
-  EXPECT_THAT(outcome.others(), ElementsAre(kKey));
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
+  EXPECT_THAT(outcome.linked_configs(), ElementsAre(kAddress));
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(audit({.action = "gray.promote"}).size(), 2u);
 }
@@ -99,84 +99,84 @@ TEST_F(GrayGroups, ArePromotedInOneCommit) {
 // Otherwise the others would be published without it.
 TEST_F(GrayGroups, AreNotPromotedIfOneCannotBe) {
   open_for_two_configs();
-  done(publish_both_gray(20, {.shares = {10'000}, .every = kEvery, .promote = true}));
-  log::Command fix = commands.publish(kOther, "b: 3\n");
-  fix.set_emergency("a test");
-  done(fix);
-  EXPECT_THAT(run(end_gray(kKey, true, kOther)), IsRefused(Code::conflict));
-  EXPECT_THAT(run(step(kKey)), IsRefused(Code::conflict));
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
-  EXPECT_EQ(canary(kKey).rule.share(), 2000u);
+  run_ok(publish_both_gray(20, {.shares = {10'000}, .interval = kEvery, .promote = true}));
+  log::Command fix = commands.publish(kOtherAddress, "b: 3\n");
+  fix.set_emergency_reason("a test");
+  run_ok(fix);
+  EXPECT_THAT(run(end_gray(kAddress, true, kOtherAddress)), IsRejected(Code::conflict));
+  EXPECT_THAT(run(step(kAddress)), IsRejected(Code::conflict));
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(canary(kAddress).rule.slot_count(), 2000u);
 }
 
 TEST_F(GrayGroups, ReachNoMoreInstancesAfterTheirRequestIsWithdrawn) {
   open_for_two_configs();
-  done(ask_for(0));
-  done(publish_both_gray(20, {.shares = {10'000}, .every = kEvery}));
-  done(review("li", "withdraw"));
-  log::Command wider = change(kKey, kOther);
+  run_ok(require_approvals(0));
+  run_ok(publish_both_gray(20, {.shares = {10'000}, .interval = kEvery}));
+  run_ok(review("li", "withdraw"));
+  log::Command wider = change(kAddress, kOtherAddress);
   wider.mutable_put_gray_release()->set_share(5000);
-  for (const log::Command& command : {step(kKey), wider, end_gray(kKey, true, kOther)})
-    EXPECT_THAT(message_of(run(command)), HasSubstr("which was withdrawn"));
-  EXPECT_EQ(canary(kOther).rule.share(), 2000u);
+  for (const log::Command& command : {step(kAddress), wider, end_gray(kAddress, true, kOtherAddress)})
+    EXPECT_THAT(error_message(run(command)), HasSubstr("which was withdrawn"));
+  EXPECT_EQ(canary(kOtherAddress).rule.slot_count(), 2000u);
 }
 
 TEST_F(GrayGroups, TakeNoStepAfterTheirRequestGotOtherContents) {
   open_for_two_configs();
-  done(ask_for(0));
-  done(publish_both_gray(20, {.shares = {10'000}, .every = kEvery}));
-  done(put("li", "a: 3\n", 1));
-  EXPECT_THAT(message_of(run(step(kKey))), HasReason("gray_change_request_changed"));
+  run_ok(require_approvals(0));
+  run_ok(publish_both_gray(20, {.shares = {10'000}, .interval = kEvery}));
+  run_ok(put("li", "a: 3\n", 1));
+  EXPECT_THAT(error_message(run(step(kAddress))), HasReason("gray_change_request_changed"));
 }
 
 TEST_F(GrayGroups, AreAbandonedTogether) {
   open_for_two_configs();
-  done(publish_both_gray(20));
-  EXPECT_THAT(done(end_gray(kKey, false, kOther)).others(), ElementsAre(kOther));
-  EXPECT_THAT(gray_releases(kOther), IsEmpty());
+  run_ok(publish_both_gray(20));
+  EXPECT_THAT(run_ok(end_gray(kAddress, false, kOtherAddress)).linked_configs(), ElementsAre(kOtherAddress));
+  EXPECT_THAT(gray_releases(kOtherAddress), IsEmpty());
   EXPECT_EQ(request().status, "open");
-  done(publish_both_gray(20));
-  log::Command by_leader = end_gray(kKey, false);
+  run_ok(publish_both_gray(20));
+  log::Command by_leader = end_gray(kAddress, false);
   by_leader.mutable_end_gray_release()->set_reason("many errors");
-  done(by_leader);
-  EXPECT_THAT(gray_releases(kOther), IsEmpty());
+  run_ok(by_leader);
+  EXPECT_THAT(gray_releases(kOtherAddress), IsEmpty());
 }
 
 // The node has checked the permissions of the user only for the configs that it knew.
 TEST_F(GrayGroups, ChangeOnlyIfTheCommandNamesAllTheirConfigs) {
   open_for_two_configs();
-  done(publish_both_gray(20));
-  log::Command wider = change(kKey);
+  run_ok(publish_both_gray(20));
+  log::Command wider = change(kAddress);
   wider.mutable_put_gray_release()->set_share(5000);
-  for (const log::Command& command : {end_gray(kKey, true), end_gray(kKey, false), wider}) {
+  for (const log::Command& command : {end_gray(kAddress, true), end_gray(kAddress, false), wider}) {
     const log::Outcome outcome = run(command);
-    EXPECT_THAT(outcome, IsRefused(Code::conflict));
+    EXPECT_THAT(outcome, IsRejected(Code::conflict));
     EXPECT_EQ(outcome.details(), R"({"outdated":true})");
   }
-  EXPECT_EQ(canary(kOther).rule.share(), 2000u);
+  EXPECT_EQ(canary(kOtherAddress).rule.slot_count(), 2000u);
 }
 
 TEST_F(GrayGroups, PauseTogetherAfterAnEmergency) {
   open_for_two_configs();
-  done(publish_both_gray(20, {.shares = {10'000}, .every = kEvery}));
-  log::Command fix = change(kKey, kOther);
-  fix.set_emergency("the shop is down");
+  run_ok(publish_both_gray(20, {.shares = {10'000}, .interval = kEvery}));
+  log::Command fix = change(kAddress, kOtherAddress);
+  fix.set_emergency_reason("the shop is down");
   log::PublishConfigs content;
-  *fix.mutable_put_gray_release()->mutable_content() = Commands::add(content, kKey, "a: 3\n");
-  done(fix);
-  EXPECT_TRUE(canary(kOther).held);
-  EXPECT_THAT(canary(kOther).problem, HasSubstr("no approvals"));
-  EXPECT_THAT(canary(kOther).together_with, ElementsAre(kKey));
+  *fix.mutable_put_gray_release()->mutable_content() = CommandFactory::add(content, kAddress, "a: 3\n");
+  run_ok(fix);
+  EXPECT_TRUE(canary(kOtherAddress).paused);
+  EXPECT_THAT(canary(kOtherAddress).problem, HasSubstr("no approvals"));
+  EXPECT_THAT(canary(kOtherAddress).grouped_configs, ElementsAre(kAddress));
 }
 
 TEST_F(GrayGroups, AreNotDividedByAChangeRequestWithFewerConfigs) {
   open_for_two_configs();
-  done(publish_both_gray(20));
-  done(put("li", "a: 2\n", 1));  // from now on it has only one config
-  done(review("zhang", "approve"));
+  run_ok(publish_both_gray(20));
+  run_ok(put("li", "a: 2\n", 1));  // from now on it has only one config
+  run_ok(review("zhang", "approve"));
   const log::Outcome outcome = run(publish_gray("li", 50));
-  EXPECT_THAT(outcome, IsRefused(Code::conflict));
-  EXPECT_THAT(message_of(outcome), HasSubstr(kOther));
+  EXPECT_THAT(outcome, IsRejected(Code::conflict));
+  EXPECT_THAT(error_message(outcome), HasSubstr(kOtherAddress));
 }
 
 }  // namespace

@@ -8,6 +8,6 @@
 namespace cc::state {
 
 // For the gray releases of one config.
-void sort_as_tried(std::vector<GrayRelease>& releases);
+void sort_by_precedence(std::vector<GrayRelease>& releases);
 
 }  // namespace cc::state

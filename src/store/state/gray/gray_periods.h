@@ -16,37 +16,37 @@ class Database;
 
 // A time in which a gray release had one content and one rule.
 struct GrayPeriod {
-  std::string key{}, name{};
+  std::string address{}, name{};
   Revision revision = 0;  // it began with this commit
-  Wall time{};
-  Revision begun = 0;    // GrayRelease::begun: equal for all periods of a gray release
-  Revision content = 0;  // names its content for Queries::gray_content()
+  Timestamp time{};
+  Revision start_revision = 0;    // GrayRelease::start_revision: equal for all periods of a gray release
+  Revision content_revision = 0;  // names its content for Queries::gray_content()
   GrayRule rule{};
-  Revision ended = 0;  // 0: it lasts until now
-  Wall ended_time{};
+  Revision end_revision = 0;  // 0: it lasts until now
+  Timestamp ended_at{};
   // "gray.change": the next period follows; "gray.promote" or "gray.abandon"; "" while it lasts.
-  std::string ended_how{};
+  std::string end_action{};
   std::string ended_by{};  // "system" for the leader
 
-  bool includes(Revision at) const { return revision <= at && (ended == 0 || at < ended); }
-  bool includes(Wall at) const { return time <= at && (ended == 0 || at < ended_time); }
+  bool includes(Revision at) const { return revision <= at && (end_revision == 0 || at < end_revision); }
+  bool includes(Timestamp at) const { return time <= at && (end_revision == 0 || at < ended_at); }
 };
 
 // Begins a period, unless content and rule are as before. Must be called after the row of gray_release was written.
-void note_gray_period(ApplyContext& context, const GrayRelease& gray);
+void record_gray_period(ApplyContext& context, const GrayRelease& gray);
 
-enum class GrayEnd : unsigned char { promoted, abandoned };
+enum class GrayOutcome : unsigned char { promoted, abandoned };
 // The only way to end a gray release. The caller notifies the views and writes the audit record.
-void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayEnd end);
+void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayOutcome outcome);
 
 // The content that a gray release of the config got in this revision, as stored; null if there is none. Its version is
 // that of the release on which it is based.
-ReleasePtr find_gray_content(Database& db, const std::string& key, Revision revision);
+ReleasePtr find_gray_content(Database& db, const std::string& address, Revision revision);
 
 // The contents that gray releases of the config got in this revision, or had until it.
-std::vector<GrayContentInfo> gray_contents_around(Database& db, const std::string& key, Revision revision);
+std::vector<GrayContentInfo> find_gray_contents_changed_at(Database& db, const std::string& address, Revision revision);
 
 // Deletes the contents and periods of the config that had ended before this revision, as far as the archive has them.
-void forget_gray_periods(Database& db, const std::string& key, Revision before);
+void purge_gray_periods(Database& db, const std::string& address, Revision before);
 
 }  // namespace cc::state

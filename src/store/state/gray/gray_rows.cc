@@ -18,51 +18,51 @@ namespace cc::state {
 namespace {
 
 template <class T>
-T whole(Result<T> read) {
+T value_or_throw(Result<T> read) {
   if (!read) throw SQLite::Exception(read.error().message, SQLITE_CORRUPT);
   return *std::move(read);
 }
 
-std::optional<GrayHistory> find_history(Database& database, const std::string& key) {
-  Rows rows = database.query("SELECT history FROM gray_history WHERE key = ?", key);
+std::optional<GrayHistory> find_history(Database& database, const std::string& address) {
+  Rows rows = database.query("SELECT history FROM gray_history WHERE key = ?", address);
   if (!rows.next()) return std::nullopt;
-  return whole(GrayHistory::parse(rows.view(0)));
+  return value_or_throw(GrayHistory::parse(rows.get_view(0)));
 }
 
-void write_history(ApplyContext& context, const std::string& key, const GrayHistory& history) {
-  context.db.run(
+void write_history(ApplyContext& context, const std::string& address, const GrayHistory& history) {
+  context.db.execute(
       "INSERT INTO gray_history VALUES (?, ?, ?) ON CONFLICT (key) DO UPDATE SET revision = excluded.revision, history "
       "= "
       "excluded.history",
-      key, history.newest().revision, history.to_text());
-  context.cursor.gray.insert(key);
+      address, history.latest().revision, history.serialize());
+  context.cursor.gray_addresses.insert(address);
 }
 
-void forget_history(ApplyContext& context, const std::string& key) {
-  context.db.run("DELETE FROM gray_history WHERE key = ?", key);
-  context.cursor.gray.erase(key);
+void delete_history(ApplyContext& context, const std::string& address) {
+  context.db.execute("DELETE FROM gray_history WHERE key = ?", address);
+  context.cursor.gray_addresses.erase(address);
 }
 
-std::vector<GrayHistory::Entry> entries_of(const std::vector<GrayRelease>& releases) {
+std::vector<GrayHistory::Entry> to_history_entries(const std::vector<GrayRelease>& releases) {
   std::vector<GrayHistory::Entry> entries;
   entries.reserve(releases.size());
-  for (const GrayRelease& each : releases)
-    entries.push_back({.rule = each.rule, .content = each.content_id});
+  for (const GrayRelease& entry : releases)
+    entries.push_back({.rule = entry.rule, .content = entry.content_id});
   return entries;
 }
 
-ReleasePtr content_of(Database& database, const GrayRelease& gray, const Release& published) {
+ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const Release& published) {
   auto release = std::make_shared<Release>();
-  release->key = published.key;
-  release->key_text = published.key_text;
+  release->address = published.address;
+  release->address_text = published.address_text;
   release->revision = gray.content_revision;
-  release->version = gray.base_version;
+  release->number = gray.base_release;
   release->format = gray.format;
   release->secret = gray.secret;
   if (Rows rows =
-          database.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", published.key_text, gray.name);
+          database.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", published.address_text, gray.name);
       rows.next())
-    release->content = rows.view(0);
+    release->content = rows.get_view(0);
   release->size = release->content.size();
   release->md5 = gray.md5;
   release->sha256 = gray.sha256;
@@ -70,15 +70,15 @@ ReleasePtr content_of(Database& database, const GrayRelease& gray, const Release
   release->author = gray.author;
   release->comment = gray.comment;
   release->source = gray.source;
-  release->time = gray.started;
-  release->created = published.created;
+  release->time = gray.started_at;
+  release->create_revision = published.create_revision;
   release->flags = published.flags;
   if (gray.format == published.format) release->declared_type = published.declared_type;
   if (gray.sha256 == published.sha256) release->encrypted_data_key = published.encrypted_data_key;
   release->gray_name = gray.name;
-  if (sha256_hex(release->content.unguarded()) != release->sha256) {
+  if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
     throw SQLite::Exception(
-        fmt::format("the content of the gray release {} of {} is not what was given", gray.name, published.key_text),
+        fmt::format("the content of the gray release {} of {} is not what was given", gray.name, published.address_text),
         SQLITE_CORRUPT);
   }
   return release;
@@ -87,42 +87,42 @@ ReleasePtr content_of(Database& database, const GrayRelease& gray, const Release
 // Whether the gray release has the content of this release, as far as the user of the command may know.
 bool has_same_content(const ApplyContext& context, const GrayRelease& gray, const Release& release) {
   return gray.sha256 == release.sha256 && gray.format == release.format &&
-         (!release.secret || may_compare(context, release.key, gray.author, author_of_content(context, release)));
+         (!release.secret || can_compare_secrets(context, release.address, gray.author, content_author(context, release)));
 }
 
 // Ends the gray releases with contents of a change request that is published now. Returns the content id of the gray
 // release that has the same content, otherwise 0: instances with this gray release get no notification.
 Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
-  Revision promoted = 0;
-  for (const GrayRelease& each : find_gray_releases(context.db, release.key_text)) {
-    if (each.change_request != context.reviewed->number) continue;
-    const bool is_same = has_same_content(context, each, release);
-    if (is_same) promoted = each.content_id;
-    context.audit_change(is_same ? AuditAction::gray_promote : AuditAction::gray_abandon, release.key_text,
-                         state::describe(each), R"({"reason":"the change request was published"})");
-    delete_gray_release(context, each, is_same ? GrayEnd::promoted : GrayEnd::abandoned);
+  Revision promoted_content_id = 0;
+  for (const GrayRelease& entry : find_gray_releases(context.db, release.address_text)) {
+    if (entry.change_request != context.review->number) continue;
+    const bool is_same = has_same_content(context, entry, release);
+    if (is_same) promoted_content_id = entry.content_id;
+    context.audit_change(is_same ? AuditAction::gray_promote : AuditAction::gray_abandon, release.address_text,
+                         state::describe(entry), R"({"reason":"the change request was published"})");
+    delete_gray_release(context, entry, is_same ? GrayOutcome::promoted : GrayOutcome::abandoned);
   }
-  return promoted;
+  return promoted_content_id;
 }
 
 }  // namespace
 
-void GrayCodec::read(const Rows& rows, int at, GrayRule& value) {
-  value = whole(parse_rule(rows.view(at)));
+void GrayCodec::read(const Rows& rows, int index, GrayRule& value) {
+  value = value_or_throw(parse_gray_rule(rows.get_view(index)));
 }
 
-void GrayCodec::read(const Rows& rows, int at, GraySteps& value) {
-  value = whole(parse_steps(rows.view(at)));
+void GrayCodec::read(const Rows& rows, int index, GraySteps& value) {
+  value = value_or_throw(parse_gray_steps(rows.get_view(index)));
 }
 
-void sort_as_tried(std::vector<GrayRelease>& releases) {
+void sort_by_precedence(std::vector<GrayRelease>& releases) {
   std::ranges::sort(releases, {},
-                    [](const GrayRelease& each) { return std::pair(each.rule.is_for_all(), each.begun); });
+                    [](const GrayRelease& entry) { return std::pair(entry.rule.targets_all_instances(), entry.start_revision); });
 }
 
-std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& key) {
-  auto found = all_rows<kGrayTable, "WHERE key = ? ORDER BY number">(database, key);
-  sort_as_tried(found);
+std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& address) {
+  auto found = load_rows<kGrayTable, "WHERE key = ? ORDER BY number">(database, address);
+  sort_by_precedence(found);
   return found;
 }
 
@@ -138,136 +138,136 @@ std::vector<GrayRelease> find_gray_members(Database& database, const std::string
   return members;
 }
 
-void GrayGroup::add_other(const GrayRule& rule) {
-  if (std::ranges::find(others, rule) == others.end()) others.push_back(rule);
+void GrayGroup::add_other_rule(const GrayRule& rule) {
+  if (std::ranges::find(other_rules, rule) == other_rules.end()) other_rules.push_back(rule);
 }
 
-GrayGroup find_gray_group(Database& database, const std::string& key, const std::string& name) {
+GrayGroup find_gray_group(Database& database, const std::string& address, const std::string& name) {
   GrayGroup group;
-  const auto of_config = find_gray_releases(database, key);
-  const auto named = std::ranges::find(of_config, name, &GrayRelease::name);
-  if (named != of_config.end()) {
+  const auto config_grays = find_gray_releases(database, address);
+  const auto named = std::ranges::find(config_grays, name, &GrayRelease::name);
+  if (named != config_grays.end()) {
     group.number = named->rule.group;
     group.members.push_back(*named);
   }
   if (group.number != 0) {
-    for (GrayRelease& each : find_gray_members(database, name, group.number)) {
-      if (each.key != key) group.members.push_back(std::move(each));
+    for (GrayRelease& entry : find_gray_members(database, name, group.number)) {
+      if (entry.address != address) group.members.push_back(std::move(entry));
     }
   }
   // Like a publish, a rollout is for all instances that have no other gray release.
-  if (start_of_rollout(name)) return group;
+  if (parse_rollout_revision(name)) return group;
   const auto add_others = [&](const std::vector<GrayRelease>& all) {
-    for (const GrayRelease& each : all) {
-      if (each.name != name) group.add_other(each.rule);
+    for (const GrayRelease& entry : all) {
+      if (entry.name != name) group.add_other_rule(entry.rule);
     }
   };
-  add_others(of_config);
+  add_others(config_grays);
   for (std::size_t i = 1; i < group.members.size(); ++i)
-    add_others(find_gray_releases(database, group.members[i].key));
+    add_others(find_gray_releases(database, group.members[i].address));
   return group;
 }
 
 std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const Release& published) {
-  auto history = find_history(database, published.key_text);
+  auto history = find_history(database, published.address_text);
   if (!history) return nullptr;
   std::vector<ReleasePtr> contents;
-  for (const GrayRelease& each : find_gray_releases(database, published.key_text))
-    contents.push_back(content_of(database, each, published));
-  if (contents.size() != history->newest().assignments.size())
-    throw SQLite::Exception("the gray releases of " + published.key_text + " are damaged", SQLITE_CORRUPT);
-  return std::make_shared<const GrayReleases>(published.key_text, *std::move(history), std::move(contents));
+  for (const GrayRelease& entry : find_gray_releases(database, published.address_text))
+    contents.push_back(load_gray_content(database, entry, published));
+  if (contents.size() != history->latest().assignments.size())
+    throw SQLite::Exception("the gray releases of " + published.address_text + " are damaged", SQLITE_CORRUPT);
+  return std::make_shared<const GrayReleases>(published.address_text, *std::move(history), std::move(contents));
 }
 
-Revision content_id_of(ApplyContext& context, const GrayRelease& gray) {
-  const ConfigKey key = ConfigKey::of(parts_of(gray.key));
-  for (const GrayRelease& each : find_gray_releases(context.db, gray.key)) {
-    if (each.sha256 == gray.sha256 && each.format == gray.format &&
-        (!gray.secret || may_compare(context, key, each.author, gray.author)))
-      return each.content_id;
+Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray) {
+  const ConfigAddress address = ConfigAddress::from_parts(split_address(gray.address));
+  for (const GrayRelease& entry : find_gray_releases(context.db, gray.address)) {
+    if (entry.sha256 == gray.sha256 && entry.format == gray.format &&
+        (!gray.secret || can_compare_secrets(context, address, entry.author, gray.author)))
+      return entry.content_id;
   }
-  const auto current = find_latest_release(context, gray.key);
-  const bool is_published = published(current) && !gray.secret && !current->secret && current->sha256 == gray.sha256 &&
+  const auto current = find_latest_release(context, gray.address);
+  const bool is_published = is_live(current) && !gray.secret && !current->secret && current->sha256 == gray.sha256 &&
                             current->format == to_string(gray.format);
   if (!is_published) return gray.content_revision;
-  const auto history = find_history(context.db, gray.key);
-  return history ? history->newest().main : current->revision;
+  const auto history = find_history(context.db, gray.address);
+  return history ? history->latest().main : current->revision;
 }
 
-void tell_of_gray_releases(ApplyContext& context, const std::string& key, bool has_content) {
+void notify_gray_change(ApplyContext& context, const std::string& address, bool has_content) {
   Rows rows =
       select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
-          context.db, key);
+          context.db, address);
   if (!rows.next()) return;
-  const auto release = read_release(context.db, rows, key);
-  release->created = rows.number(kReleaseColumns);
-  release->flags = rows.number(kReleaseColumns + 1);
-  GrayHistory history = find_history(context.db, key).value_or(GrayHistory(release->revision));
-  if (!history.add(context.revision(), history.newest().main, entries_of(find_gray_releases(context.db, key)))) {
+  const auto release = read_release(context.db, rows, address);
+  release->create_revision = rows.get_uint(kReleaseColumnCount);
+  release->flags = rows.get_uint(kReleaseColumnCount + 1);
+  GrayHistory history = find_history(context.db, address).value_or(GrayHistory(release->revision));
+  if (!history.add(context.revision(), history.latest().main, to_history_entries(find_gray_releases(context.db, address)))) {
     if (!has_content) return;
     history.add_unchanged(context.revision());
   }
-  write_history(context, key, history);
-  release->gray = load_gray_releases(context.db, *release);
+  write_history(context, address, history);
+  release->gray_releases = load_gray_releases(context.db, *release);
   // The views take only one event of a config for each revision. This command may have published it before.
-  std::vector<Event>& events = context.cursor.changes.events;
+  std::vector<ConfigEvent>& events = context.cursor.changes.events;
   std::erase_if(
-      events, [&](const Event& each) { return each.revision == context.revision() && each.release->key_text == key; });
+      events, [&](const ConfigEvent& entry) { return entry.revision == context.revision() && entry.release->address_text == address; });
   events.push_back({.revision = context.revision(), .release = release});
 }
 
-std::shared_ptr<const GrayReleases> gray_releases_after(ApplyContext& context, const Release& release,
-                                                        Revision promoted) {
-  const std::string& key = release.key_text;
-  if (context.reviewed && !release.deleted && promoted == 0) promoted = end_reviewed_releases(context, release);
-  const auto left = find_gray_releases(context.db, key);
+std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
+                                                        Revision promoted_content_id) {
+  const std::string& address = release.address_text;
+  if (context.review && !release.deleted && promoted_content_id == 0) promoted_content_id = end_reviewed_releases(context, release);
+  const auto remaining = find_gray_releases(context.db, address);
   if (release.deleted) {
-    for (const GrayRelease& each : left) {
-      context.audit_change(AuditAction::gray_abandon, key, describe(each), R"({"reason":"the config was deleted"})");
-      delete_gray_release(context, each, GrayEnd::abandoned);
+    for (const GrayRelease& entry : remaining) {
+      context.audit_change(AuditAction::gray_abandon, address, describe(entry), R"({"reason":"the config was deleted"})");
+      delete_gray_release(context, entry, GrayOutcome::abandoned);
     }
   }
-  if (release.deleted || (left.empty() && promoted == 0)) {  // all instances get this
-    forget_history(context, key);
+  if (release.deleted || (remaining.empty() && promoted_content_id == 0)) {  // all instances get this
+    delete_history(context, address);
     return nullptr;
   }
-  auto history = find_history(context.db, key);
+  auto history = find_history(context.db, address);
   if (!history) return nullptr;
-  if (promoted == 0) {
+  if (promoted_content_id == 0) {
     const auto same =
-        std::ranges::find_if(left, [&](const GrayRelease& each) { return has_same_content(context, each, release); });
+        std::ranges::find_if(remaining, [&](const GrayRelease& entry) { return has_same_content(context, entry, release); });
     // A second publish of the same content notifies the instances that have it.
-    if (same != left.end() && same->content_id != history->newest().main) promoted = same->content_id;
+    if (same != remaining.end() && same->content_id != history->latest().main) promoted_content_id = same->content_id;
   }
   // Instances with the promoted gray release already have this content, so nothing changes for them.
-  history->add(release.revision, promoted != 0 ? promoted : release.revision, entries_of(left));
-  write_history(context, key, *history);
+  history->add(release.revision, promoted_content_id != 0 ? promoted_content_id : release.revision, to_history_entries(remaining));
+  write_history(context, address, *history);
   return load_gray_releases(context.db, release);
 }
 
-void end_gray_releases_of(ApplyContext& context, const std::string& key, std::uint64_t change_request) {
-  if (!context.cursor.gray.contains(key)) return;
-  auto ending = find_gray_releases(context.db, key);
-  std::erase_if(ending, [&](const GrayRelease& each) { return each.change_request != change_request; });
-  for (const GrayRelease& each : ending)
-    delete_gray_release(context, each, GrayEnd::abandoned);
-  if (!ending.empty()) tell_of_gray_releases(context, key);
+void end_request_gray_releases(ApplyContext& context, const std::string& address, std::uint64_t change_request) {
+  if (!context.cursor.gray_addresses.contains(address)) return;
+  auto ending = find_gray_releases(context.db, address);
+  std::erase_if(ending, [&](const GrayRelease& entry) { return entry.change_request != change_request; });
+  for (const GrayRelease& entry : ending)
+    delete_gray_release(context, entry, GrayOutcome::abandoned);
+  if (!ending.empty()) notify_gray_change(context, address);
 }
 
-void tell_of_gray_releases_anew(ApplyContext& context) {
-  for (const std::string& key : std::set(context.cursor.gray)) {
-    auto history = find_history(context.db, key);
+void renotify_gray_releases(ApplyContext& context) {
+  for (const std::string& address : std::set(context.cursor.gray_addresses)) {
+    auto history = find_history(context.db, address);
     if (!history) continue;
-    history->begin_anew(context.revision());
-    write_history(context, key, *history);
+    history->restart(context.revision());
+    write_history(context, address, *history);
   }
 }
 
-Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& key) {
-  if (!context.cursor.gray.contains(key) ||
-      !context.db.query("SELECT 1 FROM gray_release WHERE key = ? AND secret = 0 LIMIT 1", key).next())
+Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& address) {
+  if (!context.cursor.gray_addresses.contains(address) ||
+      !context.db.query("SELECT 1 FROM gray_release WHERE key = ? AND secret = 0 LIMIT 1", address).next())
     return {};
-  return fail(errors::GrayReleasesNotSecret{.key = key});
+  return fail(errors::GrayReleasesNotSecret{.key = address});
 }
 
 std::string describe(const GrayRelease& release) {
@@ -278,11 +278,11 @@ std::string describe(const GrayRelease& release) {
     return out;
   };
   boost::json::object object{{"name", release.name},
-                             {"percent", percent_text(release.rule.share())},
+                             {"percent", format_slot_percent(release.rule.slot_count())},
                              {"revision", release.revision},
                              {"format", std::string(to_string(release.format))}};
   if (!release.rule.labels.empty()) object["labels"] = texts(release.rule.labels);
-  if (!release.rule.addresses.empty()) object["addresses"] = texts(release.rule.addresses);
+  if (!release.rule.ip_ranges.empty()) object["addresses"] = texts(release.rule.ip_ranges);
   if (!release.rule.members.empty()) object["members"] = texts(release.rule.members);
   if (release.secret) {
     object["secret"] = true;
@@ -290,12 +290,12 @@ std::string describe(const GrayRelease& release) {
     object["size"] = release.size;
     object["sha256"] = release.sha256;
   }
-  if (release.held) object["held"] = true;
+  if (release.paused) object["held"] = true;
   // Notifications send only the first: the reasons for a pause are fixed sentences, and other problems can quote
   // values.
-  if (!release.problem.empty()) object[release.held ? "held_because" : "problem"] = release.problem;
+  if (!release.problem.empty()) object[release.paused ? "held_because" : "problem"] = release.problem;
   if (!release.comment.empty()) object["comment"] = release.comment;
-  return json_text(object);
+  return to_json_string(object);
 }
 
 }  // namespace cc::state

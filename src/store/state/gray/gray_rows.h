@@ -17,27 +17,27 @@ namespace cc::state {
 
 // read() throws SQLite::Exception if the text is damaged.
 struct GrayCodec {
-  static void read(const Rows& rows, int at, GrayRule& value);
-  static void read(const Rows& rows, int at, GraySteps& value);
-  static std::string write(const auto& value) { return to_text(value); }
+  static void read(const Rows& rows, int index, GrayRule& value);
+  static void read(const Rows& rows, int index, GraySteps& value);
+  static std::string write(const auto& value) { return serialize(value); }
 };
 // Without `together_with`. The table also has the content.
-inline constexpr auto kGrayTable = table_of<GrayRelease, 1>(
-    "gray_release", column("key", &GrayRelease::key), column("name", &GrayRelease::name),
-    column("number", &GrayRelease::begun), column("revision", &GrayRelease::revision),
-    column("content_revision", &GrayRelease::content_revision), column("base_version", &GrayRelease::base_version),
+inline constexpr auto kGrayTable = make_table<GrayRelease, 1>(
+    "gray_release", column("key", &GrayRelease::address), column("name", &GrayRelease::name),
+    column("number", &GrayRelease::start_revision), column("revision", &GrayRelease::revision),
+    column("content_revision", &GrayRelease::content_revision), column("base_version", &GrayRelease::base_release),
     column<GrayCodec>("rule", &GrayRelease::rule), column<GrayCodec>("steps", &GrayRelease::steps),
-    column("due", &GrayRelease::due), column("held", &GrayRelease::held), column("problem", &GrayRelease::problem),
+    column("due", &GrayRelease::due_at), column("held", &GrayRelease::paused), column("problem", &GrayRelease::problem),
     column("format", &GrayRelease::format), column("secret", &GrayRelease::secret), column("md5", &GrayRelease::md5),
     column("sha256", &GrayRelease::sha256), column("author", &GrayRelease::author),
-    column("comment", &GrayRelease::comment), column("started", &GrayRelease::started),
+    column("comment", &GrayRelease::comment), column("started", &GrayRelease::started_at),
     column("size", &GrayRelease::size), column("change_request", &GrayRelease::change_request),
-    column("reviewed", &GrayRelease::reviewed), column("content_id", &GrayRelease::content_id),
-    column("steps_by", &GrayRelease::steps_by), column("started_by", &GrayRelease::started_by),
+    column("reviewed", &GrayRelease::reviewed_revision), column("content_id", &GrayRelease::content_id),
+    column("steps_by", &GrayRelease::steps_actor), column("started_by", &GrayRelease::started_by),
     column("source", &GrayRelease::source));
 
 // The gray releases of a config, in the order in which their rules are checked.
-std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& key);
+std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& address);
 
 // The gray releases with this name and this GrayRule::group, by key.
 std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t group);
@@ -48,36 +48,36 @@ struct GrayGroup {
   // Those that exist. The one that a command names is the first.
   std::vector<GrayRelease> members{};
   // The other gray releases of their configs, whose slots they do not get. Each rule occurs once.
-  std::vector<GrayRule> others{};
-  std::optional<GrayRelease> joined{};  // a new member begins with the instances and steps of this one
+  std::vector<GrayRule> other_rules{};
+  std::optional<GrayRelease> prototype{};  // a new member begins with the instances and steps of this one
 
-  void add_other(const GrayRule& rule);
+  void add_other_rule(const GrayRule& rule);
 };
 // The group of the gray release with this name. Without members if there is none.
-GrayGroup find_gray_group(Database& database, const std::string& key, const std::string& name);
+GrayGroup find_gray_group(Database& database, const std::string& address, const std::string& name);
 
 // What the members of a group have in common.
 template <class Gray>
-auto common_part(Gray& gray) {
-  return std::tie(gray.rule, gray.steps, gray.steps_by, gray.due, gray.held, gray.problem);
+auto tie_shared_fields(Gray& gray) {
+  return std::tie(gray.rule, gray.steps, gray.steps_actor, gray.due_at, gray.paused, gray.problem);
 }
 
 // A gray release that was checked and can be started or changed.
 struct PlannedGrayRelease {
   std::optional<GrayRelease> before;  // absent: it is a new gray release
   GrayRelease release;
-  const log::PublishConfigs::One* content = nullptr;  // the new content; null: unchanged
+  const log::PublishConfigs::Item* content = nullptr;  // the new content; null: unchanged
 };
-// Checks a gray release without changing anything. Key and content are separate parameters and not read from `what`;
-// `content`: null for none. With ApplyContext::reviewed, it is the content of that change request. `group`: the gray
+// Checks a gray release without changing anything. Key and content are separate parameters and not read from `op`;
+// `content`: null for none. With ApplyContext::reviewed_revision, it is the content of that change request. `group`: the gray
 // releases that change together with it.
-Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& what,
-                                             const log::Key& config, const log::PublishConfigs::One* content,
+Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& op,
+                                             const log::ConfigAddress& config, const log::PublishConfigs::Item* content,
                                              const GrayGroup& group);
 // Saves the gray release, writes an audit record, and notifies the views.
 void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned);
 // Ends the gray releases with contents of a change request that was published for all instances.
-void end_gray_releases_of(ApplyContext& context, const std::string& key, std::uint64_t change_request);
+void end_request_gray_releases(ApplyContext& context, const std::string& address, std::uint64_t change_request);
 
 // The gray releases for the views, in addition to the published release; null: all instances get the published release.
 std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const Release& published);
@@ -85,18 +85,18 @@ std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const
 // Must be called after rows of gray_release were changed: stores which instance gets which content from now on, and
 // notifies the views. `has_content`: a gray release got a content. If it is the same as before, no instance is
 // notified.
-void tell_of_gray_releases(ApplyContext& context, const std::string& key, bool has_content = false);
+void notify_gray_change(ApplyContext& context, const std::string& address, bool has_content = false);
 // GrayRelease::content_id for the new content of a gray release.
-Revision content_id_of(ApplyContext& context, const GrayRelease& gray);
+Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray);
 // Must be called after a release or tombstone of a config in cursor.gray was added. Its gray releases continue or end.
-// `promoted`: see add_release().
-std::shared_ptr<const GrayReleases> gray_releases_after(ApplyContext& context, const Release& release,
-                                                        Revision promoted);
+// `promoted_content_id`: see add_release().
+std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
+                                                        Revision promoted_content_id);
 // After a restore, notifies each instance again, because it may have received later content.
-void tell_of_gray_releases_anew(ApplyContext& context);
+void renotify_gray_releases(ApplyContext& context);
 
 // conflict if the config has gray releases with unencrypted contents: those of a secret config must be encrypted.
-Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& key);
+Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& address);
 
 // Describes the gray release for audit records.
 std::string describe(const GrayRelease& release);

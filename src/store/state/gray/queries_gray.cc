@@ -9,46 +9,46 @@
 namespace cc::state {
 namespace {
 
-void put_other_members(Database& database, const Visible& visible, std::vector<GrayRelease>& of_config) {
-  for (GrayRelease& each : of_config) {
-    if (each.rule.group == 0) continue;
-    for (GrayRelease& member : find_gray_members(database, each.name, each.rule.group)) {
-      if (member.key == each.key || (visible && !visible(ConfigKey::of(parts_of(member.key))))) continue;
-      each.together_with.push_back(std::move(member.key));
+void fill_other_members(Database& database, const VisibilityFilter& visible, std::vector<GrayRelease>& config_grays) {
+  for (GrayRelease& entry : config_grays) {
+    if (entry.rule.group == 0) continue;
+    for (GrayRelease& member : find_gray_members(database, entry.name, entry.rule.group)) {
+      if (member.address == entry.address || (visible && !visible(ConfigAddress::from_parts(split_address(member.address))))) continue;
+      entry.grouped_configs.push_back(std::move(member.address));
     }
   }
 }
 
 }  // namespace
 
-Result<std::vector<GrayRelease>> Queries::gray_releases(const std::string& key, bool prefix,
-                                                        const Visible& visible) const {
+Result<std::vector<GrayRelease>> Queries::list_gray_releases(const std::string& address, bool is_prefix,
+                                                        const VisibilityFilter& visible) const {
   return query([&](Database& db) -> Result<std::vector<GrayRelease>> {
-    std::vector<GrayRelease> found, of_config;
+    std::vector<GrayRelease> found, config_grays;
     const auto take_config = [&] {
-      sort_as_tried(of_config);
-      found.insert(found.end(), std::make_move_iterator(of_config.begin()), std::make_move_iterator(of_config.end()));
-      of_config.clear();
+      sort_by_precedence(config_grays);
+      found.insert(found.end(), std::make_move_iterator(config_grays.begin()), std::make_move_iterator(config_grays.end()));
+      config_grays.clear();
     };
-    for (Rows rows = select_rows<kGrayTable, "WHERE key >= ? ORDER BY key, number">(db, key); rows.next();) {
-      const std::string_view there = rows.view(0);
-      if (prefix ? !there.starts_with(key) : there != key) break;
-      if (visible && !visible(ConfigKey::of(parts_of(there)))) continue;
-      if (!of_config.empty() && of_config.front().key != there) take_config();
-      of_config.push_back(kGrayTable.read(rows));
+    for (Rows rows = select_rows<kGrayTable, "WHERE key >= ? ORDER BY key, number">(db, address); rows.next();) {
+      const std::string_view row_address = rows.get_view(0);
+      if (is_prefix ? !row_address.starts_with(address) : row_address != address) break;
+      if (visible && !visible(ConfigAddress::from_parts(split_address(row_address)))) continue;
+      if (!config_grays.empty() && config_grays.front().address != row_address) take_config();
+      config_grays.push_back(kGrayTable.read(rows));
     }
     take_config();
-    if (!prefix) put_other_members(db, visible, found);
+    if (!is_prefix) fill_other_members(db, visible, found);
     return found;
   });
 }
 
-Result<std::vector<GrayRelease>> Queries::all_gray_releases() const {
+Result<std::vector<GrayRelease>> Queries::list_all_gray_releases() const {
   const auto read = [](Database& db) -> Result<std::vector<GrayRelease>> {
-    return all_rows<kGrayTable, "ORDER BY key, name">(db);
+    return load_rows<kGrayTable, "ORDER BY key, name">(db);
   };
   TRY(std::vector<GrayRelease> committed, query_committed(read));
-  const auto has_steps = [](const GrayRelease& each) { return each.due != Wall{} && !each.held; };
+  const auto has_steps = [](const GrayRelease& entry) { return entry.due_at != Timestamp{} && !entry.paused; };
   if (std::ranges::none_of(committed, has_steps)) return committed;
   return query(read);
 }

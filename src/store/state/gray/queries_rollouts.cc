@@ -10,19 +10,19 @@ namespace cc::state {
 namespace {
 
 // Returns false if its end is no longer known. requires: it has a config
-bool read_end_of_rollout(Database& db, RolloutStatus& status) {
-  const ConfigKey first = ConfigKey::of(parts_of(status.configs.front().key));
+bool read_rollout_end(Database& db, RolloutStatus& status) {
+  const ConfigAddress first = ConfigAddress::from_parts(split_address(status.configs.front().address));
   Rows rows = db.query(
       "SELECT revision, first_id <> 0, comment, author FROM change_log INDEXED BY change_log_of_application "
       "WHERE environment = ? AND application = ? AND revision > ? AND gray_name = ? "
       "AND action IN ('gray.promote', 'gray.abandon') ORDER BY revision LIMIT 1",
       first.environment, first.application, status.revision, status.name);
   if (!rows.next()) return false;
-  status.revision = rows.number(0);
-  if (!rows.flag(1)) {
+  status.revision = rows.get_uint(0);
+  if (!rows.get_bool(1)) {
     status.phase = RolloutStatus::Phase::abandoned;
-    status.reason = rows.text(2);
-    status.ended_by = rows.text(3);
+    status.reason = rows.get_string(2);
+    status.ended_by = rows.get_string(3);
     return true;
   }
   status.phase = RolloutStatus::Phase::published;
@@ -30,35 +30,35 @@ bool read_end_of_rollout(Database& db, RolloutStatus& status) {
     Rows release = db.query(
         "SELECT r.version FROM config c CROSS JOIN release r ON r.config = c.number WHERE c.key = ? AND r.revision = ? "
         "ORDER BY r.version DESC LIMIT 1",
-        config.key, status.revision);
-    if (release.next()) config.version = release.number(0);
+        config.address, status.revision);
+    if (release.next()) config.release_number = release.get_uint(0);
   }
   return true;
 }
 
 }  // namespace
 
-Result<RolloutStatus> Queries::rollout(const std::string& name, const Visible& visible) const {
-  const auto start = start_of_rollout(name);
+Result<RolloutStatus> Queries::get_rollout(const std::string& name, const VisibilityFilter& visible) const {
+  const auto start = parse_rollout_revision(name);
   if (!start || !std::in_range<std::int64_t>(*start)) return fail(errors::RolloutNotFound{.name = name});
   return query([&](Database& db) -> Result<RolloutStatus> {
     RolloutStatus status{.name = name, .revision = *start};
-    const auto add = [&](const std::string& key) {
-      if (!visible || visible(ConfigKey::of(parts_of(key)))) status.configs.push_back({.key = key});
+    const auto add = [&](const std::string& address) {
+      if (!visible || visible(ConfigAddress::from_parts(split_address(address)))) status.configs.push_back({.address = address});
     };
     const std::vector<GrayRelease> running = find_gray_members(db, name, *start);
     for (const GrayRelease& member : running) {
-      add(member.key);
-      status.phase = member.held ? RolloutStatus::Phase::paused : RolloutStatus::Phase::rolling_out;
+      add(member.address);
+      status.phase = member.paused ? RolloutStatus::Phase::paused : RolloutStatus::Phase::rolling_out;
       status.reason = member.problem;
     }
     if (running.empty()) {
       for (Rows rows = db.query(
                "SELECT gray_key FROM change_log WHERE revision = ? AND gray_name = ? ORDER BY gray_key", *start, name);
            rows.next();)
-        add(rows.text(0));
+        add(rows.get_string(0));
     }
-    if (status.configs.empty() || (running.empty() && !read_end_of_rollout(db, status)))
+    if (status.configs.empty() || (running.empty() && !read_rollout_end(db, status)))
       return fail(errors::RolloutNotFound{.name = name});
     return status;
   });

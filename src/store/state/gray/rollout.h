@@ -30,13 +30,13 @@ struct PlannedRelease {
   bool unchanged = false;
   bool has_same_text = false;                          // as `before`, even if it is encrypted in another way
   bool has_no_instances = false;                       // by a whole list
-  std::vector<Revision> abandons{};                    // log::PublishConfigs::One::abandon_gray
-  const log::PublishConfigs::One* imported = nullptr;  // if it has an origin: apply/imported_rows.h
-  std::optional<Authorship> by{};
+  std::vector<Revision> abandon_gray_revisions{};                    // log::PublishConfigs::Item::abandon_gray
+  const log::PublishConfigs::Item* imported = nullptr;  // if it has an origin: apply/imported_rows.h
+  std::optional<Authorship> authorship{};
 
   // Set by RolloutGate::plan().
   bool rolls_out = false;      // it gets no release now
-  std::string_view at_once{};  // log::Published::at_once
+  std::string_view immediate_reason{};  // log::Published::immediate_reason
 };
 
 // The gate for every command that publishes, deletes or rolls back configs. It decides which of them wait for the steps
@@ -47,7 +47,7 @@ class RolloutGate {
   struct Commit {
     std::string comment{};
     bool is_rollback = false;
-    bool by_other_protocol = false;  // as in log::PublishConfigs
+    bool from_compat_protocol = false;  // as in log::PublishConfigs
     std::string migration{};         // likewise
   };
 
@@ -56,16 +56,16 @@ class RolloutGate {
   RolloutGate& operator=(const RolloutGate&) = delete;
 
   // Includes check_change_allowed(). Writes nothing. Sets Outcome::rollout.
-  Result<> plan(std::span<PlannedRelease> all);
+  Result<> plan(std::span<PlannedRelease> plans);
   // Starts the rollout, and removes the gray releases of the rollouts that the commit replaces.
-  void begin();
+  void start();
   // Records the end of these.
   void finish();
 
  private:
   // The steps that the change of this config needs, unless it is harmless; null: none.
-  const RequiredSteps* steps_for(const ConfigKey& key) const;
-  Result<> plan_one(PlannedRelease& planned);
+  const RequiredSteps* required_steps(const ConfigAddress& address) const;
+  Result<> plan_config(PlannedRelease& planned);
   void replace(const GrayRelease& gray);
   Result<> join(PlannedRelease& planned, const GrayRelease& running);
   Result<> plan_start();
@@ -73,7 +73,7 @@ class RolloutGate {
   ApplyContext& context_;
   const Commit commit_;
   std::vector<const PlannedRelease*> to_start_;
-  std::vector<log::PublishConfigs::One> contents_;  // of to_start_
+  std::vector<log::PublishConfigs::Item> contents_;  // of to_start_
   std::vector<PlannedGrayRelease> started_;         // likewise
   std::optional<GrayRelease> joined_;               // a running rollout that has contents of the commit
   std::vector<GrayRelease> replaced_;               // all members of their groups
@@ -83,16 +83,16 @@ class RolloutGate {
 // Abandons the rollout that has contents of the change request, if there is one, and adds the event to the stored
 // request. So it must be called after the command has written that. `request`: with the configs from before the
 // command.
-void abandon_rollout_of(ApplyContext& context, const StoredChangeRequest& request, const std::string& reason);
+void abandon_request_rollout(ApplyContext& context, const StoredChangeRequest& request, const std::string& reason);
 
 // The gate for a gray release that a user starts or changes. It keeps rollouts to their steps, and other gray releases
 // away from most instances. Emergencies are allowed.
-Result<> check_gray_by_hand(ApplyContext& context, const log::PutGrayRelease& what, const PlannedGrayRelease& planned);
+Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelease& op, const PlannedGrayRelease& planned);
 // The same for a promotion by a user, which is allowed for a rollout that the leader has paused.
-Result<> check_promotion_by_hand(const ApplyContext& context, const GrayRelease& gray);
+Result<> check_manual_promotion(const ApplyContext& context, const GrayRelease& gray);
 
 // Does for the promotion of a rollout what its publish has left undone. Must be called while the gray release exists.
-// Returns the source for note_imported(); empty if it is no migration.
+// Returns the source for record_import(); empty if it is no migration.
 std::string complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release);
 
 }  // namespace cc::state

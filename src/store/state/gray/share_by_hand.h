@@ -9,6 +9,6 @@ namespace cc::state {
 
 // In slots, for all such gray releases of a config. The state checks percentages; the service checks the instances that
 // labels, addresses and names select.
-inline constexpr std::uint32_t kMaxShareByHand = kSlots / 2;
+inline constexpr std::uint32_t kMaxManualShare = kGraySlotCount / 2;
 
 }  // namespace cc::state

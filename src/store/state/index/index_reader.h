@@ -14,22 +14,22 @@ namespace cc::state {
 
 class Database;
 
-Path index_file_of(const Path& state_file);
+Path index_file_path(const Path& state_file);
 
 // What an index has of a state.
 struct IndexPosition {
-  ListPositions until{};  // it has the entries up to these numbers
+  ListPositions last_ids{};  // it has the entries up to these numbers
   // The newest audit record of the state at that time. A state without it has another history, or less of it: after a
   // restore, or a power failure.
-  std::uint64_t witness = 0, witness_hash = 0;
+  std::uint64_t anchor_audit_id = 0, anchor_hash = 0;
 
   // Those that the state has now.
-  static IndexPosition newest_of(Database& state);
-  bool is_of(Database& state) const;
+  static IndexPosition read_latest(Database& state);
+  bool matches(Database& state) const;
 };
 
 // Thrown in place of an error of the index's file. The query must be repeated without the index.
-struct IndexFailure {};
+struct IndexReadError {};
 
 class IndexReader {
  public:
@@ -39,22 +39,22 @@ class IndexReader {
   IndexReader(Database& index, Database& state);
 
   // All newer entries are candidates.
-  std::uint64_t indexed_until(IndexedList list) const { return until_[std::to_underlying(list)]; }
+  std::uint64_t last_indexed_id(IndexedList list) const { return last_ids_[std::to_underlying(list)]; }
 
   struct Selection {
     IndexedList list;
     std::string query{};                       // terms.h
-    std::optional<Wall> from{}, to{};          // from <= time < to
-    std::uint64_t after = 0, before = kNoEnd;  // numbers, both exclusive
+    std::optional<Timestamp> from{}, to{};          // from <= time < to
+    std::uint64_t after_id = 0, before_id = kMaxEntryId;  // numbers, both exclusive
   };
-  static constexpr std::uint64_t kNoEnd = row_of_entry(IndexedList::audit, 0);
-  // Calls `each` for ranges of candidates, newest first, until it returns false. Their ends are inclusive, and their
-  // numbers may have gaps. `each` must not use this object.
-  void find(const Selection& selection, const std::function<bool(std::uint64_t first, std::uint64_t last)>& each) const;
+  static constexpr std::uint64_t kMaxEntryId = entry_row_id(IndexedList::audit, 0);
+  // Calls `visitor` for ranges of candidates, newest first, until it returns false. Their ends are inclusive, and their
+  // numbers may have gaps. `visitor` must not use this object.
+  void for_each_candidate_range(const Selection& selection, const std::function<bool(std::uint64_t first, std::uint64_t last)>& visitor) const;
 
  private:
   Database* index_ = nullptr;
-  ListPositions until_{};
+  ListPositions last_ids_{};
 };
 
 }  // namespace cc::state

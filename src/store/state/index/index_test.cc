@@ -36,32 +36,32 @@ class SearchIndex : public StateTest {
     return Queries(copy);
   }
 
-  // Of all pages. `looked_at` counts the configs that were candidates.
+  // Of all pages. `scanned` counts the configs that were candidates.
   std::vector<std::string> search(const Queries& in, const ConfigFilter& filter) {
     std::vector<std::string> keys;
-    looked_at = 0;
-    const auto count = [&](const ConfigKey&) { return ++looked_at != 0; };
+    scanned = 0;
+    const auto count = [&](const ConfigAddress&) { return ++scanned != 0; };
     for (PageRequest page{.limit = 1000, .cursor = {}};;) {
-      const auto found = in.configs(filter, page, count).value();
-      for (const FoundConfig& config : found.items)
-        keys.push_back(config.key_text);
+      const auto found = in.list_configs(filter, page, count).value();
+      for (const ConfigSearchResult& config : found.items)
+        keys.push_back(config.address_text);
       if (page.cursor = found.next; page.cursor.empty()) return keys;
     }
   }
   std::vector<std::string> search(std::string text) {
-    return search(queries, text_filter(std::move(text), ConfigFilter::In::all));
+    return search(queries, text_filter(std::move(text), ConfigFilter::SearchTarget::all));
   }
-  static ConfigFilter text_filter(std::string text, ConfigFilter::In in) {
-    return {.environment = {}, .application = {}, .cluster = {}, .prefix = {}, .text = std::move(text), .in = in};
+  static ConfigFilter text_filter(std::string text, ConfigFilter::SearchTarget in) {
+    return {.environment = {}, .application = {}, .cluster = {}, .prefix = {}, .text = std::move(text), .search_in = in};
   }
 
   std::size_t candidates(const IndexReader::Selection& selection) {
-    Database index(index_file_of(file), Database::Access::read), database(file, Database::Access::read);
+    Database index(index_file_path(file), Database::OpenMode::read), database(file, Database::OpenMode::read);
     const IndexReader reader(index, database);
-    const std::uint64_t newest = reader.indexed_until(selection.list);
+    const std::uint64_t latest = reader.last_indexed_id(selection.list);
     std::size_t count = 0;
-    reader.find(selection, [&](std::uint64_t first, std::uint64_t last) {
-      count += std::min(last, newest) + 1 - std::min(first, newest + 1);
+    reader.for_each_candidate_range(selection, [&](std::uint64_t first, std::uint64_t last) {
+      count += std::min(last, latest) + 1 - std::min(first, latest + 1);
       return true;
     });
     return count;
@@ -74,7 +74,7 @@ class SearchIndex : public StateTest {
   }
 
   IndexWriter writer{file, 0};
-  std::size_t looked_at = 0;
+  std::size_t scanned = 0;
 
  private:
   TempDirectory other_directory_;
@@ -91,8 +91,8 @@ TEST_F(SearchIndex, FindsWhatASearchOfAllContentsFinds) {
     const std::string outer = word(), inner = word(), value = word(), name = word();
     const std::string content = fmt::format("{}:\n  {}: [{}, {}]\n  k: {}\n", outer, inner, word(), word(), value);
     const std::string config = fmt::format("{}/app{}/default/{}.yaml", i % 2 == 0 ? "dev" : "prod", i % 7, name);
-    done(commands.publish(config, content));
-    if (i % 9 == 0) done(commands.remove(config));
+    run_ok(commands.publish(config, content));
+    if (i % 9 == 0) run_ok(commands.remove(config));
     if (i == 30 || i == 50) catch_up();  // the newest ones are not in it
     texts.insert(texts.end(), {outer + "." + inner + "[1]", outer + ".k=" + value.substr(0, 6), name + ".ya",
                                content.substr(random() % content.size(), 1 + random() % 12)});
@@ -100,7 +100,7 @@ TEST_F(SearchIndex, FindsWhatASearchOfAllContentsFinds) {
   const Queries plain = without_index();
   std::size_t found = 0;
   for (const std::string& text : texts) {
-    using In = ConfigFilter::In;
+    using In = ConfigFilter::SearchTarget;
     for (const In in : {In::names, In::content, In::keys, In::all}) {
       const auto expected = search(plain, text_filter(text, in));
       EXPECT_EQ(search(queries, text_filter(text, in)), expected) << text;
@@ -114,29 +114,29 @@ TEST_F(SearchIndex, LooksOnlyAtConfigsWithTheWords) {
   publish_many(2100, 10'000);
   catch_up();
   EXPECT_THAT(search("timeout=11999"), ElementsAre("prod/app1999/default/a.yaml"));
-  EXPECT_EQ(looked_at, 1u);
+  EXPECT_EQ(scanned, 1u);
   EXPECT_THAT(search("nowhere"), IsEmpty());
-  EXPECT_EQ(looked_at, 0u);
+  EXPECT_EQ(scanned, 0u);
   EXPECT_EQ(search("IMEOU").size(), 2100u);
 
-  ConfigFilter of_one = text_filter("timeout", ConfigFilter::In::all);
-  of_one.scopes = {{"", "app7"}, {"dev", ""}};
-  EXPECT_THAT(search(queries, of_one), ElementsAre("prod/app7/default/a.yaml"));
+  ConfigFilter single_filter = text_filter("timeout", ConfigFilter::SearchTarget::all);
+  single_filter.scopes = {{"", "app7"}, {"dev", ""}};
+  EXPECT_THAT(search(queries, single_filter), ElementsAre("prod/app7/default/a.yaml"));
 }
 
 TEST_F(SearchIndex, HasTheNameOfASecretConfigButNotItsContent) {
-  done(commands.publish(kKey, "password: swordfish\n"));
+  run_ok(commands.publish(kAddress, "password: swordfish\n"));
   catch_up();
   const IndexReader::Selection password{.list = IndexedList::releases, .query = "swordf"};
   EXPECT_EQ(candidates(password), 1u);
 
-  done(commands.publish_uncompressed(kKey, "password: swordfish\n"));
+  run_ok(commands.publish_uncompressed(kAddress, "password: swordfish\n"));
   catch_up();
   EXPECT_EQ(candidates(password), 0u);
-  EXPECT_THAT(search("application.yaml"), ElementsAre(kKey));
-  EXPECT_THAT(search("swordfish"), ElementsAre(kKey)) << "it is opened";
+  EXPECT_THAT(search("application.yaml"), ElementsAre(kAddress));
+  EXPECT_THAT(search("swordfish"), ElementsAre(kAddress)) << "it is opened";
   for (const char* suffix : {"", "-wal"})
-    EXPECT_FALSE(read_file(index_file_of(file).string() + suffix).value().contains("ordfi")) << suffix;
+    EXPECT_FALSE(read_file(index_file_path(file).string() + suffix).value().contains("ordfi")) << suffix;
 }
 
 TEST_F(SearchIndex, DropsReplacedReleases) {
@@ -144,9 +144,9 @@ TEST_F(SearchIndex, DropsReplacedReleases) {
     publish_many(10, 100 * round);
     catch_up();
     // Their audit records are indexed too, and would soon be the larger part.
-    log::Command forget = commands.make();
-    forget.mutable_forget_history()->set_audit_until(audit().at(1).id);
-    done(forget);
+    log::Command purge = commands.make();
+    purge.mutable_purge_history()->set_max_audit_id(audit().at(1).id);
+    run_ok(purge);
   }
   EXPECT_LT(candidates({.list = IndexedList::releases, .query = "timeou"}), 150u);
   EXPECT_EQ(search("timeout").size(), 10u);
@@ -155,26 +155,26 @@ TEST_F(SearchIndex, DropsReplacedReleases) {
 TEST_F(SearchIndex, IsNotUsedForAnotherHistory) {
   const Path before = directory.path() / "before.db";
   ASSERT_TRUE(state->begin_snapshot().value()->write(before));
-  done(commands.publish(kKey, "color: green\n"));
+  run_ok(commands.publish(kAddress, "color: green\n"));
   catch_up();
   ASSERT_TRUE(state->restore(before));
-  done(commands.publish(kKey, "color: yellow\n"));  // with the same id
-  EXPECT_THAT(search("yellow"), ElementsAre(kKey));
+  run_ok(commands.publish(kAddress, "color: yellow\n"));  // with the same id
+  EXPECT_THAT(search("yellow"), ElementsAre(kAddress));
   catch_up();
   EXPECT_EQ(candidates({.list = IndexedList::releases, .query = "yellow"}), 1u);
 }
 
 TEST_F(SearchIndex, IsBuiltAgainIfItIsDamagedOrLost) {
-  done(commands.publish(kKey, "color: green\n"));
+  run_ok(commands.publish(kAddress, "color: green\n"));
   for (const bool is_lost : {false, true}) {
     ASSERT_TRUE(IndexWriter(file).step());  // and closed
     if (is_lost) {
-      std::filesystem::remove(index_file_of(file));
+      std::filesystem::remove(index_file_path(file));
     } else {
-      const std::string garbage(std::filesystem::file_size(index_file_of(file)) - 5000, 'x');
-      std::fstream(index_file_of(file), std::ios::in | std::ios::out).seekp(5000) << garbage;
+      const std::string garbage(std::filesystem::file_size(index_file_path(file)) - 5000, 'x');
+      std::fstream(index_file_path(file), std::ios::in | std::ios::out).seekp(5000) << garbage;
     }
-    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::In::all)), ElementsAre(kKey));
+    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::SearchTarget::all)), ElementsAre(kAddress));
     IndexWriter next(file);
     EXPECT_TRUE(next.step() || next.step());
     EXPECT_EQ(candidates({.list = IndexedList::releases, .query = "green"}), 1u);
@@ -194,32 +194,32 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
   }
   commit();
   const Queries plain = without_index();
-  const Wall early = wall(kStart + 100'000), late = wall(kStart + 600'000);
+  const Timestamp early = from_unix_ms(kStartTimeMs + 100'000), late = from_unix_ms(kStartTimeMs + 600'000);
   const auto records = [](const Queries& in, const AuditFilter& filter) {
     std::vector<std::uint64_t> ids;
     for (PageRequest page{.limit = 40, .cursor = {}};;) {
-      const auto found = in.audit(filter, page).value();
+      const auto found = in.list_audit_records(filter, page).value();
       for (const AuditRecord& record : found.items)
         ids.push_back(record.id);
       if (page.cursor = found.next; page.cursor.empty()) return ids;
     }
   };
   const auto with = [](auto member, auto value, AuditFilter filter = {}) { return filter.*member = value, filter; };
-  const AuditFilter of_rare = with(&AuditFilter::actor, "rare"), since_late = with(&AuditFilter::from, late);
+  const AuditFilter rare_filter = with(&AuditFilter::actor, "rare"), since_late = with(&AuditFilter::from, late);
   for (const AuditFilter& filter :
-       {of_rare, since_late, with(&AuditFilter::to, early), with(&AuditFilter::to, late, of_rare),
+       {rare_filter, since_late, with(&AuditFilter::to, early), with(&AuditFilter::to, late, rare_filter),
         with(&AuditFilter::outcome, "not_found"), with(&AuditFilter::action, "cluster.create"),
         with(&AuditFilter::target, "dev"), with(&AuditFilter::target, "app3"), with(&AuditFilter::target, "prod/app1"),
-        with(&AuditFilter::target, "prod/app1/default/a"), with(&AuditFilter::config_changes, true, of_rare)}) {
+        with(&AuditFilter::target, "prod/app1/default/a"), with(&AuditFilter::config_changes, true, rare_filter)}) {
     EXPECT_FALSE(records(plain, filter).empty());
     EXPECT_EQ(records(queries, filter), records(plain, filter));
   }
-  EXPECT_LT(candidates({.list = IndexedList::audit, .query = query_of_records(of_rare)}), 20u);
-  EXPECT_LE(candidates({.list = IndexedList::audit, .from = late}), kEntriesOfSpan);
+  EXPECT_LT(candidates({.list = IndexedList::audit, .query = build_audit_query(rare_filter)}), 20u);
+  EXPECT_LE(candidates({.list = IndexedList::audit, .from = late}), kEntriesPerSpan);
 
   const auto revisions = [](const Queries& in, const ChangeFilter& filter) {
     std::vector<Revision> all;
-    for (const auto& change : in.recent_changes(filter, {.limit = 1000, .cursor = {}}).value().items)
+    for (const auto& change : in.list_recent_changes(filter, {.limit = 1000, .cursor = {}}).value().items)
       all.push_back(change.revision);
     return all;
   };

@@ -22,9 +22,9 @@ namespace cc::state {
 namespace {
 
 // Of one step.
-constexpr std::uint64_t kRowsOfStep = 2000, kBytesOfStep = 512u << 10;
+constexpr std::uint64_t kRowsPerStep = 2000, kBytesPerStep = 512u << 10;
 
-constexpr std::uint64_t kWeightOfEntry = 200;  // beside its content
+constexpr std::uint64_t kEntryOverhead = 200;  // beside its content
 
 // The tables of an index have one of these prefixes.
 constexpr std::string_view kCurrentIndex = "", kNextIndex = "next_";
@@ -34,20 +34,20 @@ struct StoredIndex {
   IndexPosition position{};
   std::uint64_t first_release = 0;  // the newest one when it was begun
   std::uint64_t weight = 0;         // of all entries: about the bytes that they were made of
-  std::uint64_t weigh_at = 0;       // the weight at which it is next compared with that of the state
+  std::uint64_t recheck_weight = 0;       // the weight at which it is next compared with that of the state
   bool needs_rebuild = false;
 };
 
 // What one step adds.
 struct IndexBatch {
   std::vector<std::pair<std::uint64_t, std::string>> entries;                    // rows and their terms, in order
-  std::map<std::pair<IndexedList, std::uint64_t>, std::pair<Wall, Wall>> spans;  // oldest and newest time
+  std::map<std::pair<IndexedList, std::uint64_t>, std::pair<Timestamp, Timestamp>> spans;  // oldest and newest time
   std::uint64_t content_bytes = 0;
 
-  void add_time(IndexedList list, std::uint64_t number, Wall time) {
-    auto& [oldest, newest] = spans.try_emplace({list, number / kEntriesOfSpan}, time, time).first->second;
+  void add_time(IndexedList list, std::uint64_t number, Timestamp time) {
+    auto& [oldest, latest] = spans.try_emplace({list, number / kEntriesPerSpan}, time, time).first->second;
     oldest = std::min(oldest, time);
-    newest = std::max(newest, time);
+    latest = std::max(latest, time);
   }
 };
 
@@ -60,19 +60,19 @@ std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64
       "ON c.number = r.config WHERE r.id > ? ORDER BY r.id",
       after);
   while (ids.next()) {
-    const std::uint64_t id = ids.number(0);
-    if (ids.flag(2)) {
+    const std::uint64_t id = ids.get_uint(0);
+    if (ids.get_bool(2)) {
       ReleasePtr release;
-      if (!ids.flag(3)) {
+      if (!ids.get_bool(3)) {
         Rows row = select_releases<" FROM release WHERE id = ?">(state, id);
-        if (row.next()) release = read_release(state, row, ids.view(1));
+        if (row.next()) release = read_release(state, row, ids.get_view(1));
       }
       std::optional<std::string_view> content;
-      if (release) content = release->content.unguarded();
-      batch.entries.emplace_back(row_of_entry(IndexedList::releases, id), terms_of_config(ids.view(1), content));
+      if (release) content = release->content.unchecked_bytes();
+      batch.entries.emplace_back(entry_row_id(IndexedList::releases, id), build_config_terms(ids.get_view(1), content));
       batch.content_bytes += content.value_or("").size();
     }
-    if (++count == kRowsOfStep || batch.content_bytes >= kBytesOfStep) return id;
+    if (++count == kRowsPerStep || batch.content_bytes >= kBytesPerStep) return id;
   }
   return std::nullopt;
 }
@@ -81,9 +81,9 @@ std::optional<std::uint64_t> read_records_to_index(Database& state, std::uint64_
   std::uint64_t count = 0;
   for (Rows rows = state.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after); rows.next();) {
     const AuditRecord record = kAuditTable.read(rows);
-    batch.entries.emplace_back(row_of_entry(IndexedList::audit, record.id), terms_of_record(record));
+    batch.entries.emplace_back(entry_row_id(IndexedList::audit, record.id), build_audit_terms(record));
     batch.add_time(IndexedList::audit, record.id, record.time);
-    if (++count == kRowsOfStep) return record.id;
+    if (++count == kRowsPerStep) return record.id;
   }
   return std::nullopt;
 }
@@ -94,53 +94,53 @@ std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision aft
       "SELECT revision, environment, application, author, time FROM change_log WHERE revision > ? ORDER BY revision",
       after);
   for (Revision last = after; rows.next(); ++count) {
-    if (const Revision revision = rows.number(0); revision != last) {
-      if (count >= kRowsOfStep) return last;
+    if (const Revision revision = rows.get_uint(0); revision != last) {
+      if (count >= kRowsPerStep) return last;
       last = revision;
-      batch.entries.emplace_back(row_of_entry(IndexedList::changes, revision), "");
+      batch.entries.emplace_back(entry_row_id(IndexedList::changes, revision), "");
     }
-    batch.entries.back().second += terms_of_change(rows.view(1), rows.view(2), rows.view(3)) + ' ';
-    batch.add_time(IndexedList::changes, last, rows.time(4));
+    batch.entries.back().second += build_change_terms(rows.get_view(1), rows.get_view(2), rows.get_view(3)) + ' ';
+    batch.add_time(IndexedList::changes, last, rows.get_time(4));
   }
   return std::nullopt;
 }
 
 // Also if its previous release is no longer kept.
-bool has_config_that_became_secret(Database& state, std::uint64_t after, std::uint64_t until) {
+bool has_config_that_became_secret(Database& state, std::uint64_t after, std::uint64_t last_id) {
   return state
       .query(
           "SELECT 1 FROM release r WHERE id > ? AND id <= ? AND secret AND coalesce((SELECT NOT secret FROM release "
           "WHERE config = r.config AND version <= r.version AND id < r.id ORDER BY version DESC, id DESC LIMIT 1), "
           "id <> config)",
-          after, until)
+          after, last_id)
       .next();
 }
 
 // What a new index would have.
-std::uint64_t weight_of_state(Database& state) {
-  const std::uint64_t entries = state.number("SELECT count(*) FROM config WHERE deleted = 0") +
-                                state.number("SELECT sum(records) FROM audit_share") +
-                                state.number("SELECT count(*) FROM change_log");
-  return kWeightOfEntry * entries +
-         state.number("SELECT sum(r.size) FROM config c CROSS JOIN release r ON r.id = c.release WHERE NOT r.secret");
+std::uint64_t estimate_index_weight(Database& state) {
+  const std::uint64_t entries = state.query_uint("SELECT count(*) FROM config WHERE deleted = 0") +
+                                state.query_uint("SELECT sum(records) FROM audit_share") +
+                                state.query_uint("SELECT count(*) FROM change_log");
+  return kEntryOverhead * entries +
+         state.query_uint("SELECT sum(r.size) FROM config c CROSS JOIN release r ON r.id = c.release WHERE NOT r.secret");
 }
 
 // Advances `stored` to the end of the batch.
-IndexBatch read_index_batch(Database& state, const IndexPosition& newest, std::uint64_t slack, StoredIndex& stored) {
+IndexBatch read_index_batch(Database& state, const IndexPosition& latest, std::uint64_t max_stale_bytes, StoredIndex& stored) {
   IndexBatch batch;
-  const auto [release, record, revision] = stored.position.until;
-  stored.position = newest;
-  ListPositions& until = stored.position.until;
-  until = {read_releases_to_index(state, release, batch).value_or(until[0]),
-           read_records_to_index(state, record, batch).value_or(until[1]),
-           read_changes_to_index(state, revision, batch).value_or(until[2])};
-  if (has_config_that_became_secret(state, std::max(release, stored.first_release), until[0]))
+  const auto [release, record, revision] = stored.position.last_ids;
+  stored.position = latest;
+  ListPositions& last_ids = stored.position.last_ids;
+  last_ids = {read_releases_to_index(state, release, batch).value_or(last_ids[0]),
+           read_records_to_index(state, record, batch).value_or(last_ids[1]),
+           read_changes_to_index(state, revision, batch).value_or(last_ids[2])};
+  if (has_config_that_became_secret(state, std::max(release, stored.first_release), last_ids[0]))
     stored.needs_rebuild = true;
-  stored.weight += kWeightOfEntry * batch.entries.size() + batch.content_bytes;
-  if (stored.weight > stored.weigh_at) {
-    const std::uint64_t limit = 2 * weight_of_state(state) + slack;
+  stored.weight += kEntryOverhead * batch.entries.size() + batch.content_bytes;
+  if (stored.weight > stored.recheck_weight) {
+    const std::uint64_t limit = 2 * estimate_index_weight(state) + max_stale_bytes;
     if (stored.weight > limit) stored.needs_rebuild = true;
-    stored.weigh_at = std::max(limit, stored.weight + stored.weight / 8);
+    stored.recheck_weight = std::max(limit, stored.weight + stored.weight / 8);
   }
   return batch;
 }
@@ -150,22 +150,22 @@ std::optional<StoredIndex> read_stored_index(Database& index, std::string_view p
     return std::nullopt;
   SQLite::Statement statement = index.prepare(fmt::format("SELECT * FROM {}position", prefix));
   Rows rows(statement);
-  if (!rows.next() || rows.number(0) != kIndexFormat) return std::nullopt;
-  return StoredIndex{.position = {{rows.number(1), rows.number(2), rows.number(3)}, rows.number(4), rows.number(5)},
-                     .first_release = rows.number(6),
-                     .weight = rows.number(7),
-                     .weigh_at = rows.number(8),
-                     .needs_rebuild = rows.flag(9)};
+  if (!rows.next() || rows.get_uint(0) != kIndexFormat) return std::nullopt;
+  return StoredIndex{.position = {{rows.get_uint(1), rows.get_uint(2), rows.get_uint(3)}, rows.get_uint(4), rows.get_uint(5)},
+                     .first_release = rows.get_uint(6),
+                     .weight = rows.get_uint(7),
+                     .recheck_weight = rows.get_uint(8),
+                     .needs_rebuild = rows.get_bool(9)};
 }
 
 void drop_index(Database& index, std::string_view prefix) {
   for (const auto* table : {"terms", "spans", "position"})
-    index.execute(fmt::format("DROP TABLE IF EXISTS {}{}", prefix, table));
+    index.execute_script(fmt::format("DROP TABLE IF EXISTS {}{}", prefix, table));
 }
 
 void create_index(Database& index, std::string_view prefix) {
   drop_index(index, prefix);
-  index.execute(fmt::format(
+  index.execute_script(fmt::format(
       "CREATE VIRTUAL TABLE {0}terms USING fts5(text, content='', detail=none, columnsize=0, tokenize=\"ascii "
       "tokenchars '-_'\");"
       "CREATE TABLE {0}spans (list, span, oldest, newest, PRIMARY KEY (list, span)) WITHOUT ROWID;"
@@ -183,78 +183,78 @@ void write_index_batch(Database& index, std::string_view prefix, const IndexBatc
     entry.exec();
   }
   for (const auto& [span, times] : batch.spans) {
-    index.execute(fmt::format(
+    index.execute_script(fmt::format(
         "INSERT INTO {}spans VALUES ({}, {}, {}, {}) ON CONFLICT DO UPDATE "
         "SET oldest = min(oldest, excluded.oldest), newest = max(newest, excluded.newest)",
-        prefix, std::to_underlying(span.first), span.second, milliseconds(times.first), milliseconds(times.second)));
+        prefix, std::to_underlying(span.first), span.second, to_unix_ms(times.first), to_unix_ms(times.second)));
   }
-  const IndexPosition& at = stored.position;
-  index.execute(
+  const IndexPosition& position = stored.position;
+  index.execute_script(
       fmt::format("DELETE FROM {0}position; INSERT INTO {0}position VALUES ({1}, {2}, {3}, {4}, {5}, {6}, {7}, "
                   "{8}, {9}, {10})",
-                  prefix, kIndexFormat, at.until[0], at.until[1], at.until[2], at.witness, at.witness_hash,
-                  stored.first_release, stored.weight, stored.weigh_at, stored.needs_rebuild));
+                  prefix, kIndexFormat, position.last_ids[0], position.last_ids[1], position.last_ids[2], position.anchor_audit_id, position.anchor_hash,
+                  stored.first_release, stored.weight, stored.recheck_weight, stored.needs_rebuild));
 }
 
 void replace_current_index(Database& index) {
   drop_index(index, kCurrentIndex);
   for (const auto* table : {"terms", "spans", "position"})
-    index.execute(fmt::format("ALTER TABLE {0}{1} RENAME TO {1}", kNextIndex, table));
-  index.execute("PRAGMA incremental_vacuum");
+    index.execute_script(fmt::format("ALTER TABLE {0}{1} RENAME TO {1}", kNextIndex, table));
+  index.execute_script("PRAGMA incremental_vacuum");
 }
 
 // A state with less than the index has another history, of which the index has nothing.
-std::uint64_t entries_between(const ListPositions& indexed, const ListPositions& newest) {
+std::uint64_t entries_between(const ListPositions& indexed, const ListPositions& latest) {
   std::uint64_t count = 0;
-  for (std::size_t list = 0; list < kIndexedLists; ++list)
-    count += newest[list] - (indexed[list] <= newest[list] ? indexed[list] : 0);
+  for (std::size_t list = 0; list < kIndexedListCount; ++list)
+    count += latest[list] - (indexed[list] <= latest[list] ? indexed[list] : 0);
   return count;
 }
 
 }  // namespace
 
 struct IndexWriter::Impl {
-  Impl(Path state_file, std::uint64_t slack_) : states(std::move(state_file), 1), slack(slack_) {}
+  Impl(Path state_file, std::uint64_t stale_limit) : states(std::move(state_file), 1), max_stale_bytes(stale_limit) {}
 
   Progress step();
   void open();
   // Adds a batch to one of the two indexes. Begins it if it is missing or of another history.
-  StoredIndex advance(std::string_view prefix, IndexPosition& newest);
+  StoredIndex advance(std::string_view prefix, IndexPosition& latest);
 
   ReaderPool states;
-  const std::uint64_t slack;
-  const Path file = index_file_of(states.file());
-  std::atomic<bool> is_damaged = false;  // also queries can find that
-  const DamageWatch damage_watch{file, [this](const std::string&) { is_damaged = true; }};
+  const std::uint64_t max_stale_bytes;
+  const Path file = index_file_path(states.file());
+  std::atomic<bool> is_corrupt = false;  // also queries can find that
+  const CorruptionListener corruption_listener{file, [this](const std::string&) { is_corrupt = true; }};
   std::unique_ptr<Database> index;  // null after an error
   ListPositions indexed{};          // after the last step
 };
 
 void IndexWriter::Impl::open() {
-  if (is_damaged.exchange(false)) {
+  if (is_corrupt.exchange(false)) {
     index.reset();
-    const std::lock_guard no_reader_opens(state_file_mutex());
+    const std::lock_guard lock(state_file_mutex());
     std::error_code missing;
     for (const auto* suffix : {"-wal", "-shm", ""})
       std::filesystem::remove(file.string() + suffix, missing);
   }
   if (std::error_code unknown; index && std::filesystem::exists(file, unknown)) return;
   index.reset();
-  index = std::make_unique<Database>(file, Database::Access::write);
-  index->execute("PRAGMA secure_delete = ON; PRAGMA cache_size = -2000; PRAGMA journal_size_limit = 4194304");
+  index = std::make_unique<Database>(file, Database::OpenMode::write);
+  index->execute_script("PRAGMA secure_delete = ON; PRAGMA cache_size = -2000; PRAGMA journal_size_limit = 4194304");
 }
 
-StoredIndex IndexWriter::Impl::advance(std::string_view prefix, IndexPosition& newest) {
+StoredIndex IndexWriter::Impl::advance(std::string_view prefix, IndexPosition& latest) {
   std::optional<StoredIndex> stored = read_stored_index(*index, prefix);
   IndexBatch batch;
   bool is_new = false;
   {
-    const auto state = states.take({});
-    newest = IndexPosition::newest_of(*state);
-    is_new = !stored || !stored->position.is_of(*state);
-    if (is_new) stored = StoredIndex{.first_release = newest.until[0]};
-    if (!is_new && stored->position.until == newest.until) return *stored;
-    batch = read_index_batch(*state, newest, slack, *stored);
+    const auto state = states.acquire({});
+    latest = IndexPosition::read_latest(*state);
+    is_new = !stored || !stored->position.matches(*state);
+    if (is_new) stored = StoredIndex{.first_release = latest.last_ids[0]};
+    if (!is_new && stored->position.last_ids == latest.last_ids) return *stored;
+    batch = read_index_batch(*state, latest, max_stale_bytes, *stored);
   }
   if (is_new) create_index(*index, prefix);
   write_index_batch(*index, prefix, batch, *stored);
@@ -263,39 +263,39 @@ StoredIndex IndexWriter::Impl::advance(std::string_view prefix, IndexPosition& n
 
 IndexWriter::Progress IndexWriter::Impl::step() {
   open();
-  index->execute("BEGIN");
-  IndexPosition newest;
-  const StoredIndex current = advance(kCurrentIndex, newest);
-  Progress progress{.lag = entries_between(current.position.until, newest.until), .revision = newest.until[2]};
+  index->execute_script("BEGIN");
+  IndexPosition latest;
+  const StoredIndex current = advance(kCurrentIndex, latest);
+  Progress progress{.lag = entries_between(current.position.last_ids, latest.last_ids), .revision = latest.last_ids[2]};
   progress.is_rebuilding = current.needs_rebuild;
   bool was_replaced = false;
   if (!progress.is_rebuilding) {
     drop_index(*index, kNextIndex);
-  } else if (progress.lag == 0 && advance(kNextIndex, newest).position.until == newest.until) {
+  } else if (progress.lag == 0 && advance(kNextIndex, latest).position.last_ids == latest.last_ids) {
     replace_current_index(*index);
     was_replaced = true;
   }
-  index->execute("COMMIT");
-  indexed = current.position.until;
-  if (was_replaced) index->execute("PRAGMA wal_checkpoint(TRUNCATE)");  // it can have terms of a secret config
+  index->execute_script("COMMIT");
+  indexed = current.position.last_ids;
+  if (was_replaced) index->execute_script("PRAGMA wal_checkpoint(TRUNCATE)");  // it can have terms of a secret config
   return progress;
 }
 
-IndexWriter::IndexWriter(Path state_file, std::uint64_t slack)
-    : impl_(std::make_unique<Impl>(std::move(state_file), slack)) {}
+IndexWriter::IndexWriter(Path state_file, std::uint64_t max_stale_bytes)
+    : impl_(std::make_unique<Impl>(std::move(state_file), max_stale_bytes)) {}
 IndexWriter::~IndexWriter() = default;
 
 Result<IndexWriter::Progress> IndexWriter::step() {
-  auto progress = guarded(impl_->file, [&]() -> Result<Progress> { return impl_->step(); });
+  auto progress = catch_sqlite_errors(impl_->file, [&]() -> Result<Progress> { return impl_->step(); });
   if (progress) return progress;
   impl_->index.reset();
-  if (progress.error().code == Code::corruption || progress.error().code == Code::internal) impl_->is_damaged = true;
+  if (progress.error().code == Code::corruption || progress.error().code == Code::internal) impl_->is_corrupt = true;
   return progress;
 }
 
 Result<std::uint64_t> IndexWriter::lag() const {
-  return guarded(impl_->states.file(), [&]() -> Result<std::uint64_t> {
-    return entries_between(impl_->indexed, IndexPosition::newest_of(*impl_->states.take({})).until);
+  return catch_sqlite_errors(impl_->states.file(), [&]() -> Result<std::uint64_t> {
+    return entries_between(impl_->indexed, IndexPosition::read_latest(*impl_->states.acquire({})).last_ids);
   });
 }
 

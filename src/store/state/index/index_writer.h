@@ -14,8 +14,8 @@ namespace cc::state {
 
 class IndexWriter {
  public:
-  // `slack`: the entries of so many bytes may be outdated in any case.
-  explicit IndexWriter(Path state_file, std::uint64_t slack = 4u << 20);
+  // `max_stale_bytes`: the entries of so many bytes may be outdated in any case.
+  explicit IndexWriter(Path state_file, std::uint64_t max_stale_bytes = 4u << 20);
   ~IndexWriter();
 
   struct Progress {

@@ -27,28 +27,28 @@ enum class IndexedList : unsigned char {
   audit,     // by id
   changes,   // by revision
 };
-inline constexpr std::size_t kIndexedLists = 3;
-using ListPositions = std::array<std::uint64_t, kIndexedLists>;  // by list
+inline constexpr std::size_t kIndexedListCount = 3;
+using ListPositions = std::array<std::uint64_t, kIndexedListCount>;  // by list
 
 // The row of an entry in the table of terms.
-constexpr std::uint64_t row_of_entry(IndexedList list, std::uint64_t number) {
+constexpr std::uint64_t entry_row_id(IndexedList list, std::uint64_t number) {
   return std::uint64_t{std::to_underlying(list)} << 56 | number;
 }
 // The index knows the oldest and the newest time of so many consecutive numbers.
-inline constexpr std::uint64_t kEntriesOfSpan = 256;
+inline constexpr std::uint64_t kEntriesPerSpan = 256;
 
 // Terms are separated by blanks. Queries are expressions of FTS5; "" finds all.
 
 // `content`: nothing for a secret config.
-std::string terms_of_config(std::string_view key, std::optional<std::string_view> content);
-std::string query_of_secrets(const Scopes& scopes);
+std::string build_config_terms(std::string_view address, std::optional<std::string_view> content);
+std::string build_secret_query(const Scopes& scopes);
 // For the configs that have each of `texts` in their key or content, in upper or lower case.
-std::string query_of_configs(const Scopes& scopes, std::span<const std::string> texts);
+std::string build_config_query(const Scopes& scopes, std::span<const std::string> texts);
 
-std::string terms_of_record(const AuditRecord& record);
-std::string query_of_records(const AuditFilter& filter);
+std::string build_audit_terms(const AuditRecord& record);
+std::string build_audit_query(const AuditFilter& filter);
 
-std::string terms_of_change(std::string_view environment, std::string_view application, std::string_view author);
-std::string query_of_changes(const Scopes& scopes, std::string_view author);
+std::string build_change_terms(std::string_view environment, std::string_view application, std::string_view author);
+std::string build_change_query(const Scopes& scopes, std::string_view author);
 
 }  // namespace cc::state

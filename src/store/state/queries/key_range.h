@@ -12,44 +12,44 @@
 
 namespace cc::state {
 
-inline bool is_visible(const Visible& visible, std::string_view key) {
-  return !visible || visible(ConfigKey::of(parts_of(key)));
+inline bool is_visible(const VisibilityFilter& visible, std::string_view address) {
+  return !visible || visible(ConfigAddress::from_parts(split_address(address)));
 }
 
-class KeyRange {
+class AddressRange {
  public:
-  explicit KeyRange(const ConfigFilter& filter) : filter_(filter) {}
+  explicit AddressRange(const ConfigFilter& filter) : filter_(filter) {}
 
-  // Calls `each(rows)` for all selected rows after `after`, in order of key, until it returns false. The first column
-  // is the key. `rows_from(key)` must query all rows from a key on, in order of key. Text search in the content is up
-  // to `each`.
-  template <class RowsFrom, class Each>
-  void walk(const std::string& after, const RowsFrom& rows_from, const Each& each) const;
-  bool contains(std::string_view key) const { return matches_parts(key) && has_text(key); }
+  // Calls `visitor(rows)` for all selected rows after `after`, in order of key, until it returns false. The first column
+  // is the key. `seek(key)` must query all rows from a key on, in order of key. Text search in the content is up
+  // to `visitor`.
+  template <class SeekFn, class Visitor>
+  void scan(const std::string& after, const SeekFn& seek, const Visitor& visitor) const;
+  bool contains(std::string_view address) const { return matches_parts(address) && matches_text(address); }
 
  private:
-  static constexpr int kPassedBeforeSeeking = 16;  // a seek costs about as much as ten steps
+  static constexpr int kMaxSkippedBeforeSeek = 16;  // a seek costs about as much as ten steps
 
-  std::string start(const std::string& after) const;
-  bool matches_parts(std::string_view key) const;  // all conditions except text
-  bool has_text(std::string_view key) const;
+  std::string start_address(const std::string& after) const;
+  bool matches_parts(std::string_view address) const;  // all conditions except text
+  bool matches_text(std::string_view address) const;
   // The smallest key after a key that does not match, for which matches_parts() may be true.
-  std::optional<std::string> next_match(std::string_view key) const;
+  std::optional<std::string> next_match(std::string_view address) const;
 
   const ConfigFilter& filter_;
 };
 
-template <class RowsFrom, class Each>
-void KeyRange::walk(const std::string& after, const RowsFrom& rows_from, const Each& each) const {
-  for (std::optional<std::string> from = start(after); from;) {
-    Rows rows = rows_from(*std::exchange(from, std::nullopt));
-    for (int passed = 0; passed < kPassedBeforeSeeking && rows.next();) {
-      const std::string_view key = rows.view(0);
-      if (matches_parts(key)) {
-        passed = 0;
-        if (has_text(key) && !each(rows)) return;
-      } else if (++passed == kPassedBeforeSeeking) {
-        from = next_match(key);
+template <class SeekFn, class Visitor>
+void AddressRange::scan(const std::string& after, const SeekFn& seek, const Visitor& visitor) const {
+  for (std::optional<std::string> from = start_address(after); from;) {
+    Rows rows = seek(*std::exchange(from, std::nullopt));
+    for (int skipped = 0; skipped < kMaxSkippedBeforeSeek && rows.next();) {
+      const std::string_view address = rows.get_view(0);
+      if (matches_parts(address)) {
+        skipped = 0;
+        if (matches_text(address) && !visitor(rows)) return;
+      } else if (++skipped == kMaxSkippedBeforeSeek) {
+        from = next_match(address);
       }
     }
   }

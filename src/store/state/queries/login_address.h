@@ -5,8 +5,8 @@
 
 namespace cc::state {
 
-struct LoginAddress {
-  std::string user, address;
+struct LoginRecord {
+  std::string user, client_ip;
 };
 
 }  // namespace cc::state

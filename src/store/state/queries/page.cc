@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kMaxItems = 1000;
 
-std::unexpected<Error> unknown_cursor() {
+std::unexpected<Error> invalid_cursor_error() {
   return fail(errors::CursorInvalid{});
 }
 
@@ -20,19 +20,19 @@ Result<std::string> decode_cursor(const PageRequest& page, char kind) {
     return fail(errors::PageLimitOutOfRange{.limit = page.limit, .max = kMaxItems});
   if (page.cursor.empty()) return std::string();
   const auto text = from_base64url(page.cursor);
-  if (!text || text->size() < 2 || text->front() != kind) return unknown_cursor();
+  if (!text || text->size() < 2 || text->front() != kind) return invalid_cursor_error();
   return text->substr(1);
 }
 
-Result<std::uint64_t> decode_numbered_cursor(const PageRequest& page, char kind, std::uint64_t start) {
+Result<std::uint64_t> decode_numeric_cursor(const PageRequest& page, char kind, std::uint64_t start) {
   TRY(const std::string last, decode_cursor(page, kind));
   if (last.empty()) return start;
   const auto number = parse_uint(last, "cursor");
-  if (!number || *number > start) return unknown_cursor();
+  if (!number || *number > start) return invalid_cursor_error();
   return *number;
 }
 
-std::string make_cursor(char kind, std::string_view last) {
+std::string encode_cursor(char kind, std::string_view last) {
   return to_base64url(kind + std::string(last));
 }
 

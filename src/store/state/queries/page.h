@@ -11,22 +11,22 @@
 namespace cc::state {
 
 // Types of cursors for lists of releases and audit records, by number.
-constexpr char kByRelease = 'r';
-constexpr char kByRecord = 'u';
-constexpr char kByKey = 'k';  // of configs and drafts
+constexpr char kReleaseCursor = 'r';
+constexpr char kAuditCursor = 'u';
+constexpr char kAddressCursor = 'k';  // of configs and drafts
 
 // The position after which the page begins, from the cursor; "" at the start. invalid_argument for an invalid limit, or
 // a cursor of another list.
 Result<std::string> decode_cursor(const PageRequest& page, char kind);
-Result<std::uint64_t> decode_numbered_cursor(const PageRequest& page, char kind, std::uint64_t start);
+Result<std::uint64_t> decode_numeric_cursor(const PageRequest& page, char kind, std::uint64_t start);
 
-std::string make_cursor(char kind, std::string_view last);
+std::string encode_cursor(char kind, std::string_view last);
 
-// Adds an item until the page is full; then sets the cursor and returns false. `name` returns the position of an item.
-template <class T, class Name>
-bool add_to_page(Page<T>& page, std::size_t limit, char kind, T item, const Name& name) {
+// Adds an item until the page is full; then sets the cursor and returns false. `cursor_value` returns the position of an item.
+template <class T, class CursorFn>
+bool add_to_page(Page<T>& page, std::size_t limit, char kind, T item, const CursorFn& cursor_value) {
   if (page.items.size() == limit) {
-    page.next = make_cursor(kind, name(page.items.back()));
+    page.next = encode_cursor(kind, cursor_value(page.items.back()));
     return false;
   }
   page.items.push_back(std::move(item));

@@ -10,31 +10,31 @@ namespace cc::state {
 namespace {
 
 // flush() cannot be cancelled: it is called repeatedly with this limit.
-constexpr std::chrono::milliseconds kSearchTimeout = std::chrono::seconds(1);
+constexpr std::chrono::milliseconds kFlushAttemptTimeout = std::chrono::seconds(1);
 
 }  // namespace
 
-Queries::Queries(Path file, std::size_t connections, Flush flush)
-    : impl_(std::make_shared<const Impl>(std::move(file), connections, std::move(flush))) {}
-Queries::Queries(std::shared_ptr<const Impl> impl, Deadline until) : impl_(std::move(impl)), until_(std::move(until)) {}
+Queries::Queries(Path file, std::size_t max_connections, FlushCallback flush)
+    : impl_(std::make_shared<const Impl>(std::move(file), max_connections, std::move(flush))) {}
+Queries::Queries(std::shared_ptr<const Impl> impl, Deadline deadline) : impl_(std::move(impl)), deadline_(std::move(deadline)) {}
 Queries::~Queries() = default;
 
-Result<> Queries::Impl::flushed(const Deadline& until) const {
+Result<> Queries::Impl::wait_for_flush(const Deadline& deadline) const {
   for (;;) {
-    auto done = flush(std::min(until.left(), kSearchTimeout));
-    if (done || done.error().code != Code::timeout) return done;
-    if (until.passed()) {
+    auto result = flush(std::min(deadline.remaining(), kFlushAttemptTimeout));
+    if (result || result.error().code != Code::timeout) return result;
+    if (deadline.is_expired()) {
       return fail(errors::StateNotWrittenInTime{});
     }
   }
 }
 
-Queries Queries::until(Deadline deadline) const {
+Queries Queries::with_deadline(Deadline deadline) const {
   return {impl_, std::move(deadline)};
 }
 
-Result<std::string> Queries::check_command(std::string_view command) const {
-  return query([&](Database& db) { return state::check_command(db, command); });
+Result<std::string> Queries::dry_run_command(std::string_view command) const {
+  return query([&](Database& db) { return state::dry_run_command(db, command); });
 }
 
 }  // namespace cc::state

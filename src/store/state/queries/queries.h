@@ -42,7 +42,7 @@ namespace cc::state {
 class Database;
 class IndexReader;
 struct ChangeFilter;
-struct ChangeOfRevision;
+struct RevisionSummary;
 struct GrayPeriod;
 struct MappingChange;
 struct PublishedContent;
@@ -51,43 +51,43 @@ struct ConfigFilter {
   std::string environment, application, cluster;  // "" is any
   std::string prefix;                             // prefix of the name
   std::string text;                               // text to search; "" is any
-  enum class In : unsigned char {
+  enum class SearchTarget : unsigned char {
     names,      // in the key of the config
     content,    // in its content
     keys,       // in the keys of its document, such as server.port; case-insensitive
     all,        // in all of these; case-insensitive
     passwords,  // no text is searched, but passwords in clear text; matches have no text
-  } in = In::names;
+  } search_in = SearchTarget::names;
   // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
-  // stored bytes are searched. Each opened content leaves an audit record. So without `application`, only the names of
+  // stored bytes are searched. Each opened content leaves an audit record. So without `get_application`, only the names of
   // secret configs are searched if `secret_scopes` have more than kMaxSearchedSecrets.
-  std::function<std::optional<std::string>(std::string_view key, Version version, std::string_view content)> open{};
-  bool without_secrets = false;  // secret configs are left out
+  std::function<std::optional<std::string>(std::string_view address, ReleaseNumber release_number, std::string_view content)> decrypt{};
+  bool exclude_secrets = false;  // secret configs are left out
   // No config is visible outside of these.
   Scopes scopes{{"", ""}};
-  Scopes secret_scopes{{"", ""}};  // likewise for `open`
+  Scopes secret_scopes{{"", ""}};  // likewise for `decrypt`
   static constexpr std::size_t kMaxSearchedSecrets = 100;
 };
 
-struct FoundConfig : ReleaseInfo {
+struct ConfigSearchResult : ReleaseInfo {
   std::vector<TextMatch> matches{};  // matches in the content; for secret configs without the text of the lines
 };
 
 // State of the encryption of secret configs and drafts.
-struct Sealing {
-  std::uint64_t number = 0;  // number of the keyring; 0: there is none
+struct StoredKeyring {
+  std::uint64_t generation = 0;  // number of the keyring; 0: there is none
   std::string wrapped;       // the keyring; empty after a restore with another key, until the leader replaces it
 };
 
 // The change of one config in a commit.
 struct ConfigChange {
-  ReleaseInfo after;
-  Version before = 0;  // the version that was published before; 0: none
+  ReleaseInfo release;
+  ReleaseNumber previous_release = 0;  // the version that was published before; 0: none
 };
 
 // The release that the last import from another product has made, or has found equal.
 struct ImportedRelease {
-  std::string key;
+  std::string address;
   Revision revision = 0;
   std::string sha256;  // of the stored content, which is encrypted for a secret config
   std::string source;
@@ -96,190 +96,190 @@ struct ImportedRelease {
 // A change request with a scheduled publish.
 struct DueChangeRequest {
   std::uint64_t number = 0;
-  Wall due{};
+  Timestamp due_at{};
 };
 
 // The stored times of an access key.
-struct KeyTimes {
+struct AccessKeyTimes {
   std::string id;
-  Wall created{};
-  std::optional<Wall> expires{};
-  Wall last_used{};     // Wall{}: never
-  bool warned = false;  // of its expiry
+  Timestamp created_at{};
+  std::optional<Timestamp> expires_at{};
+  Timestamp last_used_at{};     // Wall{}: never
+  bool expiry_warned = false;  // of its expiry
 };
 
-struct PossibleApprovers {
+struct EligibleApprovers {
   std::vector<std::string> users{};   // the first ones, by name, whose approval would count for a config
-  std::set<ConfigKey> too_few_for{};  // the configs that need more approvals than there are such users
+  std::set<ConfigAddress> unapprovable_configs{};  // the configs that need more approvals than there are such users
 };
 
-struct RulesOfApplications {
+struct TeamRulesInfo {
   ChangeRules rules;
   std::vector<std::string> applications;
   std::vector<std::string> configs;  // the shared ones that the team owns: "application/name"
 };
 
 // Whether the caller may see a config; lists omit the others. Empty function: all are visible.
-using Visible = std::function<bool(const ConfigKey&)>;
+using VisibilityFilter = std::function<bool(const ConfigAddress&)>;
 
 class Queries {
  public:
   // `flush` is called before each query, with the time that it may take: after it has returned, the file has
   // everything that was acknowledged before.
-  using Flush = std::function<Result<>(std::chrono::milliseconds)>;
-  explicit Queries(Path file, std::size_t connections = 4, Flush flush = [](auto) { return Result<>(); });
+  using FlushCallback = std::function<Result<>(std::chrono::milliseconds)>;
+  explicit Queries(Path file, std::size_t max_connections = 4, FlushCallback flush = [](auto) { return Result<>(); });
   ~Queries();
   // The same queries with a deadline; after it they return `timeout`.
-  Queries until(Deadline deadline) const;
+  Queries with_deadline(Deadline deadline) const;
 
   // A search in contents reads a limited amount, so its page can end early: Page::remaining.
-  Result<Page<FoundConfig>> configs(const ConfigFilter& filter, const PageRequest& page, const Visible& visible) const;
-  // Newest first, with numbers (store/state/feed/projection_feed.h) greater than `newer_than`. not_found when the
+  Result<Page<ConfigSearchResult>> list_configs(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visible) const;
+  // Newest first, with numbers (store/state/feed/projection_feed.h) greater than `after_id`. not_found when the
   // config never existed.
-  Result<Page<ReleaseInfo>> history(const ConfigKey& key, const PageRequest& page, std::uint64_t newer_than = 0) const;
-  Result<ReleasePtr> release(const ConfigKey& key, Version version) const;
+  Result<Page<ReleaseInfo>> list_releases(const ConfigAddress& address, const PageRequest& page, std::uint64_t after_id = 0) const;
+  Result<ReleasePtr> get_release(const ConfigAddress& address, ReleaseNumber release_number) const;
   // See apply/pipeline_marks.h; 0 if there is none.
-  Result<Revision> pipeline_mark(const std::string& key) const;
+  Result<Revision> get_pipeline_mark(const std::string& address) const;
   // All changes of configs in one commit.
-  Result<std::vector<ConfigChange>> changes_in(Revision revision) const;
+  Result<std::vector<ConfigChange>> list_revision_changes(Revision revision) const;
   // Their number, also of those that were deleted since; only in the environment and application of `prefix`.
-  Result<std::uint64_t> releases_made_in(Revision revision, const std::string& prefix) const;
+  Result<std::uint64_t> count_revision_releases(Revision revision, const std::string& prefix) const;
   // Whether this node has the whole history of the config.
-  Result<bool> has_first_release(const ConfigKey& key) const;
+  Result<bool> has_full_history(const ConfigAddress& address) const;
   // See recent_changes.h.
-  Result<Page<ChangeOfRevision>> recent_changes(const ChangeFilter& filter, const PageRequest& page) const;
+  Result<Page<RevisionSummary>> list_recent_changes(const ChangeFilter& filter, const PageRequest& page) const;
   // Of those of the configs that exist. From the last commit, because it is called every second.
-  Result<std::vector<PublishedContent>> published_contents(const std::vector<std::string>& keys) const;
+  Result<std::vector<PublishedContent>> get_published_contents(const std::vector<std::string>& addresses) const;
   // Of the configs whose keys begin with `prefix`, in order of key.
-  Result<std::vector<ImportedRelease>> imported_releases(const std::string& prefix) const;
-  Result<Page<MigratedConfig>> migrated_configs(const std::string& prefix, const PageRequest& page,
-                                                const Visible& visible) const;
-  Result<Page<ImportMark>> import_marks(const std::string& prefix, const PageRequest& page) const;
-  Result<Sealing> sealing() const;
-  Result<std::vector<std::string>> token_keys() const;  // Identity::token_keys
-  Result<std::vector<User>> users() const;              // Identity::users
+  Result<std::vector<ImportedRelease>> list_imported_releases(const std::string& prefix) const;
+  Result<Page<MigratedConfig>> list_migrated_configs(const std::string& prefix, const PageRequest& page,
+                                                const VisibilityFilter& visible) const;
+  Result<Page<ImportMark>> list_import_marks(const std::string& prefix, const PageRequest& page) const;
+  Result<StoredKeyring> get_keyring() const;
+  Result<std::vector<std::string>> list_token_keys() const;  // IdentityData::list_token_keys
+  Result<std::vector<User>> list_users() const;              // IdentityData::users
   // Of the access keys that are neither revoked nor expired, by ID. From the last commit.
-  Result<std::vector<KeyTimes>> key_times(Wall now) const;
-  // KeyTimes::last_used of each of these access keys. From the last commit.
-  Result<std::vector<Wall>> last_key_uses(const std::vector<std::string>& ids) const;
-  // Calls `each` for all items of one state. Its first error ends that.
-  Result<> encrypted_items(const std::function<Result<>(EncryptedItem&)>& each) const;
-  Result<Draft> draft(const ConfigKey& key) const;
-  Result<Page<Draft>> drafts(const ConfigFilter& filter, const PageRequest& page,
-                             const Visible& visible) const;  // without content
+  Result<std::vector<AccessKeyTimes>> list_access_key_times(Timestamp now) const;
+  // AccessKeyTimes::last_used_at of each of these access keys. From the last commit.
+  Result<std::vector<Timestamp>> get_access_key_last_uses(const std::vector<std::string>& ids) const;
+  // Calls `visitor` for all items of one state. Its first error ends that.
+  Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const;
+  Result<Draft> get_draft(const ConfigAddress& address) const;
+  Result<Page<Draft>> list_drafts(const ConfigFilter& filter, const PageRequest& page,
+                             const VisibilityFilter& visible) const;  // without content
 
   // See model/change_request.h. Newest first, without contents; the visible part of each that has one.
-  Result<Page<ChangeRequest>> change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
-                                              const Visible& visible) const;
-  // With the contents that `with_content` selects, in their stored form; by default with all.
-  Result<ChangeRequest> change_request(std::uint64_t number, const Visible& with_content = {}) const;
+  Result<Page<ChangeRequest>> list_change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
+                                              const VisibilityFilter& visible) const;
+  // With the contents that `content_filter` selects, in their stored form; by default with all.
+  Result<ChangeRequest> get_change_request(std::uint64_t number, const VisibilityFilter& content_filter = {}) const;
   // Of its visible configs; nothing if it is closed.
-  Result<PossibleApprovers> possible_approvers(std::uint64_t number, const Visible& visible, std::size_t limit) const;
+  Result<EligibleApprovers> find_eligible_approvers(std::uint64_t number, const VisibilityFilter& visible, std::size_t limit) const;
   // For each team that has rules in an environment, and visible applications there. `visible` gets keys without cluster
   // and name.
-  Result<std::vector<RulesOfApplications>> rules_of_teams(const Visible& visible) const;
+  Result<std::vector<TeamRulesInfo>> list_team_rules(const VisibilityFilter& visible) const;
   // From the last commit, because it is called every second.
-  Result<std::vector<DueChangeRequest>> due_change_requests(Wall now) const;
-  // The gray releases of one config, or of all configs whose keys begin with `key`; by key, and in the order in which
-  // their rules are checked. GrayRelease::together_with is set only for one config.
-  Result<std::vector<GrayRelease>> gray_releases(const std::string& key, bool prefix, const Visible& visible) const;
-  // Without GrayRelease::together_with. For the leader, which asks often: while no steps are running, from the last
+  Result<std::vector<DueChangeRequest>> list_due_change_requests(Timestamp now) const;
+  // The gray releases of one config, or of all configs whose keys begin with `address`; by key, and in the order in which
+  // their rules are checked. GrayRelease::grouped_configs is set only for one config.
+  Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address, bool is_prefix, const VisibilityFilter& visible) const;
+  // Without GrayRelease::grouped_configs. For the leader, which asks often: while no steps are running, from the last
   // commit.
-  Result<std::vector<GrayRelease>> all_gray_releases() const;
+  Result<std::vector<GrayRelease>> list_all_gray_releases() const;
 
   // See gray/gray_periods.h. Of the running and the ended gray releases of the config, oldest first.
-  Result<std::vector<GrayPeriod>> gray_periods(const std::string& key) const;
+  Result<std::vector<GrayPeriod>> list_gray_periods(const std::string& address) const;
   // `revision`: GrayPeriod::content. Null if there is none, or if it is no longer kept.
-  Result<ReleasePtr> gray_content(const ConfigKey& key, Revision revision) const;
+  Result<ReleasePtr> get_gray_content(const ConfigAddress& address, Revision revision) const;
   // The contents that the gray releases of a config have had, newest first; and those of one revision, by key.
-  Result<std::vector<GrayContentInfo>> gray_contents(const ConfigKey& key) const;
-  Result<std::vector<GrayContentInfo>> gray_contents_in(Revision revision) const;
+  Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address) const;
+  Result<std::vector<GrayContentInfo>> list_revision_gray_contents(Revision revision) const;
 
   // With its visible configs. not_found if there are none, or if it has ended and is no longer in the recent changes.
-  Result<RolloutStatus> rollout(const std::string& name, const Visible& visible) const;
+  Result<RolloutStatus> get_rollout(const std::string& name, const VisibilityFilter& visible) const;
 
   // See apply/mapping_rows.h. The latest kMaxMappings, oldest first.
-  Result<std::vector<MappingChange>> mapping_changes() const;
+  Result<std::vector<MappingChange>> list_mapping_changes() const;
   // What the restore with this revision has restored; zeros if it is none.
   struct RestoredBackup {
     Revision revision = 0;
-    Wall time{};
+    Timestamp time{};
   };
-  Result<RestoredBackup> restored_backup(Revision restore) const;
+  Result<RestoredBackup> get_restored_backup(Revision restore_revision) const;
 
-  Result<std::vector<Environment>> environments() const;
-  Result<Page<Application>> applications(const PageRequest& page,
+  Result<std::vector<Environment>> list_environments() const;
+  Result<Page<Application>> list_applications(const PageRequest& page,
                                          const std::function<bool(const std::string& name)>& visible = {}) const;
-  Result<Application> application(const std::string& name) const;
+  Result<Application> get_application(const std::string& name) const;
   // Sets Application::changed: when a config of it was last changed in an environment in which it is visible. `visible`
   // gets keys without cluster and name.
-  Result<> add_last_changes(std::span<Application> applications, const Visible& visible) const;
+  Result<> fill_last_change_times(std::span<Application> applications, const VisibilityFilter& visible) const;
   // Empty if the revision has none there, or is no longer kept.
-  Result<std::string> comment_of(Revision revision, const std::string& environment,
+  Result<std::string> get_revision_comment(Revision revision, const std::string& environment,
                                  const std::string& application) const;
   // Whether a config of the application was ever published, also if the application was deleted.
   Result<bool> has_releases(const std::string& application) const;
   // The patterns for all applications first, if there are any, then by application.
-  Result<std::vector<EnvironmentKeys>> environment_keys() const;
-  Result<std::vector<Cluster>> clusters(const std::string& environment,
+  Result<std::vector<EnvironmentKeys>> list_environment_keys() const;
+  Result<std::vector<Cluster>> list_clusters(const std::string& environment,
                                         const std::string& application) const;  // "" is any
 
-  // Newest first, with numbers greater than `newer_than`.
-  Result<Page<AuditRecord>> audit(const AuditFilter& filter, const PageRequest& page,
-                                  std::uint64_t newer_than = 0) const;
+  // Newest first, with numbers greater than `after_id`.
+  Result<Page<AuditRecord>> list_audit_records(const AuditFilter& filter, const PageRequest& page,
+                                  std::uint64_t after_id = 0) const;
 
   // The addresses of successful logins from the stored audit records, newest first, without duplicates. From the last
   // commit.
-  Result<std::vector<LoginAddress>> recent_logins(std::size_t limit) const;
+  Result<std::vector<LoginRecord>> list_recent_logins(std::size_t limit) const;
 
   // Retention rules. Ages are measured by the cluster's clock (store/state/cluster_clock.h).
-  struct Keep {
-    std::uint64_t versions = 0;          // number of latest versions of each config
-    std::chrono::milliseconds audit{0};  // maximum age of audit records
+  struct RetentionPolicy {
+    std::uint64_t max_releases = 0;          // number of latest versions of each config
+    std::chrono::milliseconds audit_ttl{0};  // maximum age of audit records
     // How long a release is kept after it was replaced, a config after it was deleted, a change request after it was
     // closed, and an access key after it was revoked.
-    std::chrono::milliseconds age = std::chrono::milliseconds::max();
+    std::chrono::milliseconds history_ttl = std::chrono::milliseconds::max();
     // Revoked tokens are kept for this time, even if they have expired by this node's clock.
-    std::chrono::milliseconds tokens = std::chrono::hours(24);
-    std::uint64_t ended_keys = 1000;  // number of latest access keys that were revoked or have expired
+    std::chrono::milliseconds revoked_token_ttl = std::chrono::hours(24);
+    std::uint64_t max_inactive_access_keys = 1000;  // number of latest access keys that were revoked or have expired
   };
   // Rows that may be deleted, oldest first, up to a limit; with an archive, only rows that the archive has.
-  struct Forgettable {
-    std::vector<std::uint64_t> releases;         // ids of releases
-    std::vector<std::uint64_t> tombstones;       // of the configs of which nothing else is left after that
+  struct PurgeCandidates {
+    std::vector<std::uint64_t> release_ids;         // ids of releases
+    std::vector<std::uint64_t> tombstone_ids;       // of the configs of which nothing else is left after that
     std::vector<std::uint64_t> change_requests;  // numbers
-    std::string next;                            // `from` of the next call
-    std::uint64_t audit_until = 0;               // audit records up to this id
-    std::vector<std::string> tokens, keys;
+    std::string next_address;                            // `start_address` of the next call
+    std::uint64_t max_audit_id = 0;               // audit records up to this id
+    std::vector<std::string> tokens, access_keys;
     ArchiveProgress archived;              // as last reported to the state
     std::chrono::milliseconds elapsed{0};  // the time of the cluster's clock
   };
-  // Looks at the releases of some thousand configs, from the key `from` on.
-  Result<Forgettable> forgettable(const Keep& keep, Wall now, std::size_t limit, const std::string& from = {}) const;
-  Result<Forgotten> forgotten() const;
+  // Looks at the releases of some thousand configs, from the key `start_address` on.
+  Result<PurgeCandidates> find_purge_candidates(const RetentionPolicy& policy, Timestamp now, std::size_t limit, const std::string& start_address = {}) const;
+  Result<PurgeWatermark> get_purge_watermark() const;
   // Releases of this key with a lower id are those of an earlier config, which was forgotten.
-  Result<std::uint64_t> first_own_release(const ConfigKey& key) const;
+  Result<std::uint64_t> get_first_release_id(const ConfigAddress& address) const;
 
   // By name.
-  Result<std::vector<Subscription>> subscriptions() const;
+  Result<std::vector<Subscription>> list_subscriptions() const;
   // Newest first, of those in the given state. not_found when there is no such subscription.
-  Result<Page<Delivery>> deliveries(const std::string& subscription, std::optional<Delivery::State> state,
+  Result<Page<Delivery>> list_deliveries(const std::string& subscription, std::optional<Delivery::State> state,
                                     const PageRequest& page) const;
 
   // The error that the encoded log::Command would get if it were applied now. Otherwise the encoded log::Outcome, of
   // which only `dependents` is complete. Changes nothing.
-  Result<std::string> check_command(std::string_view command) const;
+  Result<std::string> dry_run_command(std::string_view command) const;
 
   // Totals that are cheap to calculate. From the last commit, so that they also work on a node that cannot write.
   struct Counts {
-    std::uint64_t environments, applications, releases, drafts, users, keys, audit_records;
+    std::uint64_t environments, applications, releases, drafts, users, access_keys, audit_records;
   };
   Result<Counts> counts() const;
 
   // A checksum of the whole state, to compare nodes: equal on all nodes that have applied the log up to the same entry.
   // Reads everything.
   struct Checksum {
-    std::uint64_t applied = 0;  // Raft index of the newest command in it
+    std::uint64_t applied_index = 0;  // Raft index of the newest command in it
     Revision revision = 0;
     std::string sha256;
   };
@@ -287,16 +287,16 @@ class Queries {
 
  private:
   struct Impl;
-  Queries(std::shared_ptr<const Impl> impl, Deadline until);
-  template <class Question>
-  std::invoke_result_t<const Question&, Database&> query(const Question& question) const;
-  template <class Question>
-  std::invoke_result_t<const Question&, Database&> query_committed(const Question& question) const;
-  template <class Question>
-  std::invoke_result_t<const Question&, Database&, const IndexReader&> query_indexed(const Question& question) const;
+  Queries(std::shared_ptr<const Impl> impl, Deadline deadline);
+  template <class QueryFn>
+  std::invoke_result_t<const QueryFn&, Database&> query(const QueryFn& query_fn) const;
+  template <class QueryFn>
+  std::invoke_result_t<const QueryFn&, Database&> query_committed(const QueryFn& query_fn) const;
+  template <class QueryFn>
+  std::invoke_result_t<const QueryFn&, Database&, const IndexReader&> query_indexed(const QueryFn& query_fn) const;
 
   std::shared_ptr<const Impl> impl_;
-  Deadline until_;
+  Deadline deadline_;
 };
 
 }  // namespace cc::state

@@ -7,25 +7,25 @@
 
 namespace cc::state {
 
-Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRequest& page,
-                                         std::uint64_t newer_than) const {
-  TRY(const std::uint64_t before, decode_numbered_cursor(page, kByRecord, std::numeric_limits<std::int64_t>::max()));
+Result<Page<AuditRecord>> Queries::list_audit_records(const AuditFilter& filter, const PageRequest& page,
+                                         std::uint64_t after_id) const {
+  TRY(const std::uint64_t before, decode_numeric_cursor(page, kAuditCursor, std::numeric_limits<std::int64_t>::max()));
   const IndexReader::Selection selection{.list = IndexedList::audit,
-                                         .query = query_of_records(filter),
+                                         .query = build_audit_query(filter),
                                          .from = filter.from,
                                          .to = filter.to,
-                                         .after = newer_than,
-                                         .before = before};
+                                         .after_id = after_id,
+                                         .before_id = before};
   return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<AuditRecord>> {
     Page<AuditRecord> found;
     const auto name = [](const AuditRecord& record) { return std::to_string(record.id); };
     AuditRecord record;
-    index.find(selection, [&](std::uint64_t first, std::uint64_t last) {
+    index.for_each_candidate_range(selection, [&](std::uint64_t first, std::uint64_t last) {
       // The tables are merged, newest first. With the filter in SQL, SQLite would first search each table for its
       // newest match, and read all of a table without a match.
       for (Rows rows = db.query(CC_ALL_AUDITS("id BETWEEN ?1 AND ?2") " ORDER BY id DESC", first, last); rows.next();) {
         kAuditTable.read(rows, record);
-        if (filter.selects(record) && !add_to_page(found, page.limit, kByRecord, record, name)) return false;
+        if (filter.matches(record) && !add_to_page(found, page.limit, kAuditCursor, record, name)) return false;
       }
       return true;
     });
@@ -33,9 +33,9 @@ Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRe
   });
 }
 
-Result<std::vector<LoginAddress>> Queries::recent_logins(std::size_t limit) const {
-  return query_committed([&](Database& db) -> Result<std::vector<LoginAddress>> {
-    std::vector<LoginAddress> logins;
+Result<std::vector<LoginRecord>> Queries::list_recent_logins(std::size_t limit) const {
+  return query_committed([&](Database& db) -> Result<std::vector<LoginRecord>> {
+    std::vector<LoginRecord> logins;
     // Only from the newest rows: the table has no limit, and the start of the node waits for this.
     Rows rows = db.query(
         "SELECT actor, address FROM (SELECT id, actor, address, action, outcome FROM attempt ORDER BY id DESC "
@@ -43,7 +43,7 @@ Result<std::vector<LoginAddress>> Queries::recent_logins(std::size_t limit) cons
         "ORDER BY max(id) DESC LIMIT ?",
         limit);
     while (rows.next())
-      logins.push_back({.user = rows.text(0), .address = rows.text(1)});
+      logins.push_back({.user = rows.get_string(0), .client_ip = rows.get_string(1)});
     return logins;
   });
 }

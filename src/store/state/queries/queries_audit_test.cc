@@ -17,9 +17,9 @@ class AuditQueries : public StateTest {};
 TEST_F(AuditQueries, FilterByUserActionTargetResultAndTime) {
   auto command = commands.publish("dev/shop/default/a.txt", "1", "text");
   command.set_actor("li");
-  done(command);
-  const Wall then{std::chrono::milliseconds(command.time_ms())};
-  done(commands.publish("dev/mail/default/a.txt", "1", "text"));
+  run_ok(command);
+  const Timestamp then{std::chrono::milliseconds(command.time_ms())};
+  run_ok(commands.publish("dev/mail/default/a.txt", "1", "text"));
   run(commands.remove("dev/mail/default/none.txt"));
 
   EXPECT_THAT(audit({.actor = "li", .action = "config.publish"}), SizeIs(1));
@@ -42,7 +42,7 @@ TEST_F(AuditQueries, ReturnPagesLatestFirst) {
   std::vector<Revision> revisions;
   PageRequest page{.limit = 3};
   do {
-    const auto got = queries.audit({.action = "config.publish"}, page).value();
+    const auto got = queries.list_audit_records({.action = "config.publish"}, page).value();
     for (const auto& item : got.items)
       revisions.push_back(item.revision);
     page.cursor = got.next;
@@ -52,14 +52,14 @@ TEST_F(AuditQueries, ReturnPagesLatestFirst) {
 
 TEST_F(AuditQueries, CombineChangesAndAttemptsInOneOrder) {
   for (int i = 0; i < 4; ++i) {
-    done(commands.publish("dev/shop/default/a.txt", std::to_string(i), "text"));
+    run_ok(commands.publish("dev/shop/default/a.txt", std::to_string(i), "text"));
     run(commands.remove("dev/shop/default/none.txt"));
   }
   std::vector<std::uint64_t> ids;
   std::vector<std::string> outcomes;
   PageRequest page{.limit = 3};
   do {
-    const auto got = queries.audit({.target = "dev/shop/default/"}, page).value();
+    const auto got = queries.list_audit_records({.target = "dev/shop/default/"}, page).value();
     for (const auto& item : got.items) {
       ids.push_back(item.id);
       outcomes.push_back(item.outcome);

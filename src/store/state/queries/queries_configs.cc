@@ -19,85 +19,85 @@
 namespace cc::state {
 namespace {
 
-constexpr int kInfoColumns = decltype(kReleaseTable)::kColumns;
+constexpr int kInfoColumns = decltype(kReleaseTable)::kColumnCount;
 
-ReleaseInfo read_info(const Rows& rows, std::string key) {
+ReleaseInfo read_info(const Rows& rows, std::string address) {
   ReleaseInfo info = kReleaseTable.read(rows);
-  info.key_text = std::move(key);
+  info.address_text = std::move(address);
   return info;
 }
 
-Result<std::uint64_t> number_of_config(Database& db, const ConfigKey& key) {
-  Rows rows = db.query("SELECT number FROM config WHERE key = ?", key.to_string());
-  if (!rows.next()) return fail(errors::ConfigNeverExisted{.key = key.to_string()});
-  return rows.number(0);
+Result<std::uint64_t> get_config_id(Database& db, const ConfigAddress& address) {
+  Rows rows = db.query("SELECT number FROM config WHERE key = ?", address.to_string());
+  if (!rows.next()) return fail(errors::ConfigNeverExisted{.key = address.to_string()});
+  return rows.get_uint(0);
 }
 
 // The id of the first release of this revision or a later one. Revisions grow with the ids, which may have gaps.
 std::uint64_t first_release_since(Database& db, Revision revision) {
-  const auto newest = [&] {
+  const auto latest = [&] {
     Rows rows = db.query("SELECT max(id) FROM release");
-    return rows.next() ? rows.number(0) : 0;
+    return rows.next() ? rows.get_uint(0) : 0;
   };
-  std::uint64_t from = 1, until = newest() + 1;
-  while (from < until) {
-    const std::uint64_t middle = from + (until - from) / 2;
+  std::uint64_t from = 1, end = latest() + 1;
+  while (from < end) {
+    const std::uint64_t middle = from + (end - from) / 2;
     Rows rows = db.query("SELECT id, revision FROM release WHERE id >= ? ORDER BY id LIMIT 1", middle);
-    if (rows.next() && rows.number(1) < revision) {
-      from = rows.number(0) + 1;
+    if (rows.next() && rows.get_uint(1) < revision) {
+      from = rows.get_uint(0) + 1;
     } else {
-      until = middle;
+      end = middle;
     }
   }
   return from;
 }
 
 // 0: no earlier version was published.
-Version version_before(Database& db, std::uint64_t config, std::uint64_t release, const ReleaseInfo& info) {
-  if (info.deleted) return info.version;
-  const FirstInRevision first = first_release_in_revision(db, config, {release, info.version}, info.revision);
+ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::uint64_t release, const ReleaseInfo& info) {
+  if (info.deleted) return info.number;
+  const ReleaseRef first = first_release_in_revision(db, config, {release, info.number}, info.revision);
   if (first.id == config) return 0;  // the number of a config is the id of its first release
   Rows rows = db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1",
                        config, first.id);
-  const bool was_deleted = rows.next() && rows.flag(0);
-  return was_deleted ? 0 : first.version - 1;
+  const bool was_deleted = rows.next() && rows.get_bool(0);
+  return was_deleted ? 0 : first.release_number - 1;
 }
 
 }  // namespace
 
-Result<Page<ReleaseInfo>> Queries::history(const ConfigKey& key, const PageRequest& page,
-                                           std::uint64_t newer_than) const {
-  TRY(const std::uint64_t before, decode_numbered_cursor(page, kByRelease, std::numeric_limits<std::int64_t>::max()));
+Result<Page<ReleaseInfo>> Queries::list_releases(const ConfigAddress& address, const PageRequest& page,
+                                           std::uint64_t after_id) const {
+  TRY(const std::uint64_t before, decode_numeric_cursor(page, kReleaseCursor, std::numeric_limits<std::int64_t>::max()));
   return query([&](Database& db) -> Result<Page<ReleaseInfo>> {
-    TRY(const std::uint64_t config, number_of_config(db, key));
+    TRY(const std::uint64_t config, get_config_id(db, address));
     Page<ReleaseInfo> found;
     std::uint64_t last = 0;
     // Versions and ids grow together; with this order the index is used without sorting.
     Rows rows =
         select_columns<kReleaseTable,
                        ", id FROM release WHERE config = ? AND id < ? AND id > ? ORDER BY version DESC, id DESC">(
-            db, config, before, newer_than);
+            db, config, before, after_id);
     while (rows.next()) {
       const auto name = [&](const ReleaseInfo&) { return std::to_string(last); };
-      if (!add_to_page(found, page.limit, kByRelease, read_info(rows, key.to_string()), name)) break;
-      last = rows.number(kInfoColumns);
+      if (!add_to_page(found, page.limit, kReleaseCursor, read_info(rows, address.to_string()), name)) break;
+      last = rows.get_uint(kInfoColumns);
     }
     return found;
   });
 }
 
-Result<ReleasePtr> Queries::release(const ConfigKey& key, Version version) const {
+Result<ReleasePtr> Queries::get_release(const ConfigAddress& address, ReleaseNumber release_number) const {
   return query([&](Database& db) -> Result<ReleasePtr> {
-    TRY(const std::uint64_t config, number_of_config(db, key));
+    TRY(const std::uint64_t config, get_config_id(db, address));
     Rows rows =
         select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
-            db, config, version);
-    if (!rows.next()) return fail(errors::VersionNotFound{.key = key.to_string(), .version = version});
-    return read_release(db, rows, key.to_string());
+            db, config, release_number);
+    if (!rows.next()) return fail(errors::VersionNotFound{.key = address.to_string(), .version = release_number});
+    return read_release(db, rows, address.to_string());
   });
 }
 
-Result<std::vector<ConfigChange>> Queries::changes_in(Revision revision) const {
+Result<std::vector<ConfigChange>> Queries::list_revision_changes(Revision revision) const {
   return query([&](Database& db) -> Result<std::vector<ConfigChange>> {
     std::vector<ConfigChange> found;
     Rows rows = select_columns<
@@ -105,65 +105,65 @@ Result<std::vector<ConfigChange>> Queries::changes_in(Revision revision) const {
         ", config, id, (SELECT key FROM config WHERE number = release.config) FROM release WHERE id >= ? ORDER BY id">(
         db, first_release_since(db, revision));
     while (rows.next()) {
-      ReleaseInfo info = read_info(rows, rows.text(kInfoColumns + 2));
+      ReleaseInfo info = read_info(rows, rows.get_string(kInfoColumns + 2));
       if (info.revision != revision) break;
-      if (is_imported_author(info.author) && was_never_served(db, rows.number(kInfoColumns + 1))) continue;
-      const Version before = version_before(db, rows.number(kInfoColumns), rows.number(kInfoColumns + 1), info);
-      found.push_back({.after = std::move(info), .before = before});
+      if (is_imported_author(info.author) && is_history_only(db, rows.get_uint(kInfoColumns + 1))) continue;
+      const ReleaseNumber before = previous_release_number(db, rows.get_uint(kInfoColumns), rows.get_uint(kInfoColumns + 1), info);
+      found.push_back({.release = std::move(info), .previous_release = before});
     }
     return found;
   });
 }
 
-Result<std::vector<std::string>> Queries::token_keys() const {
+Result<std::vector<std::string>> Queries::list_token_keys() const {
   return query([&](Database& db) -> Result<std::vector<std::string>> { return load_token_keys(db); });
 }
 
-Result<std::vector<User>> Queries::users() const {
+Result<std::vector<User>> Queries::list_users() const {
   return query([&](Database& db) -> Result<std::vector<User>> { return load_users(db); });
 }
 
-Result<Sealing> Queries::sealing() const {
-  return query([&](Database& db) -> Result<Sealing> {
+Result<StoredKeyring> Queries::get_keyring() const {
+  return query([&](Database& db) -> Result<StoredKeyring> {
     Rows rows = db.query("SELECT number, wrapped FROM keyring");
-    if (!rows.next()) return Sealing{};
-    return Sealing{.number = rows.number(0), .wrapped = rows.text(1)};
+    if (!rows.next()) return StoredKeyring{};
+    return StoredKeyring{.generation = rows.get_uint(0), .wrapped = rows.get_string(1)};
   });
 }
 
-Result<> Queries::encrypted_items(const std::function<Result<>(EncryptedItem&)>& each) const {
-  return query([&](Database& db) { return read_encrypted_items(db, each); });
+Result<> Queries::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const {
+  return query([&](Database& db) { return visit_encrypted_items(db, visitor); });
 }
 
-Result<Draft> Queries::draft(const ConfigKey& key) const {
+Result<Draft> Queries::get_draft(const ConfigAddress& address) const {
   return query([&](Database& db) -> Result<Draft> {
-    auto draft = find_draft(db, key.to_string());
-    if (!draft) return fail(errors::DraftNotFound{.key = key.to_string()});
+    auto draft = find_draft(db, address.to_string());
+    if (!draft) return fail(errors::DraftNotFound{.key = address.to_string()});
     return *std::move(draft);
   });
 }
 
-Result<Page<Draft>> Queries::drafts(const ConfigFilter& filter, const PageRequest& page, const Visible& visible) const {
-  TRY(const std::string after, decode_cursor(page, kByKey));
+Result<Page<Draft>> Queries::list_drafts(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visible) const {
+  TRY(const std::string after, decode_cursor(page, kAddressCursor));
   return query([&](Database& db) -> Result<Page<Draft>> {
     Page<Draft> found;
-    const auto drafts_from = [&](const std::string& key) {
-      return select_columns<kDraftTable, ", content FROM draft WHERE key >= ? ORDER BY key">(db, key);
+    const auto drafts_from = [&](const std::string& address) {
+      return select_columns<kDraftTable, ", content FROM draft WHERE key >= ? ORDER BY key">(db, address);
     };
-    KeyRange(filter).walk(after, drafts_from, [&](const Rows& rows) {
-      const std::string_view key = rows.view(0);
-      if (!is_visible(visible, key)) return true;
-      const std::string_view stored = rows.view(decltype(kDraftTable)::kColumns);
-      std::optional<std::string> opened;
-      if (filter.open && is_sealed(stored)) opened = filter.open(key, 0, stored).value_or("");
-      const std::string_view content = opened ? std::string_view(*opened) : stored;
-      if (filter.in == ConfigFilter::In::content && !content.contains(filter.text)) return true;
+    AddressRange(filter).scan(after, drafts_from, [&](const Rows& rows) {
+      const std::string_view address = rows.get_view(0);
+      if (!is_visible(visible, address)) return true;
+      const std::string_view stored = rows.get_view(decltype(kDraftTable)::kColumnCount);
+      std::optional<std::string> decrypted;
+      if (filter.decrypt && is_encrypted(stored)) decrypted = filter.decrypt(address, 0, stored).value_or("");
+      const std::string_view content = decrypted ? std::string_view(*decrypted) : stored;
+      if (filter.search_in == ConfigFilter::SearchTarget::content && !content.contains(filter.text)) return true;
       Draft draft = kDraftTable.read(rows);
-      if (opened) {
-        draft.size = opened->size();
-        draft.md5 = md5_hex(*opened);
+      if (decrypted) {
+        draft.size = decrypted->size();
+        draft.md5 = md5_hex(*decrypted);
       }
-      return add_to_page(found, page.limit, kByKey, std::move(draft), [](const Draft& each) { return each.key; });
+      return add_to_page(found, page.limit, kAddressCursor, std::move(draft), [](const Draft& entry) { return entry.address; });
     });
     return found;
   });

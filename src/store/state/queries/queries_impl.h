@@ -10,47 +10,47 @@
 namespace cc::state {
 
 struct Queries::Impl {
-  Impl(const Path& file, std::size_t limit, Flush settle_)
-      : connections(file, limit), index_connections(index_file_of(file), limit), flush(std::move(settle_)) {}
+  Impl(const Path& file, std::size_t limit, FlushCallback flush_callback)
+      : connections(file, limit), index_connections(index_file_path(file), limit), flush(std::move(flush_callback)) {}
 
-  Result<> flushed(const Deadline& until) const;
+  Result<> wait_for_flush(const Deadline& deadline) const;
 
   mutable ReaderPool connections, index_connections;
-  Flush flush;
+  FlushCallback flush;
 };
 
-// Runs `question(database)` in one read transaction that sees everything that was acknowledged before.
-template <class Question>
-std::invoke_result_t<const Question&, Database&> Queries::query(const Question& question) const {
-  TRYV(impl_->flushed(until_));
-  return query_committed(question);
+// Runs `query_fn(database)` in one read transaction that sees everything that was acknowledged before.
+template <class QueryFn>
+std::invoke_result_t<const QueryFn&, Database&> Queries::query(const QueryFn& query_fn) const {
+  TRYV(impl_->wait_for_flush(deadline_));
+  return query_committed(query_fn);
 }
 
-template <class Question>
-std::invoke_result_t<const Question&, Database&> Queries::query_committed(const Question& question) const {
-  return guarded(impl_->connections.file(), [&] {
-    const auto lease = impl_->connections.take(until_);
-    return question(*lease);
+template <class QueryFn>
+std::invoke_result_t<const QueryFn&, Database&> Queries::query_committed(const QueryFn& query_fn) const {
+  return catch_sqlite_errors(impl_->connections.file(), [&] {
+    const auto lease = impl_->connections.acquire(deadline_);
+    return query_fn(*lease);
   });
 }
 
-// Like query(), for `question(database, index)`. It is called once more if the index fails.
-template <class Question>
-std::invoke_result_t<const Question&, Database&, const IndexReader&> Queries::query_indexed(
-    const Question& question) const {
-  TRYV(impl_->flushed(until_));
-  return guarded(impl_->connections.file(), [&] {
-    const auto state = impl_->connections.take(until_);
+// Like query(), for `query_fn(database, index)`. It is called once more if the index fails.
+template <class QueryFn>
+std::invoke_result_t<const QueryFn&, Database&, const IndexReader&> Queries::query_indexed(
+    const QueryFn& query_fn) const {
+  TRYV(impl_->wait_for_flush(deadline_));
+  return catch_sqlite_errors(impl_->connections.file(), [&] {
+    const auto state = impl_->connections.acquire(deadline_);
     bool has_index = false;
     try {
-      const auto index = impl_->index_connections.take(until_);
+      const auto index = impl_->index_connections.acquire(deadline_);
       has_index = true;
-      return question(*state, IndexReader(*index, *state));
+      return query_fn(*state, IndexReader(*index, *state));
     } catch (const SQLite::Exception&) {
       if (has_index) throw;
-    } catch (const IndexFailure&) {  // NOLINT(bugprone-empty-catch): its writer replaces a damaged index
+    } catch (const IndexReadError&) {  // NOLINT(bugprone-empty-catch): its writer replaces a damaged index
     }
-    return question(*state, IndexReader());
+    return query_fn(*state, IndexReader());
   });
 }
 

@@ -5,31 +5,31 @@
 
 namespace cc::state {
 
-Result<std::vector<KeyTimes>> Queries::key_times(Wall now) const {
-  return query_committed([&](Database& db) -> Result<std::vector<KeyTimes>> {
-    std::vector<KeyTimes> all;
+Result<std::vector<AccessKeyTimes>> Queries::list_access_key_times(Timestamp now) const {
+  return query_committed([&](Database& db) -> Result<std::vector<AccessKeyTimes>> {
+    std::vector<AccessKeyTimes> times;
     Rows rows = db.query(
         "SELECT id, created, expires, last_used, warned FROM access_key "
         "WHERE revoked = 0 AND (expires IS NULL OR expires > ?) ORDER BY id",
-        milliseconds(now));
+        to_unix_ms(now));
     while (rows.next()) {
-      all.push_back({.id = rows.text(0),
-                     .created = rows.time(1),
-                     .expires = rows.null(2) ? std::optional<Wall>() : std::optional<Wall>(rows.time(2)),
-                     .last_used = rows.time(3),
-                     .warned = rows.flag(4)});
+      times.push_back({.id = rows.get_string(0),
+                     .created_at = rows.get_time(1),
+                     .expires_at = rows.is_null(2) ? std::optional<Timestamp>() : std::optional<Timestamp>(rows.get_time(2)),
+                     .last_used_at = rows.get_time(3),
+                     .expiry_warned = rows.get_bool(4)});
     }
-    return all;
+    return times;
   });
 }
 
-Result<std::vector<Wall>> Queries::last_key_uses(const std::vector<std::string>& ids) const {
-  return query_committed([&](Database& db) -> Result<std::vector<Wall>> {
-    std::vector<Wall> times;
+Result<std::vector<Timestamp>> Queries::get_access_key_last_uses(const std::vector<std::string>& ids) const {
+  return query_committed([&](Database& db) -> Result<std::vector<Timestamp>> {
+    std::vector<Timestamp> times;
     times.reserve(ids.size());
     for (const std::string& id : ids) {
       Rows rows = db.query("SELECT last_used FROM access_key WHERE id = ?", id);
-      times.push_back(rows.next() ? rows.time(0) : Wall{});
+      times.push_back(rows.next() ? rows.get_time(0) : Timestamp{});
     }
     return times;
   });

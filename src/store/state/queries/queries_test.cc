@@ -19,25 +19,25 @@ using testing::SizeIs;
 class Lists : public StateTest {
  protected:
   void publish_all(std::initializer_list<const char*> keys) {
-    for (const char* each : keys)
-      apply(commands.publish(each, std::string("content of ") + each, "text"));
+    for (const char* entry : keys)
+      apply(commands.publish(entry, std::string("content of ") + entry, "text"));
     commit();
   }
   // All pages combined, and their number.
-  template <class Ask>
-  std::vector<std::string> all(std::size_t limit, const Ask& ask, std::size_t* pages = nullptr) {
+  template <class Fetch>
+  std::vector<std::string> all(std::size_t limit, const Fetch& fetch, std::size_t* pages = nullptr) {
     std::vector<std::string> names;
     PageRequest request{.limit = limit};
     for (std::size_t count = 1;; ++count) {
-      const auto page = ask(request);
+      const auto page = fetch(request);
       EXPECT_TRUE(page) << page.error().message;
       if (!page) return names;
       EXPECT_LE(page->items.size(), limit);
       for (const auto& item : page->items) {
-        if constexpr (requires { item.key_text; }) {
-          names.push_back(item.key_text);
-        } else if constexpr (requires { item.key; }) {
-          names.push_back(item.key);
+        if constexpr (requires { item.address_text; }) {
+          names.push_back(item.address_text);
+        } else if constexpr (requires { item.address; }) {
+          names.push_back(item.address);
         } else {
           names.push_back(item.name);
         }
@@ -47,9 +47,9 @@ class Lists : public StateTest {
       request.cursor = page->next;
     }
   }
-  std::vector<std::string> configs(const ConfigFilter& filter, std::size_t limit = 1000, const Visible& visible = {},
+  std::vector<std::string> configs(const ConfigFilter& filter, std::size_t limit = 1000, const VisibilityFilter& visible = {},
                                    std::size_t* pages = nullptr) {
-    return all(limit, [&](const PageRequest& page) { return queries.configs(filter, page, visible); }, pages);
+    return all(limit, [&](const PageRequest& page) { return queries.list_configs(filter, page, visible); }, pages);
   }
 };
 
@@ -76,8 +76,8 @@ TEST_F(Lists, SearchInKeysOrContent) {
   apply(commands.publish("dev/shop/default/中文.yaml", "说明: 数据库\n"));
   commit();
   EXPECT_THAT(configs({.text = "jdbc"}), ElementsAre("dev/shop/default/jdbc.yaml"));
-  EXPECT_THAT(configs({.text = "jdbc", .in = ConfigFilter::In::content}), ElementsAre("dev/shop/default/app.yaml"));
-  EXPECT_THAT(configs({.text = "数据", .in = ConfigFilter::In::content}), ElementsAre("dev/shop/default/中文.yaml"));
+  EXPECT_THAT(configs({.text = "jdbc", .search_in = ConfigFilter::SearchTarget::content}), ElementsAre("dev/shop/default/app.yaml"));
+  EXPECT_THAT(configs({.text = "数据", .search_in = ConfigFilter::SearchTarget::content}), ElementsAre("dev/shop/default/中文.yaml"));
   EXPECT_THAT(configs({.text = "shop/def"}), SizeIs(3));
   EXPECT_THAT(configs({.text = "%"}), IsEmpty());
 }
@@ -89,24 +89,24 @@ TEST_F(Lists, SearchInNestedKeysAndReturnTheirPositions) {
   apply(secret);
   apply(commands.publish("dev/shop/default/port", "nothing", "text"));
   commit();
-  using In = ConfigFilter::In;
-  EXPECT_THAT(configs({.text = "8080", .in = In::keys}), IsEmpty());
-  EXPECT_THAT(configs({.text = "PORT", .in = In::all}), SizeIs(3));
-  const auto found = queries.configs({.text = "server.port", .in = In::all}, {}, {}).value().items;
+  using In = ConfigFilter::SearchTarget;
+  EXPECT_THAT(configs({.text = "8080", .search_in = In::keys}), IsEmpty());
+  EXPECT_THAT(configs({.text = "PORT", .search_in = In::all}), SizeIs(3));
+  const auto found = queries.list_configs({.text = "server.port", .search_in = In::all}, {}, {}).value().items;
   ASSERT_THAT(found, SizeIs(2));
   EXPECT_THAT(found[0].matches, ElementsAre(TextMatch{.line = 2, .text = "  port: 8080", .key = "server.port"}));
   EXPECT_THAT(found[1].matches, ElementsAre(TextMatch{.line = 1, .text = "", .key = "server.port"}));
-  EXPECT_THAT(queries.configs({.text = "port"}, {}, {}).value().items.at(0).matches, IsEmpty());
+  EXPECT_THAT(queries.list_configs({.text = "port"}, {}, {}).value().items.at(0).matches, IsEmpty());
 }
 
 TEST_F(Lists, ReturnPublishedConfigsWithoutDeletedOnes) {
-  done(commands.publish("dev/shop/default/a.txt", "1", "text"));
-  done(commands.publish("dev/shop/default/a.txt", "22", "text"));
-  done(commands.publish("dev/shop/default/b.txt", "x", "text"));
-  done(commands.remove("dev/shop/default/b.txt"));
-  const auto page = queries.configs({}, {}, {}).value();
+  run_ok(commands.publish("dev/shop/default/a.txt", "1", "text"));
+  run_ok(commands.publish("dev/shop/default/a.txt", "22", "text"));
+  run_ok(commands.publish("dev/shop/default/b.txt", "x", "text"));
+  run_ok(commands.remove("dev/shop/default/b.txt"));
+  const auto page = queries.list_configs({}, {}, {}).value();
   ASSERT_THAT(page.items, SizeIs(1));
-  EXPECT_EQ(page.items[0].version, 2);
+  EXPECT_EQ(page.items[0].number, 2);
   EXPECT_EQ(page.items[0].size, 2);
   EXPECT_EQ(page.items[0].sha256, sha256_hex("22"));
   EXPECT_EQ(page.items[0].author, "wang");
@@ -116,8 +116,8 @@ TEST_F(Lists, ReturnPagesOfAnySize) {
   std::vector<std::string> keys;
   for (int i = 0; i < 23; ++i)
     keys.push_back("dev/shop/default/" + std::to_string(i));
-  for (const auto& each : keys)
-    apply(commands.publish(each, "x", "text"));
+  for (const auto& entry : keys)
+    apply(commands.publish(entry, "x", "text"));
   commit();
   std::ranges::sort(keys);
   for (const std::size_t limit : {1u, 2u, 7u, 22u, 23u, 24u, 1000u}) {
@@ -131,80 +131,80 @@ TEST_F(Lists, HideUnreadableConfigsWithoutBreakingPages) {
   for (int i = 0; i < 50; ++i)
     apply(commands.publish("dev/app" + std::to_string(i % 5) + "/default/" + std::to_string(i), "x", "text"));
   commit();
-  const Visible one = [](const ConfigKey& each) { return each.application == "app3"; };
+  const VisibilityFilter item = [](const ConfigAddress& entry) { return entry.application == "app3"; };
   std::size_t pages = 0;
-  const auto seen = configs({}, 5, one, &pages);
+  const auto seen = configs({}, 5, item, &pages);
   EXPECT_THAT(seen, SizeIs(10));
   EXPECT_EQ(pages, 2);
-  for (const auto& each : seen)
-    EXPECT_TRUE(each.starts_with("dev/app3/")) << each;
-  EXPECT_THAT(configs({}, 5, [](const ConfigKey&) { return false; }, &pages), IsEmpty());
+  for (const auto& entry : seen)
+    EXPECT_TRUE(entry.starts_with("dev/app3/")) << entry;
+  EXPECT_THAT(configs({}, 5, [](const ConfigAddress&) { return false; }, &pages), IsEmpty());
   EXPECT_EQ(pages, 1);
 }
 
 TEST_F(Lists, RejectInvalidLimitsAndCursors) {
   for (const std::size_t limit : {std::size_t{0}, std::size_t{1001}})
-    EXPECT_EQ(queries.configs({}, {.limit = limit}, {}).error().code, Code::invalid_argument);
+    EXPECT_EQ(queries.list_configs({}, {.limit = limit}, {}).error().code, Code::invalid_argument);
   for (const char* cursor : {"x", "!!!!", "a2V5IQ=="}) {
-    EXPECT_EQ(queries.configs({}, {.cursor = cursor}, {}).error().code, Code::invalid_argument) << cursor;
-    EXPECT_EQ(queries.audit({}, {.cursor = cursor}).error().code, Code::invalid_argument) << cursor;
+    EXPECT_EQ(queries.list_configs({}, {.cursor = cursor}, {}).error().code, Code::invalid_argument) << cursor;
+    EXPECT_EQ(queries.list_audit_records({}, {.cursor = cursor}).error().code, Code::invalid_argument) << cursor;
   }
 }
 
 TEST_F(Lists, ContinueTheirPagesDespiteChanges) {
   publish_all({"dev/shop/default/a", "dev/shop/default/c", "dev/shop/default/e"});
-  const auto first = queries.configs({}, {.limit = 2}, {}).value();
-  done(commands.remove("dev/shop/default/c"));
+  const auto first = queries.list_configs({}, {.limit = 2}, {}).value();
+  run_ok(commands.remove("dev/shop/default/c"));
   publish_all({"dev/shop/default/b", "dev/shop/default/d"});
-  const auto second = queries.configs({}, {.limit = 2, .cursor = first.next}, {}).value();
+  const auto second = queries.list_configs({}, {.limit = 2, .cursor = first.next}, {}).value();
   ASSERT_THAT(second.items, SizeIs(2));
-  EXPECT_EQ(second.items[0].key_text, "dev/shop/default/d");
-  EXPECT_EQ(second.items[1].key_text, "dev/shop/default/e");
+  EXPECT_EQ(second.items[0].address_text, "dev/shop/default/d");
+  EXPECT_EQ(second.items[1].address_text, "dev/shop/default/e");
 }
 
 TEST_F(Lists, OmitTheContentOfDrafts) {
-  done(commands.save_draft("dev/shop/default/a.json", "{}", "json"));
-  done(commands.save_draft("dev/shop/default/b.txt", "hello", "text"));
-  done(commands.save_draft("prod/shop/default/b.txt", "hello", "text"));
-  const auto page = queries.drafts({.environment = "dev"}, {}, {}).value();
+  run_ok(commands.save_draft("dev/shop/default/a.json", "{}", "json"));
+  run_ok(commands.save_draft("dev/shop/default/b.txt", "hello", "text"));
+  run_ok(commands.save_draft("prod/shop/default/b.txt", "hello", "text"));
+  const auto page = queries.list_drafts({.environment = "dev"}, {}, {}).value();
   ASSERT_THAT(page.items, SizeIs(2));
-  EXPECT_EQ(page.items[0].key, "dev/shop/default/a.json");
+  EXPECT_EQ(page.items[0].address, "dev/shop/default/a.json");
   EXPECT_EQ(page.items[0].format, Format::json);
   EXPECT_EQ(page.items[0].content, "");
   EXPECT_EQ(page.items[0].size, 2);
   EXPECT_EQ(page.items[1].md5, md5_hex("hello"));
-  const auto hidden = [](const ConfigKey& each) { return each.environment == "prod"; };
-  EXPECT_THAT(all(1, [&](const PageRequest& request) { return queries.drafts({}, request, hidden); }),
+  const auto hidden = [](const ConfigAddress& entry) { return entry.environment == "prod"; };
+  EXPECT_THAT(all(1, [&](const PageRequest& request) { return queries.list_drafts({}, request, hidden); }),
               ElementsAre("prod/shop/default/b.txt"));
 }
 
 TEST_F(Lists, ReturnApplicationsInPages) {
   publish_all({"dev/c/default/x", "dev/a/default/x", "dev/b/default/x"});
-  EXPECT_THAT(all(2, [&](const PageRequest& page) { return queries.applications(page); }), ElementsAre("a", "b", "c"));
-  EXPECT_EQ(queries.application("d").error().code, Code::not_found);
+  EXPECT_THAT(all(2, [&](const PageRequest& page) { return queries.list_applications(page); }), ElementsAre("a", "b", "c"));
+  EXPECT_EQ(queries.get_application("d").error().code, Code::not_found);
 }
 
 TEST_F(Lists, FilterClusters) {
   publish_all({"dev/a/default/x", "dev/a/beijing/x", "prod/a/default/x", "prod/b/default/x"});
-  EXPECT_THAT(queries.clusters("", "").value(), SizeIs(4));
-  EXPECT_THAT(queries.clusters("dev", "").value(), SizeIs(2));
-  EXPECT_THAT(queries.clusters("", "a").value(), SizeIs(3));
-  EXPECT_THAT(queries.clusters("prod", "b").value(), SizeIs(1));
+  EXPECT_THAT(queries.list_clusters("", "").value(), SizeIs(4));
+  EXPECT_THAT(queries.list_clusters("dev", "").value(), SizeIs(2));
+  EXPECT_THAT(queries.list_clusters("", "a").value(), SizeIs(3));
+  EXPECT_THAT(queries.list_clusters("prod", "b").value(), SizeIs(1));
 }
 
 TEST_F(StateTest, CountsConfigs) {
-  done(commands.publish("dev/shop/default/a.txt", "1", "text"));
-  done(commands.publish("dev/shop/default/a.txt", "2", "text"));
-  done(commands.publish("dev/shop/default/b.txt", "2", "text"));
-  done(commands.remove("dev/shop/default/b.txt"));
-  done(commands.save_draft("dev/shop/default/c.txt", "2", "text"));
+  run_ok(commands.publish("dev/shop/default/a.txt", "1", "text"));
+  run_ok(commands.publish("dev/shop/default/a.txt", "2", "text"));
+  run_ok(commands.publish("dev/shop/default/b.txt", "2", "text"));
+  run_ok(commands.remove("dev/shop/default/b.txt"));
+  run_ok(commands.save_draft("dev/shop/default/c.txt", "2", "text"));
   const auto counts = queries.counts().value();
   EXPECT_EQ(counts.environments, 3);
   EXPECT_EQ(counts.applications, 1);
   EXPECT_EQ(counts.releases, 4);
   EXPECT_EQ(counts.drafts, 1);
   EXPECT_EQ(counts.users, 1);
-  EXPECT_EQ(counts.keys, 0);
+  EXPECT_EQ(counts.access_keys, 0);
   EXPECT_EQ(counts.audit_records, audit().size());
 }
 
@@ -218,8 +218,8 @@ TEST_F(StateTest, RunsQueriesOnSeveralThreadsWhileApplying) {
         const auto counts = queries.counts();
         ASSERT_TRUE(counts) << counts.error().message;
         ASSERT_EQ(counts->releases % 10, 0);                            // batches are atomic
-        const std::uint64_t of_places = counts->releases == 0 ? 0 : 2;  // application and cluster
-        ASSERT_EQ(counts->audit_records, before.audit_records + of_places + counts->releases);
+        const std::uint64_t scope_records = counts->releases == 0 ? 0 : 2;  // application and cluster
+        ASSERT_EQ(counts->audit_records, before.audit_records + scope_records + counts->releases);
       }
     });
   }
@@ -243,11 +243,11 @@ TEST_F(Lists, AgreeWithASimpleModel) {
         fmt::format("{}/{}/{}/{}", kEnvironments[any(3)], kParts[any(6)], kParts[any(6)],
                     any(3) == 0 ? fmt::format("{}/{}", kParts[any(6)], i) : fmt::format("{}{}", kParts[any(6)], i)));
   }
-  std::vector<std::pair<std::string, ConfigKey>> parsed;
-  for (const auto& each : keys) {
-    apply(commands.publish(each, "x", "text"));
-    apply(commands.save_draft(each, "x", "text"));
-    parsed.emplace_back(each, key(each));
+  std::vector<std::pair<std::string, ConfigAddress>> parsed;
+  for (const auto& entry : keys) {
+    apply(commands.publish(entry, "x", "text"));
+    apply(commands.save_draft(entry, "x", "text"));
+    parsed.emplace_back(entry, make_address(entry));
   }
   commit();
   for (int round = 0; round < 300; ++round) {
@@ -258,27 +258,27 @@ TEST_F(Lists, AgreeWithASimpleModel) {
     if (any(2) == 0) filter.prefix = kParts[any(6)];
     if (any(4) == 0) filter.text = kParts[any(6)];
     std::vector<std::string> expected;
-    const auto is = [](const std::string& wanted, const std::string& part) { return wanted.empty() || wanted == part; };
-    for (const auto& [each, parts] : parsed) {
+    const auto is = [](const std::string& pattern, const std::string& part) { return pattern.empty() || pattern == part; };
+    for (const auto& [entry, parts] : parsed) {
       if (is(filter.environment, parts.environment) && is(filter.application, parts.application) &&
-          is(filter.cluster, parts.cluster) && parts.name.starts_with(filter.prefix) && each.contains(filter.text)) {
-        expected.push_back(each);
+          is(filter.cluster, parts.cluster) && parts.name.starts_with(filter.prefix) && entry.contains(filter.text)) {
+        expected.push_back(entry);
       }
     }
     const std::size_t limit = 1 + any(100);
     ASSERT_EQ(configs(filter, limit), expected) << round;
-    ASSERT_EQ(all(limit, [&](const PageRequest& page) { return queries.drafts(filter, page, {}); }), expected) << round;
+    ASSERT_EQ(all(limit, [&](const PageRequest& page) { return queries.list_drafts(filter, page, {}); }), expected) << round;
   }
 }
 
 // Costs are counted, not timed: Queries checks the clock every thousand instructions of SQLite.
 class CountingClock final : public Clock {
  public:
-  Mono now() const override {
+  SteadyTime now() const override {
     ++looks_;
     return {};
   }
-  Wall wall() const override { return {}; }
+  Timestamp wall_time() const override { return {}; }
   int looks() const { return std::exchange(looks_, 0); }
 
  private:
@@ -286,27 +286,27 @@ class CountingClock final : public Clock {
 };
 
 TEST_F(Lists, TakeTimeProportionalToTheResult) {
-  constexpr int kApplications = 100, kEach = 100;
-  for (int i = 0; i < kApplications * kEach; ++i)
-    apply(commands.publish(fmt::format("{}/{}/{}/{}", i % 2 == 0 ? "dev" : "prod", i / kEach, i % 10, i), "x", "text"));
+  constexpr int kApplications = 100, kConfigsPerApplication = 100;
+  for (int i = 0; i < kApplications * kConfigsPerApplication; ++i)
+    apply(commands.publish(fmt::format("{}/{}/{}/{}", i % 2 == 0 ? "dev" : "prod", i / kConfigsPerApplication, i % 10, i), "x", "text"));
   commit();
   const CountingClock clock;
-  const Queries counted = queries.until({clock, Mono::max()});
-  const auto cost = [&](const auto& ask) {
-    ask();
+  const Queries counted = queries.with_deadline({clock, SteadyTime::max()});
+  const auto cost = [&](const auto& fetch) {
+    fetch();
     return clock.looks();
   };
-  const int everything = cost([&] { EXPECT_TRUE(counted.configs({.text = "nowhere"}, {}, {})); });
+  const int everything = cost([&] { EXPECT_TRUE(counted.list_configs({.text = "nowhere"}, {}, {})); });
   EXPECT_GE(everything, 50);
-  EXPECT_LE(cost([&] { EXPECT_THAT(counted.configs({.application = "7"}, {}, {})->items, SizeIs(kEach)); }),
+  EXPECT_LE(cost([&] { EXPECT_THAT(counted.list_configs({.application = "7"}, {}, {})->items, SizeIs(kConfigsPerApplication)); }),
             everything / 10);
   EXPECT_LE(cost([&] {
-              EXPECT_THAT(counted.configs({.environment = "dev", .cluster = "4"}, {.limit = 10}, {})->items,
+              EXPECT_THAT(counted.list_configs({.environment = "dev", .cluster = "4"}, {.limit = 10}, {})->items,
                           SizeIs(10));
             }),
             everything / 10);
-  EXPECT_LE(cost([&] { EXPECT_THAT(counted.clusters("", "7").value(), SizeIs(10)); }), everything / 10);
-  EXPECT_LE(cost([&] { EXPECT_EQ(counted.counts()->releases, kApplications * kEach); }), everything / 10);
+  EXPECT_LE(cost([&] { EXPECT_THAT(counted.list_clusters("", "7").value(), SizeIs(10)); }), everything / 10);
+  EXPECT_LE(cost([&] { EXPECT_EQ(counted.counts()->releases, kApplications * kConfigsPerApplication); }), everything / 10);
 }
 
 class Deadlines : public StateTest {
@@ -322,59 +322,59 @@ class Deadlines : public StateTest {
 };
 
 TEST_F(Deadlines, StopASlowQueryButNotTheNext) {
-  const Queries hurried = queries.until(in(std::chrono::seconds(10)));
-  const auto slow = [&](const ConfigKey&) {
+  const Queries hurried = queries.with_deadline(in(std::chrono::seconds(10)));
+  const auto slow = [&](const ConfigAddress&) {
     clock.advance(std::chrono::seconds(1));
     return true;
   };
-  EXPECT_EQ(hurried.configs({}, {.limit = 1000}, slow).error().code, Code::timeout);
-  EXPECT_EQ(hurried.audit({.actor = "nobody"}, {}).error().code, Code::timeout);
-  EXPECT_EQ(hurried.configs({.text = "nothing", .in = ConfigFilter::In::content}, {}, {}).error().code, Code::timeout);
-  EXPECT_THAT(queries.configs({}, {.limit = 1000}, slow).value().items, SizeIs(200)) << "on the same connection";
+  EXPECT_EQ(hurried.list_configs({}, {.limit = 1000}, slow).error().code, Code::timeout);
+  EXPECT_EQ(hurried.list_audit_records({.actor = "nobody"}, {}).error().code, Code::timeout);
+  EXPECT_EQ(hurried.list_configs({.text = "nothing", .search_in = ConfigFilter::SearchTarget::content}, {}, {}).error().code, Code::timeout);
+  EXPECT_THAT(queries.list_configs({}, {.limit = 1000}, slow).value().items, SizeIs(200)) << "on the same connection";
 }
 
 TEST_F(Deadlines, EndTheWaitForAConnection) {
-  const Queries one(file, 1);
+  const Queries item(file, 1);
   std::latch taken(1), released(1);
   std::jthread holding([&] {
-    const auto hold = [&, first = true](const ConfigKey&) mutable {
+    const auto hold = [&, first = true](const ConfigAddress&) mutable {
       if (std::exchange(first, false)) {
         taken.count_down();
         released.wait();
       }
       return true;
     };
-    EXPECT_TRUE(one.configs({}, {}, hold));
+    EXPECT_TRUE(item.list_configs({}, {}, hold));
   });
   taken.wait();
-  EXPECT_EQ(one.until(in(std::chrono::milliseconds(1))).counts().error().code, Code::timeout);
+  EXPECT_EQ(item.with_deadline(in(std::chrono::milliseconds(1))).counts().error().code, Code::timeout);
   released.count_down();
-  EXPECT_TRUE(one.counts());
+  EXPECT_TRUE(item.counts());
 }
 
 TEST_F(Deadlines, EndTheWaitForACommit) {
   int waits = 0;
   std::chrono::milliseconds timeout{};
-  const Queries waiting(file, 1, [&](std::chrono::milliseconds given) -> Result<> {
-    timeout = given;
-    clock.advance(given);
+  const Queries waiting(file, 1, [&](std::chrono::milliseconds flush_timeout) -> Result<> {
+    timeout = flush_timeout;
+    clock.advance(flush_timeout);
     if (++waits == 3) return {};
     return fail(Code::timeout, "not yet");
   });
-  EXPECT_TRUE(waiting.environments());
+  EXPECT_TRUE(waiting.list_environments());
   EXPECT_EQ(waits, 3);
   waits = 0;
-  EXPECT_EQ(waiting.until(in(std::chrono::milliseconds(1200))).environments().error().code, Code::timeout);
+  EXPECT_EQ(waiting.with_deadline(in(std::chrono::milliseconds(1200))).list_environments().error().code, Code::timeout);
   EXPECT_EQ(waits, 2);
   EXPECT_EQ(timeout, std::chrono::milliseconds(200));
 }
 
 TEST_F(Deadlines, PassImmediatelyAfterAStopRequest) {
   std::stop_source source;
-  const Queries called_off = queries.until({clock, Mono::max(), source.get_token()});
-  EXPECT_TRUE(called_off.audit({.actor = "nobody"}, {}));
+  const Queries called_off = queries.with_deadline({clock, SteadyTime::max(), source.get_token()});
+  EXPECT_TRUE(called_off.list_audit_records({.actor = "nobody"}, {}));
   source.request_stop();
-  EXPECT_EQ(called_off.audit({.actor = "nobody"}, {}).error().code, Code::timeout);
+  EXPECT_EQ(called_off.list_audit_records({.actor = "nobody"}, {}).error().code, Code::timeout);
 }
 
 }  // namespace

@@ -18,14 +18,14 @@ std::vector<Grant> read_grant_rows(Rows rows);
 std::optional<User> find_enabled_user(Database& database, const std::string& name);
 
 // The user's own grants and those of its teams. Empty for a user who is disabled or does not exist.
-std::vector<Grant> grants_of(Database& database, const std::string& user);
+std::vector<Grant> load_effective_grants(Database& database, const std::string& user);
 
 // Whether the grants give the permission for all of this scope. An empty name stands for all. `config`: its name.
 bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
                 std::string_view environment, std::string_view application, std::string_view config = {});
 
 // Whether there is such a user, who is disabled or lacks the permission for this scope.
-bool lacks_permission(Database& database, const std::string& user, Permission permission, std::string_view environment,
+bool is_user_denied(Database& database, const std::string& user, Permission permission, std::string_view environment,
                       std::string_view application);
 
 }  // namespace cc::state

@@ -21,58 +21,58 @@ class IndexReader;
 
 struct ChangeFilter {
   Scopes scopes{{"", ""}};
-  std::optional<Wall> since{}, until{};  // since <= time < until
+  std::optional<Timestamp> since{}, until{};  // since <= time < until
   std::string author{};                  // "": any
-  bool emergency = false;                // only emergencies
+  bool emergency_only = false;                // only emergencies
 };
 
 struct ChangedConfig {
-  std::string key{};
-  Version version_before = 0, version_after = 0;  // 0: it does not exist. For a gray release both are 0, or its base
+  std::string address{};
+  ReleaseNumber old_release_number = 0, new_release_number = 0;  // 0: it does not exist. For a gray release both are 0, or its base
   // As stored. Null if there is none, if it is no longer kept, or if the page has too many bytes of contents.
   ReleasePtr before{}, after{};
   bool secret = false;  // before, after or now
-  bool changed_since = false;
+  bool superseded = false;
 };
 
 // See log::RecordFailure. For a gray release: why the leader has abandoned or paused it.
-struct FailureOfChange {
-  std::string key{}, reason{};
+struct ChangeFailure {
+  std::string address{}, reason{};
   bool inconclusive = false;
-  bool changed_since = false;  // the config, or the paused gray release
+  bool superseded = false;  // the config, or the paused gray release
 };
 
 // The published release of a config, for the job that watches its instances.
 struct PublishedContent {
-  enum class Mark : unsigned char { none, inconclusive, conclusive };
+  enum class FailureMark : unsigned char { none, inconclusive, conclusive };
 
-  std::string key{};
+  std::string address{};
   Revision revision = 0;
-  Revision content = 0;  // content_id()
-  Wall time{};
+  Revision content_id = 0;  // content_id()
+  Timestamp time{};
   bool has_newer_gray = false;  // a gray release has changed since
-  Mark mark = Mark::none;       // by log::RecordFailure, also for another config of its application and revision
+  FailureMark failure_mark = FailureMark::none;       // by log::RecordFailure, also for another config of its application and revision
 };
 
 // One revision, as far as it is within the scopes.
-struct ChangeOfRevision {
-  static constexpr std::size_t kListedConfigs = 5;
+struct RevisionSummary {
+  static constexpr std::size_t kMaxListedConfigs = 5;
 
   Revision revision = 0;
-  Wall time{};
+  Timestamp time{};
   std::string author{}, action{}, comment{}, emergency{}, gray_name{};
   std::uint64_t change_request = 0;
   std::uint32_t gray_share = 0;
   bool has_releases = false;       // false: it has only changed gray releases
-  bool gray_runs = false;          // that gray release has not ended
-  std::set<std::string> places{};  // "prod/shop"
+  bool gray_active = false;          // that gray release has not ended
+  std::set<std::string> scopes{};  // "prod/shop"
   std::uint64_t config_count = 0;
   std::vector<ChangedConfig> configs{};      // the first ones
-  std::optional<FailureOfChange> failure{};  // of several applications: the first one, or the first conclusive one
+  std::optional<ChangeFailure> failure{};  // of several applications: the first one, or the first conclusive one
 };
 
 // At most `limit` revisions that are older than `before`.
-std::vector<ChangeOfRevision> read_recent_changes(Database& db, const IndexReader& index, const ChangeFilter& filter,
+std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index, const ChangeFilter& filter,
                                                   Revision before, std::size_t limit);
 
 }  // namespace cc::state

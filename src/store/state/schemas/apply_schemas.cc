@@ -20,25 +20,25 @@ namespace {
 struct StoredSchema {
   Revision revision = 0;
   std::string content, author;
-  Wall time{};
+  Timestamp time{};
 };
 
 std::optional<StoredSchema> find_schema(Database& database, const std::string& pattern) {
   Rows rows = database.query("SELECT revision, content, author, time FROM json_schema WHERE pattern = ?", pattern);
   if (!rows.next()) return std::nullopt;
   return StoredSchema{
-      .revision = rows.number(0), .content = rows.text(1), .author = rows.text(2), .time = rows.time(3)};
+      .revision = rows.get_uint(0), .content = rows.get_string(1), .author = rows.get_string(2), .time = rows.get_time(3)};
 }
 
 std::string describe_schema(Revision revision, const std::string& content) {
   return fmt::format(R"({{"revision":{},"size":{},"sha256":"{}"}})", revision, content.size(), sha256_hex(content));
 }
 
-Result<> check_expected_schema(const log::Expected* expected, const std::string& pattern,
+Result<> check_schema_precondition(const log::Precondition* expected, const std::string& pattern,
                                const std::optional<StoredSchema>& before) {
   if (expected == nullptr) return {};
   const Revision revision = before ? before->revision : 0;
-  if (expected->any() ? revision != 0 : expected->revision() == revision) return {};
+  if (expected->must_exist() ? revision != 0 : expected->revision() == revision) return {};
   const std::string details = boost::json::serialize(boost::json::object{{"revision", revision}});
   if (!before) return fail(errors::ExpectedSchemaMissing{.pattern = pattern}, details);
   return fail(
@@ -47,115 +47,115 @@ Result<> check_expected_schema(const log::Expected* expected, const std::string&
       details);
 }
 
-std::string_view application_of_pattern(std::string_view pattern) {
-  const std::string_view application = parts_of(pattern).application;
+std::string_view pattern_application(std::string_view pattern) {
+  const std::string_view application = split_address(pattern).application;
   return application.contains('*') ? "*" : application;
 }
 
-Result<> check_room(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
+Result<> check_schema_quota(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
   std::uint64_t count = 1;
   for (Rows rows = context.db.query("SELECT pattern FROM json_schema WHERE pattern <> ?", pattern); rows.next();) {
-    if (application_of_pattern(rows.view(0)) != application_of_pattern(pattern)) continue;
+    if (pattern_application(rows.get_view(0)) != pattern_application(pattern)) continue;
     Rows content =
-        context.db.query("SELECT length(CAST(content AS BLOB)) FROM json_schema WHERE pattern = ?", rows.text(0));
+        context.db.query("SELECT length(CAST(content AS BLOB)) FROM json_schema WHERE pattern = ?", rows.get_string(0));
     ++count;
-    size += content.next() ? content.number(0) : 0;
+    size += content.next() ? content.get_uint(0) : 0;
   }
-  if (count <= kMaxSchemas && size <= kLargestSchemas) return {};
-  return fail(errors::TooManySchemas{.limit = kMaxSchemas, .size = format_size(kLargestSchemas)});
+  if (count <= kMaxSchemas && size <= kMaxTotalSchemaBytes) return {};
+  return fail(errors::TooManySchemas{.limit = kMaxSchemas, .size = format_size(kMaxTotalSchemaBytes)});
 }
 
-void schemas_have_changed(ApplyContext& context) {
-  context.cursor.schemas = newest_schema_revision(context.db);
-  context.cursor.changes.schemas = true;
+void mark_schemas_changed(ApplyContext& context) {
+  context.cursor.schema_revision = latest_schema_revision(context.db);
+  context.cursor.changes.schemas_changed = true;
 }
 
 }  // namespace
 
-Schemas load_schemas(Database& database, const Schemas& before) {
+SchemaSet load_schemas(Database& database, const SchemaSet& previous) {
   std::set<std::string> changed;
-  for (const Schema& each : before.all)
-    changed.insert(changed.end(), each.pattern);
+  for (const Schema& entry : previous.items)
+    changed.insert(changed.end(), entry.pattern);
   std::vector<Schema> added;
-  Schemas schemas;
+  SchemaSet schemas;
   for (Rows rows = database.query("SELECT pattern, revision FROM json_schema ORDER BY pattern"); rows.next();) {
-    std::string pattern = rows.text(0);
-    schemas.newest = std::max(schemas.newest, rows.number(1));
-    if (const Schema* const known = before.all.find(pattern); known != nullptr && known->revision == rows.number(1)) {
+    std::string pattern = rows.get_string(0);
+    schemas.latest_revision = std::max(schemas.latest_revision, rows.get_uint(1));
+    if (const Schema* const known = previous.items.find(pattern); known != nullptr && known->revision == rows.get_uint(1)) {
       changed.erase(pattern);
       continue;
     }
     Rows rest = database.query("SELECT content, author, time FROM json_schema WHERE pattern = ?", pattern);
     if (!rest.next()) continue;
     added.push_back({.pattern = pattern,
-                     .content = rest.text(0),
-                     .author = rest.text(1),
-                     .revision = rows.number(1),
-                     .time = rest.time(2)});
+                     .content = rest.get_string(0),
+                     .author = rest.get_string(1),
+                     .revision = rows.get_uint(1),
+                     .time = rest.get_time(2)});
     changed.insert(std::move(pattern));
   }
-  schemas.all = before.all.replacing(std::vector(changed.begin(), changed.end()), std::move(added));
-  for (const Schema& each : schemas.all)
-    schemas.by_application.emplace(application_of_pattern(each.pattern), &each);
+  schemas.items = previous.items.with_changes(std::vector(changed.begin(), changed.end()), std::move(added));
+  for (const Schema& entry : schemas.items)
+    schemas.by_application.emplace(pattern_application(entry.pattern), &entry);
   return schemas;
 }
 
-std::vector<const Schema*> Schemas::matching(const ConfigKey& key) const {
-  const std::string text = key.to_string();
+std::vector<const Schema*> SchemaSet::find_matching(const ConfigAddress& address) const {
+  const std::string text = address.to_string();
   std::vector<const Schema*> found;
-  for (const std::string_view application : {std::string_view(key.application), std::string_view("*")}) {
-    for (auto [at, end] = by_application.equal_range(application); at != end; ++at) {
-      if (matches_pattern(at->second->pattern, text)) found.push_back(at->second);
+  for (const std::string_view application : {std::string_view(address.application), std::string_view("*")}) {
+    for (auto [it, end] = by_application.equal_range(application); it != end; ++it) {
+      if (matches_address_pattern(it->second->pattern, text)) found.push_back(it->second);
     }
   }
   std::ranges::sort(found, {}, &Schema::pattern);
   return found;
 }
 
-Revision newest_schema_revision(Database& database) {
-  return database.number("SELECT ifnull(max(revision), 0) FROM json_schema");
+Revision latest_schema_revision(Database& database) {
+  return database.query_uint("SELECT ifnull(max(revision), 0) FROM json_schema");
 }
 
-Result<> check_schemas(ApplyContext& context, const std::string& key, Revision checked) {
-  if (checked >= context.cursor.schemas) return {};
-  Rows rows = context.db.query("SELECT pattern FROM json_schema WHERE revision > ? ORDER BY pattern", checked);
+Result<> check_schemas_unchanged(ApplyContext& context, const std::string& address, Revision checked_revision) {
+  if (checked_revision >= context.cursor.schema_revision) return {};
+  Rows rows = context.db.query("SELECT pattern FROM json_schema WHERE revision > ? ORDER BY pattern", checked_revision);
   while (rows.next()) {
-    if (matches_pattern(rows.view(0), key))
-      return context.refuse_outdated(errors::SchemaWasChanged{.pattern = rows.view(0)});
+    if (matches_address_pattern(rows.get_view(0), address))
+      return context.reject_as_outdated(errors::SchemaWasChanged{.pattern = rows.get_view(0)});
   }
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::PutSchema& what) {
-  const std::string& pattern = what.pattern();
+Result<> apply(ApplyContext& context, const log::PutSchema& op) {
+  const std::string& pattern = op.pattern();
   context.set_action(AuditAction::schema_put, pattern);
-  const std::string environment(parts_of(pattern).environment);
+  const std::string environment(split_address(pattern).environment);
   if (!environment.contains('*')) TRYV(require_environment(context, environment));
   const auto before = find_schema(context.db, pattern);
-  TRYV(check_expected_schema(what.has_expected() ? &what.expected() : nullptr, pattern, before));
-  if (before && before->content == what.content()) {
+  TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
+  if (before && before->content == op.content()) {
     context.audit_unchanged();
     return {};
   }
-  TRYV(check_room(context, pattern, what.content().size()));
+  TRYV(check_schema_quota(context, pattern, op.content().size()));
   const Revision revision = context.revision();
-  context.db.run("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
-                 context.command.actor(), context.command.time_ms(), what.content());
-  schemas_have_changed(context);
+  context.db.execute("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
+                 context.command.actor(), context.command.time_ms(), op.content());
+  mark_schemas_changed(context);
   context.outcome.set_created(!before);
   context.audit_change(before ? describe_schema(before->revision, before->content) : "",
-                       describe_schema(revision, what.content()));
+                       describe_schema(revision, op.content()));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::DeleteSchema& what) {
-  const std::string& pattern = what.pattern();
+Result<> apply(ApplyContext& context, const log::DeleteSchema& op) {
+  const std::string& pattern = op.pattern();
   context.set_action(AuditAction::schema_delete, pattern);
   const auto before = find_schema(context.db, pattern);
   if (!before) return fail(errors::SchemaNotFound{.pattern = pattern});
-  TRYV(check_expected_schema(what.has_expected() ? &what.expected() : nullptr, pattern, before));
-  context.db.run("DELETE FROM json_schema WHERE pattern = ?", pattern);
-  schemas_have_changed(context);
+  TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
+  context.db.execute("DELETE FROM json_schema WHERE pattern = ?", pattern);
+  mark_schemas_changed(context);
   context.audit_change(describe_schema(before->revision, before->content), "");
   return {};
 }

@@ -20,8 +20,8 @@ class ApplySchemas : public StateTest {
   }
   // A publish that was validated with the schemas up to this revision.
   log::Command publish(const std::string& content, Revision schemas) {
-    log::Command command = commands.publish(kKey, content);
-    command.mutable_publish_configs()->mutable_configs(0)->set_schemas(schemas);
+    log::Command command = commands.publish(kAddress, content);
+    command.mutable_publish_configs()->mutable_configs(0)->set_schema_revision(schemas);
     return command;
   }
   static bool is_outdated(const log::Outcome& outcome) { return outcome.details() == R"({"outdated":true})"; }
@@ -29,75 +29,75 @@ class ApplySchemas : public StateTest {
 
 TEST_F(ApplySchemas, KeepsASchemaUntilItIsDeleted) {
   apply(put_schema(kPattern));
-  EXPECT_TRUE(commit().schemas);
+  EXPECT_TRUE(commit().schemas_changed);
   reopen();
-  Schemas schemas = state->schemas().value();
-  ASSERT_EQ(schemas.all.size(), 1);
-  EXPECT_EQ(schemas.all.at(0).pattern, kPattern);
-  EXPECT_EQ(schemas.all.at(0).content, R"({"type":"object"})");
-  EXPECT_EQ(schemas.all.at(0).author, "wang");
-  EXPECT_EQ(schemas.newest, revision());
+  SchemaSet schemas = state->read_schemas().value();
+  ASSERT_EQ(schemas.items.size(), 1);
+  EXPECT_EQ(schemas.items.at(0).pattern, kPattern);
+  EXPECT_EQ(schemas.items.at(0).content, R"({"type":"object"})");
+  EXPECT_EQ(schemas.items.at(0).author, "wang");
+  EXPECT_EQ(schemas.latest_revision, revision());
   EXPECT_EQ(audit({.action = "schema.put"}).front().target, kPattern);
 
-  done(delete_schema(kPattern));
-  EXPECT_TRUE(state->schemas()->all.empty());
+  run_ok(delete_schema(kPattern));
+  EXPECT_TRUE(state->read_schemas()->items.empty());
   EXPECT_EQ(audit({.action = "schema.delete"}).front().target, kPattern);
-  EXPECT_THAT(run(delete_schema(kPattern)), IsRefused(Code::not_found));
+  EXPECT_THAT(run(delete_schema(kPattern)), IsRejected(Code::not_found));
 }
 
 TEST_F(ApplySchemas, IgnoresAnUnchangedSchema) {
-  done(put_schema(kPattern));
+  run_ok(put_schema(kPattern));
   const Revision before = revision();
-  EXPECT_FALSE(done(put_schema(kPattern)).created());
+  EXPECT_FALSE(run_ok(put_schema(kPattern)).created());
   EXPECT_EQ(revision(), before);
-  done(put_schema(kPattern, "{}"));
+  run_ok(put_schema(kPattern, "{}"));
   EXPECT_GT(revision(), before);
 }
 
 TEST_F(ApplySchemas, RejectsAnOutdatedRevision) {
-  done(put_schema(kPattern));
+  run_ok(put_schema(kPattern));
   const Revision seen = revision();
   log::Command late = put_schema(kPattern, "{}");
   late.mutable_put_schema()->mutable_expected()->set_revision(seen - 1);
-  EXPECT_THAT(run(late), IsRefused(Code::conflict));
+  EXPECT_THAT(run(late), IsRejected(Code::conflict));
   log::Command in_time = put_schema(kPattern, "{}");
   in_time.mutable_put_schema()->mutable_expected()->set_revision(seen);
-  done(in_time);
-  EXPECT_THAT(run(put_schema("nowhere/shop/*/a.yaml")), IsRefused(Code::not_found));
+  run_ok(in_time);
+  EXPECT_THAT(run(put_schema("nowhere/shop/*/a.yaml")), IsRejected(Code::not_found));
 }
 
 TEST_F(ApplySchemas, RejectsContentCheckedWithAnOlderSchema) {
-  done(publish("a: 1\n", 0));
-  done(put_schema(kPattern));
-  const Revision newest = revision();
+  run_ok(publish("a: 1\n", 0));
+  run_ok(put_schema(kPattern));
+  const Revision latest = revision();
   EXPECT_TRUE(is_outdated(run(publish("a: 2\n", 0))));
-  EXPECT_TRUE(is_outdated(run(commands.roll_back(kKey, 1)))) << "rolling back is publishing, too";
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
-  EXPECT_EQ(revision(), newest) << "a command that is proposed again has no effect before";
-  done(publish("a: 2\n", newest));
+  EXPECT_TRUE(is_outdated(run(commands.roll_back(kAddress, 1)))) << "rolling back is publishing, too";
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(revision(), latest) << "a command that is proposed again has no effect before";
+  run_ok(publish("a: 2\n", latest));
 }
 
 TEST_F(ApplySchemas, IgnoresSchemasOfOtherConfigs) {
-  done(put_schema("*/mail/*/application.yaml"));
-  done(publish("a: 1\n", 0));
+  run_ok(put_schema("*/mail/*/application.yaml"));
+  run_ok(publish("a: 1\n", 0));
 }
 
 TEST_F(ApplySchemas, KeepsPublishedConfigs) {
-  done(publish("a: 1\n", 0));
-  done(put_schema(kPattern));
+  run_ok(publish("a: 1\n", 0));
+  run_ok(put_schema(kPattern));
   log::Command same = publish("a: 1\n", 0);
   same.mutable_publish_configs()->set_skip_unchanged(true);
-  EXPECT_TRUE(done(same).published(0).unchanged());
-  done(commands.remove(kKey));
+  EXPECT_TRUE(run_ok(same).published(0).unchanged());
+  run_ok(commands.remove(kAddress));
 }
 
 TEST_F(ApplySchemas, LimitsTheNumberOfSchemas) {
-  const std::string large(kLargestSchemas / 4, ' ');
+  const std::string large(kMaxTotalSchemaBytes / 4, ' ');
   for (const char* name : {"a", "b", "c"})
-    done(put_schema(std::string("dev/shop/default/") + name, large));
-  EXPECT_THAT(run(put_schema("dev/shop/default/d", large + " ")), IsRefused(Code::exhausted));
-  done(put_schema("dev/shop/default/a", "{}"));
-  done(put_schema("dev/shop/default/d", large + " "));
+    run_ok(put_schema(std::string("dev/shop/default/") + name, large));
+  EXPECT_THAT(run(put_schema("dev/shop/default/d", large + " ")), IsRejected(Code::exhausted));
+  run_ok(put_schema("dev/shop/default/a", "{}"));
+  run_ok(put_schema("dev/shop/default/d", large + " "));
 }
 
 }  // namespace

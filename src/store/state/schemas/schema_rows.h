@@ -18,24 +18,24 @@ struct Schema {
   std::string pattern;  // pattern of config addresses: documents/keys/config_name_pattern.h
   std::string content, author;
   Revision revision = 0;
-  Wall time{};
+  Timestamp time{};
 };
 
-struct Schemas {
-  SharedList<Schema, &Schema::pattern> all{};
-  Revision newest = 0;                                              // the highest revision; 0: no schemas
+struct SchemaSet {
+  SharedSortedList<Schema, &Schema::pattern> items{};
+  Revision latest_revision = 0;                                              // the highest revision; 0: no schemas
   std::multimap<std::string_view, const Schema*> by_application{};  // "*" for each pattern with a * there
 
   // Those whose pattern matches the key, by pattern.
-  std::vector<const Schema*> matching(const ConfigKey& key) const;
+  std::vector<const Schema*> find_matching(const ConfigAddress& address) const;
 };
 
 // Limits for each application, because each node has all schemas in memory. The patterns for several count as one more.
 inline constexpr std::uint64_t kMaxSchemas = 1000;
-inline constexpr std::uint64_t kLargestSchemas = 16u << 20;  // total size in bytes
+inline constexpr std::uint64_t kMaxTotalSchemaBytes = 16u << 20;  // total size in bytes
 
-// Reads only those that `before` does not have.
-Schemas load_schemas(Database& database, const Schemas& before);
-Revision newest_schema_revision(Database& database);
+// Reads only those that `previous` does not have.
+SchemaSet load_schemas(Database& database, const SchemaSet& previous);
+Revision latest_schema_revision(Database& database);
 
 }  // namespace cc::state

@@ -19,42 +19,42 @@
 
 namespace cc::state {
 
-class Checkpoints {
+class Checkpointer {
  public:
   // Pages of 4 KiB in the write-ahead log.
   struct Limits {
-    int copied_from = 1'000;  // number of new pages after which the thread copies them
+    int soft_limit_pages = 1'000;  // number of new pages after which the thread copies them
     // The committing thread copies after this number of pages; with large transactions after up to six times as many.
-    int too_many = 4'000;
+    int hard_limit_pages = 4'000;
   };
   // `writer`: the connection that commits; it no longer checkpoints by itself. Both must outlive this.
-  Checkpoints(const Path& file, Database& writer) : Checkpoints(file, writer, Limits{}) {}
-  Checkpoints(const Path& file, Database& writer, Limits limits);
-  ~Checkpoints();  // waits for a running copy
-  Checkpoints(const Checkpoints&) = delete;
-  Checkpoints& operator=(const Checkpoints&) = delete;
+  Checkpointer(const Path& file, Database& writer) : Checkpointer(file, writer, Limits{}) {}
+  Checkpointer(const Path& file, Database& writer, Limits limits);
+  ~Checkpointer();  // waits for a running copy
+  Checkpointer(const Checkpointer&) = delete;
+  Checkpointer& operator=(const Checkpointer&) = delete;
 
   // Called by the writer's thread, right after a commit.
-  void committed();
+  void on_commit();
 
  private:
   void run();
-  void copy(sqlite3* connection);
+  void checkpoint(sqlite3* connection);
 
   const Path& file_;
   Database& writer_;
   const Limits limits_;
   // Only used by the writer's thread:
   int frames_ = 0;               // in the write-ahead log after the last commit
-  int frames_before_ = 0;        // after the commit before
-  int largest_transaction_ = 0;  // frames, since the write-ahead log was restarted
-  int wanted_at_ = 0;            // frames at the last request
+  int previous_frames_ = 0;        // after the commit before
+  int max_transaction_frames_ = 0;  // frames, since the write-ahead log was restarted
+  int frames_at_request_ = 0;            // frames at the last request
 
-  std::atomic<int> copied_ = 0;  // frames, as of the last copy
-  std::timed_mutex copying_;     // held while copying
+  std::atomic<int> checkpointed_frames_ = 0;  // frames, as of the last copy
+  std::timed_mutex checkpoint_mutex_;     // held while copying
   std::mutex mutex_;
-  std::condition_variable wanted_or_over_;
-  bool wanted_ = false, over_ = false;  // guarded by mutex_
+  std::condition_variable wakeup_;
+  bool requested_ = false, stopping_ = false;  // guarded by mutex_
   std::thread thread_;                  // started when it is first needed
 };
 

@@ -10,52 +10,52 @@ namespace {
 class CheckpointsTest : public testing::Test {
  protected:
   explicit CheckpointsTest(int copied_from = 50)
-      : checkpoints(file, writer, {.copied_from = copied_from, .too_many = 200}) {
-    writer.execute("CREATE TABLE t (x BLOB)");
+      : checkpoints(file, writer, {.soft_limit_pages = copied_from, .hard_limit_pages = 200}) {
+    writer.execute_script("CREATE TABLE t (x BLOB)");
   }
 
   void commit(int times) {
     for (int i = 0; i < times; ++i) {
-      writer.run("INSERT INTO t VALUES (?)", Blob{content});
-      checkpoints.committed();
+      writer.execute("INSERT INTO t VALUES (?)", Blob{content});
+      checkpoints.on_commit();
     }
   }
-  std::uintmax_t pages_of_wal() const { return std::filesystem::file_size(file.string() + "-wal") / 4096; }
+  std::uintmax_t wal_pages() const { return std::filesystem::file_size(file.string() + "-wal") / 4096; }
 
-  TempDirectory folder;
-  Path file = folder.path() / "state.db";
+  TempDirectory directory;
+  Path file = directory.path() / "state.db";
   std::string content = std::string(3000, 'x');
-  Database writer{file, Database::Access::write};
-  Checkpoints checkpoints;
+  Database writer{file, Database::OpenMode::write};
+  Checkpointer checkpoints;
 };
 
 TEST_F(CheckpointsTest, KeepTheLogShortUnderContinuousCommits) {
   commit(3000);
-  EXPECT_LT(pages_of_wal(), 300u);
+  EXPECT_LT(wal_pages(), 300u);
   EXPECT_GT(std::filesystem::file_size(file), 2000u * 4096) << "what was copied is in the file";
 }
 
 // Under load, the next transaction begins right after a commit.
 TEST_F(CheckpointsTest, BeginWhileATransactionIsOpen) {
   for (int i = 0; i < 30; ++i)
-    writer.run("INSERT INTO t VALUES (?)", Blob{content});
-  writer.execute("BEGIN IMMEDIATE");
-  checkpoints.committed();
+    writer.execute("INSERT INTO t VALUES (?)", Blob{content});
+  writer.execute_script("BEGIN IMMEDIATE");
+  checkpoints.on_commit();
   EXPECT_TRUE(eventually([&] { return std::filesystem::file_size(file) > 30 * 4096; }));
 }
 
 TEST_F(CheckpointsTest, ContinueDuringALongReadAndReuseTheLogAfterwards) {
   {
-    Database reader(file, Database::Access::read);
-    reader.execute("BEGIN");
+    Database reader(file, Database::OpenMode::read);
+    reader.execute_script("BEGIN");
     ASSERT_FALSE(reader.query("SELECT x FROM t").next());
     commit(1000);
-    EXPECT_GT(pages_of_wal(), 1000u);
+    EXPECT_GT(wal_pages(), 1000u);
     ASSERT_FALSE(reader.query("SELECT x FROM t").next());
   }
-  const auto longest = pages_of_wal();
+  const auto max_pages = wal_pages();
   commit(3000);
-  EXPECT_LT(pages_of_wal(), longest + 300);
+  EXPECT_LT(wal_pages(), max_pages + 300);
 }
 
 class RareCheckpointsTest : public CheckpointsTest {
@@ -67,7 +67,7 @@ class RareCheckpointsTest : public CheckpointsTest {
 TEST_F(RareCheckpointsTest, LeaveRoomForSeveralLargeTransactions) {
   content.resize(100 * 4096);
   commit(20);
-  EXPECT_GT(pages_of_wal(), 300u);
+  EXPECT_GT(wal_pages(), 300u);
 }
 
 }  // namespace

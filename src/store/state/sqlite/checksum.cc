@@ -15,7 +15,7 @@
 namespace cc::state {
 namespace {
 
-constexpr std::size_t kPiece = 1 << 20;
+constexpr std::size_t kDigestChunkBytes = 1 << 20;
 
 // A hash of any amount of data in limited memory: each full piece is replaced by its hash.
 class Digest {
@@ -23,7 +23,7 @@ class Digest {
   void add(std::string_view value) {
     pending_ += fmt::format("{}:", value.size());
     pending_ += value;
-    if (pending_.size() >= kPiece) pending_ = sha256(pending_);
+    if (pending_.size() >= kDigestChunkBytes) pending_ = sha256(pending_);
   }
   std::string hex() const { return sha256_hex(pending_); }
 
@@ -32,26 +32,26 @@ class Digest {
 };
 
 // A query for the replicated columns of a table, in the order of its primary key.
-std::string replicated_rows_of(Database& database, const std::string& table) {
+std::string build_replicated_rows_sql(Database& database, const std::string& table) {
   std::vector<std::string> columns, key;
   for (Rows rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table); rows.next();) {
-    const std::string name = rows.text(0);
+    const std::string name = rows.get_string(0);
     if (name == "message" || (table == "answered" && name == "outcome")) continue;
     if (table == "release" && name == "content") continue;
     columns.push_back(fmt::format("[{}]", name));
-    if (rows.flag(1)) key.push_back(columns.back());
+    if (rows.get_bool(1)) key.push_back(columns.back());
   }
   return fmt::format("SELECT {} FROM [{}] ORDER BY {}", fmt::join(columns, ","), table,
                      fmt::join(key.empty() ? columns : key, ","));
 }
 
 void add_table(Digest& digest, Database& database, const std::string& table) {
-  const std::string question = replicated_rows_of(database, table);
-  digest.add(question);
-  SQLite::Statement statement = database.prepare(question);
+  const std::string sql = build_replicated_rows_sql(database, table);
+  digest.add(sql);
+  SQLite::Statement statement = database.prepare(sql);
   for (Rows rows(statement); rows.next();) {
-    for (int column = 0; column < rows.columns(); ++column)
-      digest.add(rows.view(column));
+    for (int column = 0; column < rows.column_count(); ++column)
+      digest.add(rows.get_view(column));
   }
 }
 
@@ -59,27 +59,27 @@ void add_table(Digest& digest, Database& database, const std::string& table) {
 void add_outcomes(Digest& digest, Database& database) {
   log::Outcome outcome;
   for (Rows rows = database.query("SELECT outcome FROM answered ORDER BY sequence"); rows.next();) {
-    const std::string_view bytes = rows.view(0);
+    const std::string_view bytes = rows.get_view(0);
     if (!outcome.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
       throw SQLite::Exception("the outcome of an earlier request cannot be read", SQLITE_CORRUPT);
-    keep_only_replicated(outcome);
+    strip_unreplicated_fields(outcome);
     digest.add(outcome.SerializeAsString());
   }
 }
 
 // The contents of releases, wherever and however this node has stored them.
 void add_contents(Digest& digest, Database& database) {
-  CompressedContents contents(database);
+  CompressedContentReader contents(database);
   Rows rows = database.query("SELECT id, content FROM release ORDER BY config DESC, version DESC, id DESC");
   while (rows.next()) {
-    const std::string* const compressed = rows.view(1).empty() ? contents.read(rows.number(0)) : nullptr;
-    digest.add(compressed != nullptr ? *compressed : rows.view(1));
+    const std::string* const compressed = rows.get_view(1).empty() ? contents.read(rows.get_uint(0)) : nullptr;
+    digest.add(compressed != nullptr ? *compressed : rows.get_view(1));
   }
 }
 
 }  // namespace
 
-std::string checksum_of(Database& database) {
+std::string compute_state_checksum(Database& database) {
   CHECK(database.in_transaction());  // otherwise the tables may be of different moments
   Digest digest;
   // SQLite's own tables have statistics, which each node collects by itself.
@@ -87,7 +87,7 @@ std::string checksum_of(Database& database) {
            database.query("SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*' AND "
                           "name <> 'compressed_content' ORDER BY name");
        tables.next();) {
-    add_table(digest, database, tables.text(0));
+    add_table(digest, database, tables.get_string(0));
   }
   add_outcomes(digest, database);
   add_contents(digest, database);

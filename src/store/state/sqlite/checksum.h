@@ -11,6 +11,6 @@ namespace cc::state {
 // outcomes are left out: they are not replicated (store/state/README.md). Compressed contents count as
 // what they contain.
 // requires: a transaction is open
-std::string checksum_of(Database& database);
+std::string compute_state_checksum(Database& database);
 
 }  // namespace cc::state

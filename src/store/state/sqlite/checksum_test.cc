@@ -18,7 +18,7 @@ class ComparedState : public StateTest {
   std::unique_ptr<State> other_node(const std::string& change) {
     const Path other = directory.path() / "other.db";
     EXPECT_TRUE(state->begin_snapshot().value()->write(other));
-    Database(other, Database::Access::write).execute(change);
+    Database(other, Database::OpenMode::write).execute_script(change);
     return State::open(other).value();
   }
   void apply_on_both(State& other, const log::Command& command) {
@@ -28,20 +28,20 @@ class ComparedState : public StateTest {
 };
 
 TEST_F(ComparedState, HasAChecksumOfEveryTable) {
-  Database database(file, Database::Access::write);
-  database.execute("PRAGMA ignore_check_constraints = ON; BEGIN; CREATE TABLE added_later (x INTEGER)");
+  Database database(file, Database::OpenMode::write);
+  database.execute_script("PRAGMA ignore_check_constraints = ON; BEGIN; CREATE TABLE added_later (x INTEGER)");
   std::vector<std::string> tables;
   for (Rows rows = database.query("SELECT name FROM sqlite_master WHERE type = 'table'"); rows.next();)
-    tables.push_back(rows.text(0));
+    tables.push_back(rows.get_string(0));
   ASSERT_THAT(tables, testing::Contains("elapsed"));
   std::erase(tables, "compressed_content");  // counts as the contents of releases: compressed_contents_test.cc
-  std::string before = checksum_of(database);
+  std::string before = compute_state_checksum(database);
   for (const std::string& table : tables) {
     std::vector<std::string> values;
     for (Rows rows = database.query("SELECT type FROM pragma_table_info(?)", table); rows.next();)
-      values.emplace_back(rows.view(0) == "BLOB" ? "x''" : "4711");
-    database.execute(fmt::format("INSERT INTO [{}] VALUES ({})", table, fmt::join(values, ",")));
-    const std::string after = checksum_of(database);
+      values.emplace_back(rows.get_view(0) == "BLOB" ? "x''" : "4711");
+    database.execute_script(fmt::format("INSERT INTO [{}] VALUES ({})", table, fmt::join(values, ",")));
+    const std::string after = compute_state_checksum(database);
     EXPECT_NE(after, before) << table;
     before = after;
   }
@@ -51,7 +51,7 @@ TEST_F(ComparedState, KeepsAnotherRunningHashAfterOneOtherResult) {
   const auto other = other_node("UPDATE environment SET approvals = 2 WHERE name = 'prod'");
   apply_on_both(*other, commands.publish("dev/shop/default/a", "1", "text"));
   EXPECT_EQ(other->running_hash(), state->running_hash());
-  apply_on_both(*other, commands.publish(kKey, "a: 1\n"));
+  apply_on_both(*other, commands.publish(kAddress, "a: 1\n"));
   EXPECT_NE(other->running_hash(), state->running_hash());
   apply_on_both(*other, commands.publish("dev/shop/default/a", "2", "text"));
   EXPECT_NE(other->running_hash(), state->running_hash());
@@ -60,7 +60,7 @@ TEST_F(ComparedState, KeepsAnotherRunningHashAfterOneOtherResult) {
 TEST_F(ComparedState, HasTheSameRunningHashAfterARefusalWithAnotherMessage) {
   const log::Command refused = commands.publish("none/shop/default/a", "1", "text");
   log::Outcome outcome = run(refused);
-  ASSERT_THAT(outcome, IsRefused(Code::not_found));
+  ASSERT_THAT(outcome, IsRejected(Code::not_found));
   outcome.set_reason("other");
   outcome.set_values(R"({"text":"other words"})");
   const auto other = other_node(
@@ -72,9 +72,9 @@ TEST_F(ComparedState, HasTheSameRunningHashAfterARefusalWithAnotherMessage) {
 }
 
 TEST_F(ComparedState, KeepsTheRunningHashOfTheLastCommit) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::uint64_t committed = state->running_hash();
-  apply(commands.publish(kKey, "a: 2\n"));
+  apply(commands.publish(kAddress, "a: 2\n"));
   EXPECT_NE(state->running_hash(), committed);
   state->roll_back();
   EXPECT_EQ(state->running_hash(), committed);

@@ -18,7 +18,7 @@ using testing::AnyOf;
 using testing::HasSubstr;
 using testing::SizeIs;
 
-class Damaged : public StateTest {
+class Corrupt : public StateTest {
  protected:
   void write_at(std::size_t offset, const std::string& bytes) {
     std::fstream stream(file, std::ios::in | std::ios::out | std::ios::binary);
@@ -30,10 +30,10 @@ class Damaged : public StateTest {
     EXPECT_FALSE(opened);
     return opened ? Error{} : opened.error();
   }
-  void execute(const char* sql) { Database(file, Database::Access::write).execute(sql); }
+  void execute(const char* sql) { Database(file, Database::OpenMode::write).execute_script(sql); }
 };
 
-TEST_F(Damaged, RejectsAFileThatIsNotADatabaseWithAnExplanation) {
+TEST_F(Corrupt, RejectsAFileThatIsNotADatabaseWithAnExplanation) {
   state.reset();
   write_at(0, "this is no database at all");
   const Error error = refusal();
@@ -42,7 +42,7 @@ TEST_F(Damaged, RejectsAFileThatIsNotADatabaseWithAnExplanation) {
   EXPECT_THAT(error.message, HasSubstr("move it"));
 }
 
-TEST_F(Damaged, RejectsAFileWithDamagedPages) {
+TEST_F(Corrupt, RejectsAFileWithDamagedPages) {
   for (int i = 0; i < 100; ++i)
     apply(commands.publish("prod/shop/default/" + std::to_string(i), std::string(300, 'x'), "text"));
   commit();
@@ -57,7 +57,7 @@ TEST_F(Damaged, RejectsAFileWithDamagedPages) {
   EXPECT_EQ(refusal().code, Code::corruption);
 }
 
-TEST_F(Damaged, RejectsATruncatedFile) {
+TEST_F(Corrupt, RejectsATruncatedFile) {
   for (int i = 0; i < 100; ++i)
     apply(commands.publish("prod/shop/default/" + std::to_string(i), std::string(300, 'x'), "text"));
   commit();
@@ -66,22 +66,22 @@ TEST_F(Damaged, RejectsATruncatedFile) {
   EXPECT_EQ(refusal().code, Code::corruption);
 }
 
-TEST_F(Damaged, DoesNotServeAlteredContentInAnIntactPage) {
+TEST_F(Corrupt, DoesNotServeAlteredContentInAnIntactPage) {
   const std::string content = "pool: " + std::string(500, '7') + "\n";
-  done(commands.publish(kKey, content));
+  run_ok(commands.publish(kAddress, content));
   state.reset();
   execute("UPDATE release SET content = CAST(replace(CAST(content AS TEXT), ': 7', ': 8') AS BLOB)");
   reopen();
-  const auto reader = state->read_releases();
+  const auto reader = state->open_release_reader();
   const Result<> loaded =
       reader ? (*reader)->read_all([](const Release&, std::string_view) { return Result<>(); }) : fail(reader.error());
   ASSERT_FALSE(loaded);
   EXPECT_EQ(loaded.error().code, Code::corruption);
-  EXPECT_THAT(loaded.error().message, HasSubstr(kKey));
-  EXPECT_EQ(queries.release(key(kKey), 1).error().code, Code::corruption);
+  EXPECT_THAT(loaded.error().message, HasSubstr(kAddress));
+  EXPECT_EQ(queries.get_release(make_address(kAddress), 1).error().code, Code::corruption);
 }
 
-TEST_F(Damaged, RejectsTheStateOfANewerVersionWithAnExplanation) {
+TEST_F(Corrupt, RejectsTheStateOfANewerVersionWithAnExplanation) {
   state.reset();
   execute("PRAGMA user_version = 1001");
   const Error error = refusal();
@@ -89,7 +89,7 @@ TEST_F(Damaged, RejectsTheStateOfANewerVersionWithAnExplanation) {
   EXPECT_THAT(error, HasReason("state_schema_too_new"));
 }
 
-TEST_F(Damaged, RejectsTheStateOfANewerVersionWithTheSameSchema) {
+TEST_F(Corrupt, RejectsTheStateOfANewerVersionWithTheSameSchema) {
   state.reset();
   execute("UPDATE position SET version = 1001");
   const Error error = refusal();
@@ -97,7 +97,7 @@ TEST_F(Damaged, RejectsTheStateOfANewerVersionWithTheSameSchema) {
   EXPECT_THAT(error, HasReason("state_commands_too_new"));
 }
 
-TEST_F(Damaged, RejectsTheDatabaseOfAnotherProgram) {
+TEST_F(Corrupt, RejectsTheDatabaseOfAnotherProgram) {
   state.reset();
   std::filesystem::remove(file);
   execute("CREATE TABLE phone_book (name, number)");
@@ -118,20 +118,20 @@ TEST(UnavailableState, ReportsAMissingFileInQueries) {
 }
 
 // Runs as the user `nobody`, because permissions do not limit root.
-class ReadOnlyFolder : public StateTest {
+class ReadOnlyDirectory : public StateTest {
  protected:
   static constexpr uid_t kNobody = 65534;
   void become_nobody() {
     if (::geteuid() != 0) return;
     ASSERT_EQ(::seteuid(kNobody), 0);
   }
-  ~ReadOnlyFolder() override {
+  ~ReadOnlyDirectory() override {
     if (::getuid() == 0) static_cast<void>(::seteuid(0));
     std::filesystem::permissions(directory.path(), std::filesystem::perms::owner_all);
   }
 };
 
-TEST_F(ReadOnlyFolder, ReportsAReadOnlyFolder) {
+TEST_F(ReadOnlyDirectory, ReportsAReadOnlyFolder) {
   state.reset();
   std::filesystem::permissions(file, static_cast<std::filesystem::perms>(0444));
   std::filesystem::permissions(directory.path(), static_cast<std::filesystem::perms>(0555));
@@ -143,20 +143,20 @@ TEST_F(ReadOnlyFolder, ReportsAReadOnlyFolder) {
 }
 
 // Simulates a full disk for this process: no file may grow beyond `bytes`.
-class NoRoom {
+class ScopedFileSizeLimit {
  public:
-  explicit NoRoom(std::uint64_t bytes) : handler_(std::signal(SIGXFSZ, SIG_IGN)) {
+  explicit ScopedFileSizeLimit(std::uint64_t bytes) : handler_(std::signal(SIGXFSZ, SIG_IGN)) {
     ::getrlimit(RLIMIT_FSIZE, &before_);
     rlimit limit = before_;
     limit.rlim_cur = bytes;
     ::setrlimit(RLIMIT_FSIZE, &limit);
   }
-  ~NoRoom() {
+  ~ScopedFileSizeLimit() {
     ::setrlimit(RLIMIT_FSIZE, &before_);
     std::signal(SIGXFSZ, handler_);
   }
-  NoRoom(const NoRoom&) = delete;
-  NoRoom& operator=(const NoRoom&) = delete;
+  ScopedFileSizeLimit(const ScopedFileSizeLimit&) = delete;
+  ScopedFileSizeLimit& operator=(const ScopedFileSizeLimit&) = delete;
 
  private:
   rlimit before_{};
@@ -166,16 +166,16 @@ class NoRoom {
 class DiskFull : public StateTest {};
 
 TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::string sum = checksum();
   const std::string large(1 << 20, 'x');
   {
-    const NoRoom no_room(std::filesystem::file_size(file.string() + "-wal") + 4096);
+    const ScopedFileSizeLimit size_limit(std::filesystem::file_size(file.string() + "-wal") + 4096);
     std::optional<Error> error;
     for (int i = 0; i < 40 && !error; ++i) {  // more than the page cache can hold
       const auto command = commands.publish_uncompressed("prod/shop/default/large-" + std::to_string(i), large);
-      if (auto answer = state->apply(index_ + 1 + static_cast<Index>(i), command.SerializeAsString()); !answer)
-        error = answer.error();
+      if (auto response = state->apply(index_ + 1 + static_cast<Index>(i), command.SerializeAsString()); !response)
+        error = response.error();
     }
     if (!error) {
       auto changes = state->commit();
@@ -185,33 +185,33 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
     EXPECT_EQ(error->code, Code::unavailable) << error->message;
     EXPECT_THAT(error->message, HasSubstr("full"));
     state->roll_back();
-    EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
+    EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
     EXPECT_EQ(checksum(), sum);
-    EXPECT_EQ(queries.configs({}, {}, {}).value().items.size(), 1u);
-    EXPECT_EQ(state->position().applied, 2);
+    EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 1u);
+    EXPECT_EQ(state->position().applied_index, 2);
 
-    ASSERT_TRUE(state->apply(index_ + 1, commands.publish_uncompressed(kKey, large).SerializeAsString()));
+    ASSERT_TRUE(state->apply(index_ + 1, commands.publish_uncompressed(kAddress, large).SerializeAsString()));
     EXPECT_EQ(state->commit().error().code, Code::unavailable);
     state->roll_back();
     EXPECT_EQ(checksum(), sum);
   }
-  EXPECT_EQ(done(commands.publish(kKey, "a: 2\n")).published(0).version(), 2);
+  EXPECT_EQ(run_ok(commands.publish(kAddress, "a: 2\n")).published(0).release_number(), 2);
   reopen();
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(DiskFull, KeepsTheOldStateIfARestoreRunsOutOfSpace) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::string sum = checksum();
   const TempDirectory elsewhere;
   ASSERT_TRUE(state->begin_snapshot().value()->write(elsewhere.path() / "snapshot"));
   {
-    const NoRoom no_room(4096);
+    const ScopedFileSizeLimit size_limit(4096);
     const auto restored = state->restore(elsewhere.path() / "snapshot");
     ASSERT_FALSE(restored);
   }
   EXPECT_EQ(checksum(), sum);
-  done(commands.publish(kKey, "a: 2\n"));
+  run_ok(commands.publish(kAddress, "a: 2\n"));
 }
 
 }  // namespace

@@ -10,14 +10,14 @@
 namespace cc::state {
 namespace {
 
-struct DamageWatches {
+struct ListenerRegistry {
   std::mutex mutex;
-  std::vector<const DamageWatch*> all;  // guarded by mutex
+  std::vector<const CorruptionListener*> listeners;  // guarded by mutex
 };
 
-DamageWatches& damage_watches() {
-  static DamageWatches watches;
-  return watches;
+ListenerRegistry& listener_registry() {
+  static ListenerRegistry registry;
+  return registry;
 }
 
 // SQLite reports absolute paths without symbolic links.
@@ -29,22 +29,22 @@ Path resolved_path(const Path& file) {
 
 }  // namespace
 
-DamageWatch::DamageWatch(const Path& file, std::function<void(const std::string&)> found)
-    : file_(resolved_path(file)), found_(std::move(found)) {
-  const std::lock_guard lock(damage_watches().mutex);
-  damage_watches().all.push_back(this);
+CorruptionListener::CorruptionListener(const Path& file, std::function<void(const std::string&)> callback)
+    : file_(resolved_path(file)), callback_(std::move(callback)) {
+  const std::lock_guard lock(listener_registry().mutex);
+  listener_registry().listeners.push_back(this);
 }
 
-DamageWatch::~DamageWatch() {
-  const std::lock_guard lock(damage_watches().mutex);
-  std::erase(damage_watches().all, this);
+CorruptionListener::~CorruptionListener() {
+  const std::lock_guard lock(listener_registry().mutex);
+  std::erase(listener_registry().listeners, this);
 }
 
-void DamageWatch::report(const Path& file, const std::string& what) {
+void CorruptionListener::report(const Path& file, const std::string& description) {
   const Path resolved = resolved_path(file);
-  const std::lock_guard lock(damage_watches().mutex);
-  for (const DamageWatch* watch : damage_watches().all) {
-    if (watch->file_ == resolved) watch->found_(what);
+  const std::lock_guard lock(listener_registry().mutex);
+  for (const CorruptionListener* listener : listener_registry().listeners) {
+    if (listener->file_ == resolved) listener->callback_(description);
   }
 }
 

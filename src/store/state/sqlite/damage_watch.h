@@ -8,21 +8,21 @@
 
 namespace cc::state {
 
-class DamageWatch {
+class CorruptionListener {
  public:
-  // `found` runs for each report about `file`, on the thread that reports, until the watch is destroyed. It must not
+  // `callback` runs for each report about `file`, on the thread that reports, until the watch is destroyed. It must not
   // block, and must not use the state.
-  DamageWatch(const Path& file, std::function<void(const std::string& what)> found);
-  ~DamageWatch();
-  DamageWatch(const DamageWatch&) = delete;
-  DamageWatch& operator=(const DamageWatch&) = delete;
+  CorruptionListener(const Path& file, std::function<void(const std::string& description)> callback);
+  ~CorruptionListener();
+  CorruptionListener(const CorruptionListener&) = delete;
+  CorruptionListener& operator=(const CorruptionListener&) = delete;
 
-  // Any thread. `what` is a sentence for the log.
-  static void report(const Path& file, const std::string& what);
+  // Any thread. `description` is a sentence for the log.
+  static void report(const Path& file, const std::string& description);
 
  private:
   const Path file_;
-  const std::function<void(const std::string&)> found_;
+  const std::function<void(const std::string&)> callback_;
 };
 
 }  // namespace cc::state

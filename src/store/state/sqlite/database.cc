@@ -9,7 +9,7 @@
 namespace cc::state {
 namespace {
 
-constexpr int kBusyMilliseconds = 5000;
+constexpr int kBusyTimeoutMs = 5000;
 
 // The Raft log makes commits durable: it is synced on a majority before a command is applied here, and replays what
 // this file lacks. So synchronous=NORMAL is enough in WAL mode: it never damages the file, and a power failure can only
@@ -32,43 +32,43 @@ const char* configured_vfs() {
   return page_checksum_vfs();
 }
 
-int flags(Database::Access access) {
-  if (access == Database::Access::read) return SQLite::OPEN_READONLY | SQLite::OPEN_NOMUTEX;
-  if (access == Database::Access::checkpoint) return SQLite::OPEN_READWRITE | SQLite::OPEN_NOMUTEX;
+int open_flags(Database::OpenMode open_mode) {
+  if (open_mode == Database::OpenMode::read) return SQLite::OPEN_READONLY | SQLite::OPEN_NOMUTEX;
+  if (open_mode == Database::OpenMode::checkpoint) return SQLite::OPEN_READWRITE | SQLite::OPEN_NOMUTEX;
   return SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE | SQLite::OPEN_NOMUTEX;
 }
 
 }  // namespace
 
-Database::Database(const Path& file, Access access)
-    : database_(file.string(), flags(access), kBusyMilliseconds, configured_vfs()) {
+Database::Database(const Path& file, OpenMode open_mode)
+    : database_(file.string(), open_flags(open_mode), kBusyTimeoutMs, configured_vfs()) {
   sqlite3_extended_result_codes(handle(), 1);
-  if (access == Access::write) {
+  if (open_mode == OpenMode::write) {
     if (sqlite3_db_readonly(handle(), "main") != 0)
       throw SQLite::Exception("attempt to write a readonly database", SQLITE_READONLY);
     // The file contains password hashes. SQLite creates the -wal and the -shm with the same permissions.
-    std::error_code not_ours;
+    std::error_code ignored;
     std::filesystem::permissions(file, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write,
-                                 not_ours);
+                                 ignored);
     // For a new file: room for the checksums.
-    execute(fmt::format("PRAGMA page_size = {}", kPageBytes));
+    execute_script(fmt::format("PRAGMA page_size = {}", kPageBytes));
     int reserved = kReservedPageBytes;
     sqlite3_file_control(handle(), "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved);
     // For a new file: unused space can be returned to the disk later; see store/state/sqlite/maintenance.h.
-    execute("PRAGMA auto_vacuum = INCREMENTAL");
+    execute_script("PRAGMA auto_vacuum = INCREMENTAL");
     // The result is checked: without an error, SQLite may keep the old mode.
-    if (Rows mode = query("PRAGMA journal_mode = WAL"); !mode.next() || mode.view(0) != "wal")
+    if (Rows mode = query("PRAGMA journal_mode = WAL"); !mode.next() || mode.get_view(0) != "wal")
       throw SQLite::Exception("the file system lacks the shared memory that a write-ahead log needs", SQLITE_CANTOPEN);
   }
-  execute(access == Access::read ? kReaderPragmas : kWriterPragmas);
-  execute(kPragmas);
+  execute_script(open_mode == OpenMode::read ? kReaderPragmas : kWriterPragmas);
+  execute_script(kPragmas);
 }
 
-SQLite::Statement& Database::prepared(const char* sql) {
-  deferred_.write_before(sql);
-  const auto found = prepared_.find(sql);
-  if (found != prepared_.end()) return found->second;
-  return prepared_.emplace(sql, SQLite::Statement(database_, sql)).first->second;
+SQLite::Statement& Database::cached_statement(const char* sql) {
+  deferred_.flush_referenced_tables(sql);
+  const auto found = statement_cache_.find(sql);
+  if (found != statement_cache_.end()) return found->second;
+  return statement_cache_.emplace(sql, SQLite::Statement(database_, sql)).first->second;
 }
 
 // Not on a read-only connection: there a write must fail at once.
@@ -76,27 +76,27 @@ bool Database::is_writing() const {
   return sqlite3_txn_state(handle(), nullptr) == SQLITE_TXN_WRITE;
 }
 
-void Database::insert_later(std::string_view table, std::initializer_list<ColumnValue> row) {
+void Database::defer_insert(std::string_view table, std::initializer_list<ColumnValue> row) {
   deferred_.insert(table, row);
-  if (!is_writing()) deferred_.write_all();
+  if (!is_writing()) deferred_.flush_all();
 }
 
-void Database::update_later(std::string_view table, std::string_view sql, const std::string& key,
+void Database::defer_update(std::string_view table, std::string_view sql, const std::string& key,
                             std::initializer_list<std::uint64_t> numbers) {
   deferred_.update(table, sql, key, numbers);
-  if (!is_writing()) deferred_.write_all();
+  if (!is_writing()) deferred_.flush_all();
 }
 
 void Database::roll_back() {
   deferred_.discard();
-  if (in_transaction()) execute("ROLLBACK");
+  if (in_transaction()) execute_script("ROLLBACK");
 }
 
 bool Database::in_transaction() const {
   return sqlite3_get_autocommit(handle()) == 0;
 }
 
-Error error_of(const SQLite::Exception& exception, const Path& file) {
+Error sqlite_to_error(const SQLite::Exception& exception, const Path& file) {
   constexpr int kPrimaryCode = 0xff;
   const std::string name = file.string();
   const std::string_view cause = exception.what();

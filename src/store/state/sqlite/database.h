@@ -1,5 +1,5 @@
 // One connection to a state file, with its prepared statements. Not thread-safe. Inside src/store/state, errors of
-// SQLite are thrown as SQLite::Exception; guarded() converts them to Errors at the border of the folder.
+// SQLite are thrown as SQLite::Exception; catch_sqlite_errors() converts them to Errors at the border of the folder.
 #pragma once
 
 #include <concepts>
@@ -22,11 +22,11 @@
 
 namespace cc::state {
 
-inline std::int64_t milliseconds(Wall time) {
+inline std::int64_t to_unix_ms(Timestamp time) {
   return time.time_since_epoch().count();
 }
-inline Wall wall(std::int64_t milliseconds) {
-  return Wall(std::chrono::milliseconds(milliseconds));
+inline Timestamp from_unix_ms(std::int64_t milliseconds) {
+  return Timestamp(std::chrono::milliseconds(milliseconds));
 }
 
 // The rows of a cached statement. The destructor resets the statement for its next use.
@@ -41,18 +41,18 @@ class Rows {
 
   bool next() { return statement_->executeStep(); }
 
-  std::int64_t integer(int column) const { return statement_->getColumn(column).getInt64(); }
-  std::uint64_t number(int column) const { return static_cast<std::uint64_t>(integer(column)); }
-  bool flag(int column) const { return integer(column) != 0; }
-  Wall time(int column) const { return wall(integer(column)); }
-  bool null(int column) const { return statement_->getColumn(column).isNull(); }
-  std::string_view view(int column) const {  // valid until next(); text or bytes
+  std::int64_t get_int(int column) const { return statement_->getColumn(column).getInt64(); }
+  std::uint64_t get_uint(int column) const { return static_cast<std::uint64_t>(get_int(column)); }
+  bool get_bool(int column) const { return get_int(column) != 0; }
+  Timestamp get_time(int column) const { return from_unix_ms(get_int(column)); }
+  bool is_null(int column) const { return statement_->getColumn(column).isNull(); }
+  std::string_view get_view(int column) const {  // valid until next(); text or bytes
     const SQLite::Column value = statement_->getColumn(column);
     const auto* bytes = static_cast<const char*>(value.getBlob());
     return bytes == nullptr ? std::string_view() : std::string_view(bytes, static_cast<std::size_t>(value.getBytes()));
   }
-  std::string text(int column) const { return std::string(view(column)); }
-  int columns() const { return statement_->getColumnCount(); }
+  std::string get_string(int column) const { return std::string(get_view(column)); }
+  int column_count() const { return statement_->getColumnCount(); }
 
  private:
   SQLite::Statement* statement_;
@@ -60,53 +60,53 @@ class Rows {
 
 class Database {
  public:
-  enum class Access {
+  enum class OpenMode {
     write,       // creates the file when there is none
     checkpoint,  // only copies the write-ahead log, and does not wait for the writer's transaction when it is opened
     read,
   };
-  Database(const Path& file, Access access);
+  Database(const Path& file, OpenMode open_mode);
 
   // Runs a query. `sql` must be a literal, because its address identifies the prepared statement. Each literal can only
   // be used once at a time.
   template <std::size_t N, class... Values>
   [[nodiscard]] Rows query(const char (&sql)[N], const Values&... values) {
-    SQLite::Statement& statement = prepared(sql);
+    SQLite::Statement& statement = cached_statement(sql);
     Rows rows(statement);
-    int at = 0;
-    (bind_copy(statement, ++at, values), ...);
+    int index = 0;
+    (bind_copy(statement, ++index, values), ...);
     return rows;
   }
   // The number in the first row; 0 if there is no row.
   template <std::size_t N>
-  [[nodiscard]] std::uint64_t number(const char (&sql)[N]) {
+  [[nodiscard]] std::uint64_t query_uint(const char (&sql)[N]) {
     Rows rows = query(sql);
-    return rows.next() ? rows.number(0) : 0;
+    return rows.next() ? rows.get_uint(0) : 0;
   }
   // Runs a change, and returns the number of changed rows.
   template <std::size_t N, class... Values>
-  int run(const char (&sql)[N], const Values&... values) {
-    SQLite::Statement& statement = prepared(sql);
+  int execute(const char (&sql)[N], const Values&... values) {
+    SQLite::Statement& statement = cached_statement(sql);
     const Rows reset_after(statement);
-    int at = 0;
-    (bind_in_place(statement, ++at, values), ...);
+    int index = 0;
+    (bind_no_copy(statement, ++index, values), ...);
     return statement.exec();
   }
   // A statement whose text is not a literal.
   [[nodiscard]] SQLite::Statement prepare(const std::string& sql) {
-    deferred_.write_before(sql);
+    deferred_.flush_referenced_tables(sql);
     return {database_, sql};
   }
   // Runs any number of statements without values.
-  void execute(const std::string& sql) {
-    deferred_.write_all();
+  void execute_script(const std::string& sql) {
+    deferred_.flush_all();
     database_.exec(sql);
   }
 
-  // In a transaction, these two writes are deferred until a statement names the table, or until execute(), which
+  // In a transaction, these two writes are deferred until a statement names the table, or until execute_script(), which
   // includes COMMIT. Then their errors are thrown. The parameters are those of DeferredWrites.
-  void insert_later(std::string_view table, std::initializer_list<ColumnValue> row);
-  void update_later(std::string_view table, std::string_view sql, const std::string& key,
+  void defer_insert(std::string_view table, std::initializer_list<ColumnValue> row);
+  void defer_update(std::string_view table, std::string_view sql, const std::string& key,
                     std::initializer_list<std::uint64_t> numbers);
   // Undoes the transaction, if there is one, including its deferred writes.
   void roll_back();
@@ -115,48 +115,48 @@ class Database {
   sqlite3* handle() const { return database_.getHandle(); }
 
  private:
-  SQLite::Statement& prepared(const char* sql);
+  SQLite::Statement& cached_statement(const char* sql);
   bool is_writing() const;
 
   template <std::integral Number>
-  static void bind_copy(SQLite::Statement& statement, int at, Number value) {
-    statement.bind(at, static_cast<std::int64_t>(value));
+  static void bind_copy(SQLite::Statement& statement, int index, Number value) {
+    statement.bind(index, static_cast<std::int64_t>(value));
   }
-  static void bind_copy(SQLite::Statement& statement, int at, const std::string& value) { statement.bind(at, value); }
+  static void bind_copy(SQLite::Statement& statement, int index, const std::string& value) { statement.bind(index, value); }
   template <std::integral Number>
-  static void bind_in_place(SQLite::Statement& statement, int at, Number value) {
-    statement.bind(at, static_cast<std::int64_t>(value));
+  static void bind_no_copy(SQLite::Statement& statement, int index, Number value) {
+    statement.bind(index, static_cast<std::int64_t>(value));
   }
-  static void bind_in_place(SQLite::Statement& statement, int at, const std::string& value) {
-    statement.bindNoCopy(at, value);
+  static void bind_no_copy(SQLite::Statement& statement, int index, const std::string& value) {
+    statement.bindNoCopy(index, value);
   }
-  static void bind_in_place(SQLite::Statement& statement, int at, const Blob& value) {
-    statement.bindNoCopy(at, value.bytes.empty() ? "" : value.bytes.data(), static_cast<int>(value.bytes.size()));
+  static void bind_no_copy(SQLite::Statement& statement, int index, const Blob& value) {
+    statement.bindNoCopy(index, value.bytes.empty() ? "" : value.bytes.data(), static_cast<int>(value.bytes.size()));
   }
   template <class Number>
-  static void bind_in_place(SQLite::Statement& statement, int at, const std::optional<Number>& value) {
+  static void bind_no_copy(SQLite::Statement& statement, int index, const std::optional<Number>& value) {
     if (value) {
-      bind_in_place(statement, at, *value);
+      bind_no_copy(statement, index, *value);
     } else {
-      statement.bind(at);
+      statement.bind(index);
     }
   }
 
   SQLite::Database database_;
-  std::unordered_map<const char*, SQLite::Statement> prepared_;
+  std::unordered_map<const char*, SQLite::Statement> statement_cache_;
   DeferredWrites deferred_{handle()};
 };
 
 // Converts an error of SQLite to one of our codes, with advice.
-Error error_of(const SQLite::Exception& exception, const Path& file);
+Error sqlite_to_error(const SQLite::Exception& exception, const Path& file);
 
 // Runs `body`, which returns a Result, and converts exceptions of SQLite to Errors.
 template <class Body>
-auto guarded(const Path& file, Body&& body) -> decltype(body()) {
+auto catch_sqlite_errors(const Path& file, Body&& body) -> decltype(body()) {
   try {
     return body();
   } catch (const SQLite::Exception& exception) {
-    return fail(error_of(exception, file));
+    return fail(sqlite_to_error(exception, file));
   } catch (const std::bad_alloc&) {
     return fail(errors::StateOutOfMemory{.file = file.string()});
   }

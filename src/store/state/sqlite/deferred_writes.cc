@@ -20,12 +20,12 @@ constexpr std::size_t kMaxRows = 256, kMaxBytes = 256u << 10;
 
 }  // namespace
 
-void DeferredWrites::Finalize::operator()(sqlite3_stmt* statement) const {
+void DeferredWrites::StatementDeleter::operator()(sqlite3_stmt* statement) const {
   sqlite3_finalize(statement);
 }
 
 void DeferredWrites::insert(std::string_view table, std::initializer_list<ColumnValue> row) {
-  auto inserts = std::ranges::find(inserts_, table, &Inserts::table);
+  auto inserts = std::ranges::find(inserts_, table, &PendingInserts::table);
   if (inserts == inserts_.end()) inserts = inserts_.insert(inserts, {.table = table, .columns = row.size()});
   CHECK(row.size() == inserts->columns, table, row.size(), inserts->columns);
   for (const ColumnValue& value : row) {
@@ -35,33 +35,33 @@ void DeferredWrites::insert(std::string_view table, std::initializer_list<Column
                                .number = is_integer ? value.integer : std::ssize(inserts->bytes)});
     if (!value.bytes.empty()) inserts->bytes += value.bytes;
   }
-  if (inserts->values.size() >= kMaxRows * inserts->columns || inserts->bytes.size() >= kMaxBytes) write(*inserts);
+  if (inserts->values.size() >= kMaxRows * inserts->columns || inserts->bytes.size() >= kMaxBytes) flush(*inserts);
 }
 
 void DeferredWrites::update(std::string_view table, std::string_view sql, const std::string& key,
                             std::initializer_list<std::uint64_t> numbers) {
-  auto updates = std::ranges::find(updates_, table, &Updates::table);
+  auto updates = std::ranges::find(updates_, table, &PendingUpdates::table);
   if (updates == updates_.end())
     updates = updates_.insert(updates, {.table = table, .sql = sql, .statement = prepare(sql)});
   CHECK(sql == updates->sql, sql, updates->sql);
   updates->by_key[key] = numbers;
-  if (updates->by_key.size() >= kMaxRows) write(*updates);
+  if (updates->by_key.size() >= kMaxRows) flush(*updates);
 }
 
-void DeferredWrites::write_before(std::string_view sql) {
-  for (Inserts& inserts : inserts_) {
-    if (!inserts.values.empty() && sql.contains(inserts.table)) write(inserts);
+void DeferredWrites::flush_referenced_tables(std::string_view sql) {
+  for (PendingInserts& inserts : inserts_) {
+    if (!inserts.values.empty() && sql.contains(inserts.table)) flush(inserts);
   }
-  for (Updates& updates : updates_) {
-    if (!updates.by_key.empty() && sql.contains(updates.table)) write(updates);
+  for (PendingUpdates& updates : updates_) {
+    if (!updates.by_key.empty() && sql.contains(updates.table)) flush(updates);
   }
 }
 
-void DeferredWrites::write_all() {
-  for (Inserts& inserts : inserts_)
-    write(inserts);
-  for (Updates& updates : updates_)
-    write(updates);
+void DeferredWrites::flush_all() {
+  for (PendingInserts& inserts : inserts_)
+    flush(inserts);
+  for (PendingUpdates& updates : updates_)
+    flush(updates);
 }
 
 void DeferredWrites::discard() {
@@ -76,7 +76,7 @@ DeferredWrites::Statement DeferredWrites::prepare(std::string_view sql) {
 }
 
 // OR FAIL: otherwise SQLite would copy each page before it changes it, so that it can undo this one statement.
-DeferredWrites::Statement DeferredWrites::prepare_insert(const Inserts& inserts, std::size_t rows) {
+DeferredWrites::Statement DeferredWrites::prepare_insert(const PendingInserts& inserts, std::size_t rows) {
   const std::string row = fmt::format("({})", fmt::join(std::string(inserts.columns, '?'), ","));
   return prepare(
       fmt::format("INSERT OR FAIL INTO {} VALUES {}", inserts.table, fmt::join(std::vector(rows, row), ",")));
@@ -94,28 +94,28 @@ void DeferredWrites::check(int code) {
   throw SQLite::Exception(failure);
 }
 
-void DeferredWrites::write(Inserts& inserts) {
-  const auto bind = [&](sqlite3_stmt* statement, int at, const StoredValue& value) {
+void DeferredWrites::flush(PendingInserts& inserts) {
+  const auto bind = [&](sqlite3_stmt* statement, int index, const StoredValue& value) {
     const auto bytes = [&] { return inserts.bytes.data() + value.number; };
     switch (value.type) {
       case ColumnValue::Type::integer:
-        return sqlite3_bind_int64(statement, at, value.number);
+        return sqlite3_bind_int64(statement, index, value.number);
       case ColumnValue::Type::text:
-        return sqlite3_bind_text(statement, at, bytes(), static_cast<int>(value.size), SQLITE_STATIC);
+        return sqlite3_bind_text(statement, index, bytes(), static_cast<int>(value.size), SQLITE_STATIC);
       case ColumnValue::Type::blob:
-        return sqlite3_bind_blob(statement, at, bytes(), static_cast<int>(value.size), SQLITE_STATIC);
+        return sqlite3_bind_blob(statement, index, bytes(), static_cast<int>(value.size), SQLITE_STATIC);
       case ColumnValue::Type::null:
         break;
     }
-    return sqlite3_bind_null(statement, at);
+    return sqlite3_bind_null(statement, index);
   };
   for (std::span rest = inserts.values; rest.size() >= inserts.columns;) {
     const std::size_t rows = rest.size() >= kRowsPerInsert * inserts.columns ? kRowsPerInsert : 1;
-    Statement& statement = rows == 1 ? inserts.one_row : inserts.many_rows;
+    Statement& statement = rows == 1 ? inserts.single_row_statement : inserts.multi_row_statement;
     if (!statement) statement = prepare_insert(inserts, rows);
-    int at = 0;
+    int index = 0;
     for (const StoredValue& value : rest.first(rows * inserts.columns))
-      check(bind(statement.get(), ++at, value));
+      check(bind(statement.get(), ++index, value));
     execute(statement.get());
     rest = rest.subspan(rows * inserts.columns);
   }
@@ -124,13 +124,13 @@ void DeferredWrites::write(Inserts& inserts) {
   if (inserts.bytes.capacity() > 2 * kMaxBytes) inserts.bytes.shrink_to_fit();  // after a large content
 }
 
-void DeferredWrites::write(Updates& updates) {
+void DeferredWrites::flush(PendingUpdates& updates) {
   sqlite3_stmt* const statement = updates.statement.get();
   for (const auto& [key, numbers] : updates.by_key) {
-    int at = 0;
+    int index = 0;
     for (const std::uint64_t number : numbers)
-      check(sqlite3_bind_int64(statement, ++at, static_cast<std::int64_t>(number)));
-    check(sqlite3_bind_text(statement, ++at, key.data(), static_cast<int>(key.size()), SQLITE_STATIC));
+      check(sqlite3_bind_int64(statement, ++index, static_cast<std::int64_t>(number)));
+    check(sqlite3_bind_text(statement, ++index, key.data(), static_cast<int>(key.size()), SQLITE_STATIC));
     execute(statement);
   }
   updates.by_key.clear();

@@ -56,44 +56,44 @@ class DeferredWrites {
               std::initializer_list<std::uint64_t> numbers);
 
   // Executes the writes of each table whose name occurs in `sql`.
-  void write_before(std::string_view sql);
-  void write_all();
+  void flush_referenced_tables(std::string_view sql);
+  void flush_all();
   void discard();
 
  private:
-  struct Finalize {
+  struct StatementDeleter {
     void operator()(sqlite3_stmt* statement) const;
   };
-  using Statement = std::unique_ptr<sqlite3_stmt, Finalize>;
+  using Statement = std::unique_ptr<sqlite3_stmt, StatementDeleter>;
 
   struct StoredValue {
     ColumnValue::Type type;
     std::uint32_t size;   // of a text or blob
     std::int64_t number;  // an integer, or the offset of the bytes
   };
-  struct Inserts {
+  struct PendingInserts {
     std::string_view table;
     std::size_t columns = 0;
-    Statement one_row{}, many_rows{};
+    Statement single_row_statement{}, multi_row_statement{};
     std::vector<StoredValue> values{};  // row after row
     std::string bytes{};
   };
-  struct Updates {
+  struct PendingUpdates {
     std::string_view table, sql;
     Statement statement;
     boost::unordered_flat_map<std::string, std::vector<std::uint64_t>> by_key{};
   };
 
   Statement prepare(std::string_view sql);
-  Statement prepare_insert(const Inserts& inserts, std::size_t rows);
+  Statement prepare_insert(const PendingInserts& inserts, std::size_t rows);
   void execute(sqlite3_stmt* statement);
   void check(int code);  // of SQLite; after an error, discards everything and throws
-  void write(Inserts& inserts);
-  void write(Updates& updates);
+  void flush(PendingInserts& inserts);
+  void flush(PendingUpdates& updates);
 
   sqlite3* const connection_;
-  std::vector<Inserts> inserts_;
-  std::vector<Updates> updates_;
+  std::vector<PendingInserts> inserts_;
+  std::vector<PendingUpdates> updates_;
 };
 
 }  // namespace cc::state

@@ -11,7 +11,7 @@ namespace {
 class DeferredWritesTest : public testing::Test {
  protected:
   DeferredWritesTest() {
-    writer.execute(
+    writer.execute_script(
         "CREATE TABLE event (id INTEGER PRIMARY KEY, name TEXT NOT NULL, content BLOB NOT NULL, parent INTEGER) STRICT;"
         "CREATE TABLE counter (key TEXT PRIMARY KEY, value INTEGER NOT NULL) STRICT;"
         "INSERT INTO counter VALUES ('a', 0), ('b', 0);"
@@ -20,36 +20,36 @@ class DeferredWritesTest : public testing::Test {
   }
 
   static void add_event(Database& database, int id, const std::string& text = "text") {
-    database.insert_later("event",
+    database.defer_insert("event",
                           {id, text, Blob{text}, id % 2 == 0 ? std::optional<std::int64_t>(-id) : std::nullopt});
   }
   static void set_counter(Database& database, const std::string& key, std::uint64_t value) {
-    database.update_later("counter", "UPDATE counter SET value = ? WHERE key = ?", key, {value});
+    database.defer_update("counter", "UPDATE counter SET value = ? WHERE key = ?", key, {value});
   }
   int written() const { return sqlite3_total_changes(writer.handle()) - written_before; }
 
-  TempDirectory folder;
-  Path file = folder.path() / "state.db";
-  Database writer{file, Database::Access::write};
+  TempDirectory directory;
+  Path file = directory.path() / "state.db";
+  Database writer{file, Database::OpenMode::write};
   int written_before = 0;
 };
 
 TEST_F(DeferredWritesTest, AreCommittedWithAllTheirValues) {
   constexpr int kRows = 21;  // some in statements for many rows, some alone
-  const auto text_of = [](int id) { return std::string(static_cast<std::size_t>(id), id == 3 ? '\0' : 'x'); };
+  const auto make_text = [](int id) { return std::string(static_cast<std::size_t>(id), id == 3 ? '\0' : 'x'); };
   for (int id = 0; id < kRows; ++id)
-    add_event(writer, id, text_of(id));
+    add_event(writer, id, make_text(id));
   EXPECT_EQ(written(), 0);
-  writer.execute("COMMIT");
+  writer.execute_script("COMMIT");
 
-  Database reader(file, Database::Access::read);
+  Database reader(file, Database::OpenMode::read);
   Rows rows = reader.query("SELECT id, name, content, parent FROM event ORDER BY id");
   for (int id = 0; id < kRows; ++id) {
     ASSERT_TRUE(rows.next());
-    EXPECT_EQ(rows.integer(0), id);
-    EXPECT_EQ(rows.view(1), text_of(id));
-    EXPECT_EQ(rows.view(2), text_of(id));
-    EXPECT_TRUE(id % 2 == 0 ? !rows.null(3) && rows.integer(3) == -id : rows.null(3)) << id;
+    EXPECT_EQ(rows.get_int(0), id);
+    EXPECT_EQ(rows.get_view(1), make_text(id));
+    EXPECT_EQ(rows.get_view(2), make_text(id));
+    EXPECT_TRUE(id % 2 == 0 ? !rows.is_null(3) && rows.get_int(3) == -id : rows.is_null(3)) << id;
   }
   EXPECT_FALSE(rows.next());
 }
@@ -57,16 +57,16 @@ TEST_F(DeferredWritesTest, AreCommittedWithAllTheirValues) {
 TEST_F(DeferredWritesTest, AreWrittenBeforeAStatementAboutTheirTableOnly) {
   add_event(writer, 1);
   set_counter(writer, "a", 7);
-  EXPECT_EQ(writer.number("SELECT sum(value) FROM counter"), 7u);
+  EXPECT_EQ(writer.query_uint("SELECT sum(value) FROM counter"), 7u);
   EXPECT_EQ(written(), 1);
-  EXPECT_EQ(writer.run("DELETE FROM event"), 1);
+  EXPECT_EQ(writer.execute("DELETE FROM event"), 1);
 }
 
 TEST_F(DeferredWritesTest, UpdateEachRowOnceWithItsLastValue) {
   for (std::uint64_t value = 1; value <= 100; ++value)
     set_counter(writer, "a", value);
   set_counter(writer, "b", 5);
-  EXPECT_EQ(writer.number("SELECT sum(value) FROM counter"), 105u);
+  EXPECT_EQ(writer.query_uint("SELECT sum(value) FROM counter"), 105u);
   EXPECT_EQ(written(), 2);
 }
 
@@ -82,26 +82,26 @@ TEST_F(DeferredWritesTest, AreUndoneByARollback) {
   add_event(writer, 1);
   set_counter(writer, "a", 7);
   writer.roll_back();
-  EXPECT_EQ(writer.number("SELECT count(*) FROM event"), 0u);
-  EXPECT_EQ(writer.number("SELECT sum(value) FROM counter"), 0u);
+  EXPECT_EQ(writer.query_uint("SELECT count(*) FROM event"), 0u);
+  EXPECT_EQ(writer.query_uint("SELECT sum(value) FROM counter"), 0u);
 }
 
 TEST_F(DeferredWritesTest, FailTheCommitIfOneOfThemFails) {
   for (const int id : {1, 2, 3, 4, 5, 6, 7, 1})
     add_event(writer, id);
-  EXPECT_THROW(writer.execute("COMMIT"), SQLite::Exception);
+  EXPECT_THROW(writer.execute_script("COMMIT"), SQLite::Exception);
   writer.roll_back();
   add_event(writer, 9);
-  EXPECT_EQ(writer.number("SELECT sum(id) FROM event"), 9u);
+  EXPECT_EQ(writer.query_uint("SELECT sum(id) FROM event"), 9u);
 }
 
 // A dry run depends on this.
 TEST_F(DeferredWritesTest, FailAtOnceOnAReadOnlyConnection) {
-  Database reader(file, Database::Access::read);
-  reader.execute("BEGIN");
+  Database reader(file, Database::OpenMode::read);
+  reader.execute_script("BEGIN");
   EXPECT_THROW(add_event(reader, 1), SQLite::Exception);
   EXPECT_THROW(set_counter(reader, "a", 7), SQLite::Exception);
-  EXPECT_EQ(reader.number("SELECT count(*) FROM event"), 0u) << "the connection can be used again";
+  EXPECT_EQ(reader.query_uint("SELECT count(*) FROM event"), 0u) << "the connection can be used again";
 }
 
 }  // namespace

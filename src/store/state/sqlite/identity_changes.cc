@@ -16,7 +16,7 @@ namespace {
 constexpr std::uint64_t kMaxChangedRows = 500;
 
 // A statement of a trigger. `name` is an expression.
-std::string note_of_change(std::string_view kind, std::string_view name = "''") {
+std::string change_tracking_sql(std::string_view kind, std::string_view name = "''") {
   // OR IGNORE would not do: a trigger takes its conflict clause from the statement that fires it.
   return fmt::format(
       "INSERT INTO changed_identity SELECT '{0}', {1} "
@@ -31,18 +31,18 @@ void track_identity_changes(Database& database) {
       "CREATE TEMP TABLE changed_identity (kind TEXT, name TEXT, PRIMARY KEY (kind, name)) WITHOUT ROWID;"
       "INSERT INTO changed_identity VALUES ('all', '');";
   int number = 0;
-  const auto on = [&](std::string_view event, std::string_view table, std::string_view when, const std::string& notes) {
+  const auto on = [&](std::string_view event, std::string_view table, std::string_view when, const std::string& statements) {
     sql += fmt::format("CREATE TEMP TRIGGER identity_{} BEFORE {} ON main.{} WHEN {} BEGIN {} END;", ++number, event,
-                       table, when, notes);
+                       table, when, statements);
   };
   const auto track = [&](std::string_view table, std::string_view kind, std::string_view column = {},
                          std::string_view update_when = "true") {
-    const auto note = [&](std::string_view row) {
-      return column.empty() ? note_of_change(kind) : note_of_change(kind, fmt::format("{}.{}", row, column));
+    const auto track_row = [&](std::string_view row) {
+      return column.empty() ? change_tracking_sql(kind) : change_tracking_sql(kind, fmt::format("{}.{}", row, column));
     };
-    on("INSERT", table, "true", note("new"));
-    on("UPDATE", table, update_when, note("old") + note("new"));
-    on("DELETE", table, "true", note("old"));
+    on("INSERT", table, "true", track_row("new"));
+    on("UPDATE", table, update_when, track_row("old") + track_row("new"));
+    on("DELETE", table, "true", track_row("old"));
   };
   track("user", "user", "name");
   track("role_grant", "user", "user");
@@ -55,41 +55,41 @@ void track_identity_changes(Database& database) {
   constexpr std::string_view kIsPlain =
       "(new.team || new.readers || new.config_teams || new.anonymous_read = '' "
       "AND NOT EXISTS (SELECT 1 FROM application WHERE name = new.name))";
-  on("INSERT", "application", kIsPlain, note_of_change("application", "new.name"));
-  on("INSERT", "application", fmt::format("NOT {}", kIsPlain), note_of_change("all"));
-  on("UPDATE", "application", "true", note_of_change("all"));
-  on("DELETE", "application", "true", note_of_change("all"));
-  database.execute(sql);
+  on("INSERT", "application", kIsPlain, change_tracking_sql("application", "new.name"));
+  on("INSERT", "application", fmt::format("NOT {}", kIsPlain), change_tracking_sql("all"));
+  on("UPDATE", "application", "true", change_tracking_sql("all"));
+  on("DELETE", "application", "true", change_tracking_sql("all"));
+  database.execute_script(sql);
 }
 
-Result<IdentityUpdate> take_identity_changes(Database& database, bool everything) {
-  IdentityUpdate update{.is_complete = everything};
+Result<IdentityUpdate> take_identity_changes(Database& database, bool full) {
+  IdentityUpdate update{.is_full = full};
   std::set<std::string> keys;
   for (Rows rows = database.query("SELECT kind, name FROM changed_identity"); rows.next();) {
-    const std::string_view kind = rows.view(0);
-    if (kind == "user") update.user_names.push_back(rows.text(1));
-    if (kind == "key") keys.insert(rows.text(1));
-    if (kind == "application") update.new_applications.push_back(rows.text(1));
+    const std::string_view kind = rows.get_view(0);
+    if (kind == "user") update.user_names.push_back(rows.get_string(1));
+    if (kind == "key") keys.insert(rows.get_string(1));
+    if (kind == "application") update.new_applications.push_back(rows.get_string(1));
     if (kind == "tokens") update.has_revoked_tokens = true;
-    if (kind == "all") update.is_complete = true;
+    if (kind == "all") update.is_full = true;
   }
   // Their permissions can rest on those of their creator.
   for (const std::string& user : update.user_names) {
     for (Rows rows = database.query("SELECT id FROM access_key WHERE created_by = ? AND revoked = 0", user);
          rows.next();)
-      keys.insert(rows.text(0));
+      keys.insert(rows.get_string(0));
   }
   update.key_ids.assign(keys.begin(), keys.end());
   if (update.user_names.size() + keys.size() + update.new_applications.size() > kMaxChangedRows)
-    update.is_complete = true;
-  if (update.is_complete) {
-    TRY(update.rows, load_all_identity(database));
+    update.is_full = true;
+  if (update.is_full) {
+    TRY(update.rows, load_identity_data(database));
   } else {
     TRY(update.rows.users, load_users(database, update.user_names));
-    update.rows.keys = load_keys(database, update.key_ids);
+    update.rows.access_keys = load_access_keys(database, update.key_ids);
     if (update.has_revoked_tokens) update.rows.revoked_tokens = load_revoked_tokens(database);
   }
-  database.run("DELETE FROM changed_identity");
+  database.execute("DELETE FROM changed_identity");
   return update;
 }
 

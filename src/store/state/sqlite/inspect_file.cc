@@ -16,17 +16,17 @@
 namespace cc::state {
 namespace {
 
-StateSummary count(Database& database) {
-  return {.schema = static_cast<std::int64_t>(database.number("PRAGMA user_version")),
+StateSummary read_summary(Database& database) {
+  return {.schema_version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version")),
           .position = read_position(database),
           .timeline = read_timeline(database),
-          .configs = database.number("SELECT count(*) FROM config WHERE deleted = 0"),
-          .releases = database.number("SELECT count(*) FROM release"),
-          .environments = database.number("SELECT count(*) FROM environment"),
-          .applications = database.number("SELECT count(*) FROM application"),
-          .drafts = database.number("SELECT count(*) FROM draft"),
-          .users = database.number("SELECT count(*) FROM user"),
-          .audit_records = database.number("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
+          .configs = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0"),
+          .releases = database.query_uint("SELECT count(*) FROM release"),
+          .environments = database.query_uint("SELECT count(*) FROM environment"),
+          .applications = database.query_uint("SELECT count(*) FROM application"),
+          .drafts = database.query_uint("SELECT count(*) FROM draft"),
+          .users = database.query_uint("SELECT count(*) FROM user"),
+          .audit_records = database.query_uint("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
 }
 
 }  // namespace
@@ -39,81 +39,81 @@ bool operator==(const StateSummary& a, const StateSummary& b) {
 }
 
 Result<StateSummary> summarize_state(const Path& file) {
-  return guarded(file, [&]() -> Result<StateSummary> {
+  return catch_sqlite_errors(file, [&]() -> Result<StateSummary> {
     const auto database = open_reader(file);
-    database->execute("BEGIN");  // all queries see one state; ended by closing the connection
+    database->execute_script("BEGIN");  // all queries see one state; ended by closing the connection
     TRYV(check_schema(*database, file));
-    return count(*database);
+    return read_summary(*database);
   });
 }
 
-Result<Position> position_in(const Path& file) {
-  return guarded(file, [&]() -> Result<Position> { return read_position(*open_reader(file)); });
+Result<Position> read_file_position(const Path& file) {
+  return catch_sqlite_errors(file, [&]() -> Result<Position> { return read_position(*open_reader(file)); });
 }
 
-Result<Timeline> timeline_in(const Path& file) {
-  return guarded(file, [&]() -> Result<Timeline> { return read_timeline(*open_reader(file)); });
+Result<Timeline> read_file_timeline(const Path& file) {
+  return catch_sqlite_errors(file, [&]() -> Result<Timeline> { return read_timeline(*open_reader(file)); });
 }
 
-Result<std::string> keyring_in(const Path& file) {
-  return guarded(file, [&]() -> Result<std::string> {
-    Database database(file, Database::Access::write);
+Result<std::string> read_file_keyring(const Path& file) {
+  return catch_sqlite_errors(file, [&]() -> Result<std::string> {
+    Database database(file, Database::OpenMode::write);
     TRYV(migrate(database, file));
     Rows rows = database.query("SELECT wrapped FROM keyring");
-    return rows.next() ? rows.text(0) : std::string();
+    return rows.next() ? rows.get_string(0) : std::string();
   });
 }
 
 Result<bool> drop_unused_keyring(const Path& file) {
-  return guarded(file, [&]() -> Result<bool> {
-    Database database(file, Database::Access::write);
+  return catch_sqlite_errors(file, [&]() -> Result<bool> {
+    Database database(file, Database::OpenMode::write);
     bool used = false;
-    TRYV(read_encrypted_items(database, [&](const EncryptedItem& item) {
+    TRYV(visit_encrypted_items(database, [&](const EncryptedItem& item) {
       used = used || (item.kind != EncryptedItem::Kind::password && item.kind != EncryptedItem::Kind::access_key);
       return Result<>();
     }));
     if (used) return false;
-    database.execute(
+    database.execute_script(
         "UPDATE keyring SET wrapped = x''; UPDATE user SET password_hash = x''; UPDATE access_key SET sealed = x''");
     return true;
   });
 }
 
-Result<std::vector<ReleasePtr>> configs_in(const Path& file, const std::string& prefix) {
-  return guarded(file, [&]() -> Result<std::vector<ReleasePtr>> {
-    Database database(file, Database::Access::write);
+Result<std::vector<ReleasePtr>> read_file_configs(const Path& file, const std::string& prefix) {
+  return catch_sqlite_errors(file, [&]() -> Result<std::vector<ReleasePtr>> {
+    Database database(file, Database::OpenMode::write);
     TRYV(migrate(database, file));
     std::vector<ReleasePtr> found;
     for (Rows rows = select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
                                      "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, prefix);
          rows.next();) {
-      found.push_back(read_release(database, rows, rows.view(kReleaseColumns)));
+      found.push_back(read_release(database, rows, rows.get_view(kReleaseColumnCount)));
     }
     return found;
   });
 }
 
 Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop) {
-  auto verified = guarded(file, [&]() -> Result<StateSummary> {
-    Database database(file, Database::Access::write);
+  auto verified = catch_sqlite_errors(file, [&]() -> Result<StateSummary> {
+    Database database(file, Database::OpenMode::write);
     const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
     TRYV(migrate(database, file));
-    TRYV(check_stop(stop));
-    if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
-      return fail(errors::StateCheckFailed{.finding = rows.text(0)});
+    TRYV(check_not_stopped(stop));
+    if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_view(0) != "ok")
+      return fail(errors::StateCheckFailed{.finding = rows.get_string(0)});
     std::uint64_t read = 0;
-    read_all_releases(database, [&](const Release&) {  // verifies the checksums of the contents
+    for_each_release(database, [&](const Release&) {  // verifies the checksums of the contents
       ++read;
       throttle_background_work();
       return true;
     });
-    StateSummary contents = count(database);
+    StateSummary contents = read_summary(database);
     if (read != contents.releases) {
       return fail(errors::ReleasesWithoutConfig{.count = contents.releases - read, .all = contents.releases});
     }
     return contents;
   });
-  if (!verified) TRYV(check_stop(stop));  // instead of the error of the interrupted query
+  if (!verified) TRYV(check_not_stopped(stop));  // instead of the error of the interrupted query
   return verified;
 }
 

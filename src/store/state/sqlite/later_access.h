@@ -17,19 +17,19 @@ class ApplyContext;
 class Database;
 
 // The access that a later state of the cluster allows.
-struct LaterAccess {
+struct AccessSnapshot {
   struct Account {
-    std::int64_t created = 0;  // Unix milliseconds; tells the user from an earlier one with the same name
+    std::int64_t created_ms = 0;  // Unix milliseconds; tells the user from an earlier one with the same name
     bool disabled = false;
     std::string password_hash;  // empty: it has not changed since the backup
     std::string groups{};       // one per line
     bool disabled_by_directory = false;
     std::string external_id{};  // User::account
   };
-  struct Key {
-    std::string sealed;        // AccessKey::text
+  struct AccessKeyInfo {
+    std::string encrypted_text;        // AccessKey::text
     std::string applications;  // one per line
-    bool operator==(const Key&) const = default;
+    bool operator==(const AccessKeyInfo&) const = default;
   };
   struct RoleGrant {
     std::string user, role, environment, application, team;
@@ -44,10 +44,10 @@ struct LaterAccess {
   };
   std::map<std::string, Account> users;  // by name
   std::set<RoleGrant> grants;
-  std::map<std::string, Key> keys;      // those that are not revoked, by id
+  std::map<std::string, AccessKeyInfo> access_keys;      // those that are not revoked, by id
   std::set<std::string> subscriptions;  // for each one, hashes of its name and its receiver
   // Numbers of the change requests whose approvals have ended.
-  std::set<std::uint64_t> withdrawn, sent_back;
+  std::set<std::uint64_t> withdrawn_requests, sent_back_requests;
   std::string keyring;  // wrapped (store/sealing/keyring.h); empty: there is none
   std::set<Member> team_members{};
   std::set<RoleGrant> team_grants{};  // `user` is the team that has the role
@@ -56,11 +56,11 @@ struct LaterAccess {
   std::set<std::string> anonymous_read{};  // "environment/application"
 };
 
-// `backup`: the revision of the backup.
-LaterAccess read_later_access(Database& database, Revision backup);
+// `backup_revision`: the revision of the backup.
+AccessSnapshot read_access_snapshot(Database& database, Revision backup_revision);
 
-// Ends all access that `later` does not allow, with audit records, and takes its passwords and its keyring. Enabled
-// users and roles are added only if no administrator would be left: those of the administrators of `later`.
-Result<> limit_access_to(ApplyContext& context, const LaterAccess& later);
+// Ends all access that `snapshot` does not allow, with audit records, and takes its passwords and its keyring. Enabled
+// users and roles are added only if no administrator would be left: those of the administrators of `snapshot`.
+Result<> restrict_access(ApplyContext& context, const AccessSnapshot& snapshot);
 
 }  // namespace cc::state

@@ -12,49 +12,49 @@
 namespace cc::state {
 namespace {
 
-constexpr std::uint64_t kLeast = 16u << 20;  // minimum size of unused space that is returned
-constexpr std::uint64_t kAFew = 256;         // number of free pages that are kept for new data
-constexpr auto kPause = std::chrono::milliseconds(10);
+constexpr std::uint64_t kMinVacuumBytes = 16u << 20;  // minimum size of unused space that is returned
+constexpr std::uint64_t kReservedFreePages = 256;         // number of free pages that are kept for new data
+constexpr auto kVacuumStepDelay = std::chrono::milliseconds(10);
 
-FileSpace space_of(Database& database) {
-  const std::uint64_t page = database.number("PRAGMA page_size");
-  return {.bytes = database.number("PRAGMA page_count") * page,
-          .unused = database.number("PRAGMA freelist_count") * page};
+FileUsage query_file_usage(Database& database) {
+  const std::uint64_t page = database.query_uint("PRAGMA page_size");
+  return {.total_bytes = database.query_uint("PRAGMA page_count") * page,
+          .free_bytes = database.query_uint("PRAGMA freelist_count") * page};
 }
 
 }  // namespace
 
-bool FileSpace::has_much_unused() const {
-  return unused >= kLeast && unused >= bytes / 4;
+bool FileUsage::should_vacuum() const {
+  return free_bytes >= kMinVacuumBytes && free_bytes >= total_bytes / 4;
 }
 
-Result<FileSpace> file_space(const Path& file) {
-  return guarded(file, [&]() -> Result<FileSpace> {
+Result<FileUsage> read_file_usage(const Path& file) {
+  return catch_sqlite_errors(file, [&]() -> Result<FileUsage> {
     const auto database = open_reader(file);
-    return space_of(*database);
+    return query_file_usage(*database);
   });
 }
 
-Result<FileSpace> maintain_file(const Path& file, const std::stop_token& stop) {
-  return guarded(file, [&]() -> Result<FileSpace> {
-    Database database(file, Database::Access::write);
-    database.execute("PRAGMA analysis_limit = 400; ANALYZE");
-    if (const FileSpace space = space_of(database); !space.has_much_unused()) return space;
-    while (database.number("PRAGMA freelist_count") > kAFew && !stop.stop_requested()) {
-      database.execute("PRAGMA incremental_vacuum(64)");
+Result<FileUsage> analyze_and_vacuum(const Path& file, const std::stop_token& stop) {
+  return catch_sqlite_errors(file, [&]() -> Result<FileUsage> {
+    Database database(file, Database::OpenMode::write);
+    database.execute_script("PRAGMA analysis_limit = 400; ANALYZE");
+    if (const FileUsage space = query_file_usage(database); !space.should_vacuum()) return space;
+    while (database.query_uint("PRAGMA freelist_count") > kReservedFreePages && !stop.stop_requested()) {
+      database.execute_script("PRAGMA incremental_vacuum(64)");
       // Copies the write-ahead log, so that it is reused as after commits.
       sqlite3_wal_checkpoint_v2(database.handle(), nullptr, SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
-      interruptible_sleep(kPause, stop);
+      interruptible_sleep(kVacuumStepDelay, stop);
     }
-    return space_of(database);
+    return query_file_usage(database);
   });
 }
 
-Result<bool> empty_write_ahead_log(const Path& file) {
-  return guarded(file, [&]() -> Result<bool> {
-    const std::shared_lock in_place(state_file_mutex());
-    Database database(file, Database::Access::checkpoint);
-    static_cast<void>(database.number("SELECT revision FROM position"));  // opens the write-ahead log
+Result<bool> try_truncate_wal(const Path& file) {
+  return catch_sqlite_errors(file, [&]() -> Result<bool> {
+    const std::shared_lock lock(state_file_mutex());
+    Database database(file, Database::OpenMode::checkpoint);
+    static_cast<void>(database.query_uint("SELECT revision FROM position"));  // opens the write-ahead log
     sqlite3_busy_timeout(database.handle(), 0);
     // The second step blocks commits, so the first one does the copying.
     sqlite3_wal_checkpoint_v2(database.handle(), "main", SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);

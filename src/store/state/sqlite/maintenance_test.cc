@@ -15,42 +15,42 @@ class MaintenanceTest : public StateTest {
  protected:
   // Simulates years of use: the rows are deleted, the pages stay.
   void grow_and_shrink() {
-    Database database(file, Database::Access::write);
-    database.execute("CREATE TABLE filler (bytes BLOB)");
+    Database database(file, Database::OpenMode::write);
+    database.execute_script("CREATE TABLE filler (bytes BLOB)");
     for (int i = 0; i < 32; ++i)
-      database.execute("INSERT INTO filler VALUES (zeroblob(1048576))");
-    database.execute("DROP TABLE filler");
+      database.execute_script("INSERT INTO filler VALUES (zeroblob(1048576))");
+    database.execute_script("DROP TABLE filler");
   }
 };
 
 TEST_F(MaintenanceTest, FreesUnusedPages) {
   grow_and_shrink();
-  const FileSpace before = file_space(file).value();
-  EXPECT_TRUE(before.has_much_unused());
+  const FileUsage before = read_file_usage(file).value();
+  EXPECT_TRUE(before.should_vacuum());
   const std::string checksum = this->checksum();
 
-  const FileSpace after = maintain_file(file, {}).value();
-  EXPECT_FALSE(after.has_much_unused());
-  EXPECT_LT(after.bytes, before.bytes / 4);
+  const FileUsage after = analyze_and_vacuum(file, {}).value();
+  EXPECT_FALSE(after.should_vacuum());
+  EXPECT_LT(after.total_bytes, before.total_bytes / 4);
   EXPECT_EQ(this->checksum(), checksum);
 }
 
 TEST_F(MaintenanceTest, AllowsChangesMeanwhile) {
   grow_and_shrink();
-  std::jthread keeping([&](const std::stop_token& stop) { EXPECT_TRUE(maintain_file(file, stop)); });
+  std::jthread keeping([&](const std::stop_token& stop) { EXPECT_TRUE(analyze_and_vacuum(file, stop)); });
   for (int i = 0; i < 200; ++i)
-    done(commands.publish(fmt::format("dev/shop/default/{}.txt", i), "content", "text"));
+    run_ok(commands.publish(fmt::format("dev/shop/default/{}.txt", i), "content", "text"));
   keeping.join();
-  EXPECT_FALSE(file_space(file).value().has_much_unused());
+  EXPECT_FALSE(read_file_usage(file).value().should_vacuum());
   const std::string checksum = this->checksum();
   reopen();
   EXPECT_EQ(this->checksum(), checksum);
 }
 
 TEST_F(MaintenanceTest, SkipsAFileWithFewUnusedPages) {
-  const FileSpace before = file_space(file).value();
-  EXPECT_FALSE(before.has_much_unused());
-  EXPECT_LT(maintain_file(file, {}).value().bytes - before.bytes, 65536u) << "only statistics are added";
+  const FileUsage before = read_file_usage(file).value();
+  EXPECT_FALSE(before.should_vacuum());
+  EXPECT_LT(analyze_and_vacuum(file, {}).value().total_bytes - before.total_bytes, 65536u) << "only statistics are added";
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::int64_t kApplicationId = 0x43437331;  // "CCs1", in the header of the file
 
-std::int64_t number_of(std::string_view file_name) {
+std::int64_t parse_migration_number(std::string_view file_name) {
   std::int64_t number = 0;
   std::from_chars(file_name.data(), file_name.data() + file_name.size(), number);
   return number;
@@ -25,33 +25,33 @@ std::span<const Migration> migrations() {
   return embedded::state_migrations;
 }
 
-std::int64_t newest_schema_version() {
-  return number_of(migrations().back().first);
+std::int64_t latest_schema_version() {
+  return parse_migration_number(migrations().back().first);
 }
 
 Result<> check_schema(Database& database, const Path& file, std::span<const Migration> steps) {
-  const auto application = static_cast<std::int64_t>(database.number("PRAGMA application_id"));
-  const auto version = static_cast<std::int64_t>(database.number("PRAGMA user_version"));
-  const bool empty = database.number("SELECT count(*) FROM sqlite_master") == 0;
+  const auto application = static_cast<std::int64_t>(database.query_uint("PRAGMA application_id"));
+  const auto version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version"));
+  const bool empty = database.query_uint("SELECT count(*) FROM sqlite_master") == 0;
   if (empty ? application != 0 || version != 0 : application != kApplicationId) {
     return fail(errors::NotAStateFile{.file = file.string()});
   }
-  if (const std::int64_t newest = number_of(steps.back().first); version > newest) {
-    return fail(errors::StateSchemaTooNew{.file = file.string(), .version = version, .known = newest});
+  if (const std::int64_t latest = parse_migration_number(steps.back().first); version > latest) {
+    return fail(errors::StateSchemaTooNew{.file = file.string(), .version = version, .known = latest});
   }
   return {};
 }
 
-Result<> migrate(Database& database, const Path& file, std::uint32_t known_version, std::span<const Migration> steps) {
+Result<> migrate(Database& database, const Path& file, std::uint32_t supported_version, std::span<const Migration> steps) {
   TRYV(check_schema(database, file, steps));
-  const auto version = static_cast<std::int64_t>(database.number("PRAGMA user_version"));
+  const auto version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version"));
   for (const auto& [name, sql] : steps) {
-    const std::int64_t number = number_of(name);
+    const std::int64_t number = parse_migration_number(name);
     if (number <= version) continue;
-    database.execute("BEGIN IMMEDIATE");
+    database.execute_script("BEGIN IMMEDIATE");
     try {
-      database.execute(std::string(sql));
-      database.execute(
+      database.execute_script(std::string(sql));
+      database.execute_script(
           fmt::format("PRAGMA application_id = {}; PRAGMA user_version = {}; COMMIT", kApplicationId, number));
     } catch (const SQLite::Exception&) {
       database.roll_back();
@@ -59,8 +59,8 @@ Result<> migrate(Database& database, const Path& file, std::uint32_t known_versi
     }
   }
   // A release can apply commands differently although it has the same schema.
-  if (const std::uint64_t used = database.number("SELECT version FROM position"); used > known_version) {
-    return fail(errors::StateCommandsTooNew{.file = file.string(), .version = used, .known = known_version});
+  if (const std::uint64_t used = database.query_uint("SELECT version FROM position"); used > supported_version) {
+    return fail(errors::StateCommandsTooNew{.file = file.string(), .version = used, .known = supported_version});
   }
   return {};
 }

@@ -23,8 +23,8 @@ std::span<const Migration> migrations();
 Result<> check_schema(Database& database, const Path& file, std::span<const Migration> steps = migrations());
 
 // Applies the steps that the file does not have yet, each in its own transaction. Same errors as check_schema(), and
-// corruption if the state uses a version of the commands above `known_version`.
-Result<> migrate(Database& database, const Path& file, std::uint32_t known_version = max_supported_version(),
+// corruption if the state uses a version of the commands above `supported_version`.
+Result<> migrate(Database& database, const Path& file, std::uint32_t supported_version = max_supported_version(),
                  std::span<const Migration> steps = migrations());
 
 }  // namespace cc::state

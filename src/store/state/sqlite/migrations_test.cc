@@ -23,20 +23,20 @@ class Migrations : public testing::Test {
   Result<> open_with(const std::vector<Migration>& more) {
     std::vector<Migration> steps(migrations().begin(), migrations().end());
     steps.insert(steps.end(), more.begin(), more.end());
-    return guarded(file, [&] {
-      Database database(file, Database::Access::write);
-      return migrate(database, file, kNewestVersion, steps);
+    return catch_sqlite_errors(file, [&] {
+      Database database(file, Database::OpenMode::write);
+      return migrate(database, file, kLatestCommandVersion, steps);
     });
   }
   void create_with_one_environment() {
     ASSERT_TRUE(open_with({}));
     execute("INSERT INTO environment (name, description, revision, created) VALUES ('prod', '', 1, 0)");
   }
-  void execute(const std::string& sql) { Database(file, Database::Access::write).execute(sql); }
+  void execute(const std::string& sql) { Database(file, Database::OpenMode::write).execute_script(sql); }
   std::string motto() {
-    Database database(file, Database::Access::write);
+    Database database(file, Database::OpenMode::write);
     Rows rows = database.query("SELECT motto FROM environment");
-    return rows.next() ? rows.text(0) : "no row";
+    return rows.next() ? rows.get_string(0) : "no row";
   }
 
   TempDirectory directory;

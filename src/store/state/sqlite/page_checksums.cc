@@ -24,7 +24,7 @@ using PageBuffer = std::array<char, kPageBytes>;
 using PageTrailer = std::array<std::uint32_t, 4>;
 
 template <class Number>
-[[gnu::always_inline]] inline Number number_at(const char* bytes) {
+[[gnu::always_inline]] inline Number load_unaligned(const char* bytes) {
   Number number;
   std::memcpy(&number, bytes, sizeof number);
   return number;
@@ -33,18 +33,18 @@ template <class Number>
 // --- the checksum; tests/harness/state_file.py has a copy ---
 
 // In independent lanes, which the processor computes at the same time. With sanitizers it would slow down all tests.
-[[clang::no_sanitize("address", "undefined")]] std::uint64_t hash_of_page(const char* page) {
+[[clang::no_sanitize("address", "undefined")]] std::uint64_t hash_page(const char* page) {
   std::uint64_t a = 1, b = 2, c = 3, d = 4, e = 5, f = 6;
   static_assert(kPageContentBytes % 48 == 0);
-  for (const char* at = page; at != page + kPageContentBytes; at += 48) {
-    a = mix(a, number_at<std::uint64_t>(at));
-    b = mix(b, number_at<std::uint64_t>(at + 8));
-    c = mix(c, number_at<std::uint64_t>(at + 16));
-    d = mix(d, number_at<std::uint64_t>(at + 24));
-    e = mix(e, number_at<std::uint64_t>(at + 32));
-    f = mix(f, number_at<std::uint64_t>(at + 40));
+  for (const char* pos = page; pos != page + kPageContentBytes; pos += 48) {
+    a = hash_mix(a, load_unaligned<std::uint64_t>(pos));
+    b = hash_mix(b, load_unaligned<std::uint64_t>(pos + 8));
+    c = hash_mix(c, load_unaligned<std::uint64_t>(pos + 16));
+    d = hash_mix(d, load_unaligned<std::uint64_t>(pos + 24));
+    e = hash_mix(e, load_unaligned<std::uint64_t>(pos + 32));
+    f = hash_mix(f, load_unaligned<std::uint64_t>(pos + 40));
   }
-  return mix(mix(mix(mix(mix(mix(0, a), b), c), d), e), f);
+  return hash_mix(hash_mix(hash_mix(hash_mix(hash_mix(hash_mix(0, a), b), c), d), e), f);
 }
 
 // The number of the page detects a write to the wrong place. It is 0 in the write-ahead log, and in pages that another
@@ -52,16 +52,16 @@ template <class Number>
 //
 // SQLite computes the checksum of a frame of that log before the VFS sees the page. It is linear, and the last two
 // words cancel the effect of the first two: the frame stays valid with any trailer.
-PageTrailer trailer_of_page(std::uint64_t hash, std::uint64_t number) {
-  const std::uint64_t sum = mix(hash, number);
-  const auto low = static_cast<std::uint32_t>(sum), high = static_cast<std::uint32_t>(sum >> 32);
+PageTrailer make_page_trailer(std::uint64_t hash, std::uint64_t number) {
+  const std::uint64_t checksum = hash_mix(hash, number);
+  const auto low = static_cast<std::uint32_t>(checksum), high = static_cast<std::uint32_t>(checksum >> 32);
   return {low, high, 0 - (2 * low + high), 0 - (low + high)};
 }
 
-bool page_is_intact(const char* page, std::uint64_t number) {
-  const auto stored = number_at<PageTrailer>(page + kPageContentBytes);
-  const std::uint64_t hash = hash_of_page(page);
-  return stored == trailer_of_page(hash, number) || stored == trailer_of_page(hash, 0);
+bool is_page_intact(const char* page, std::uint64_t number) {
+  const auto stored = load_unaligned<PageTrailer>(page + kPageContentBytes);
+  const std::uint64_t hash = hash_page(page);
+  return stored == make_page_trailer(hash, number) || stored == make_page_trailer(hash, 0);
 }
 
 // --- the VFS ---
@@ -72,7 +72,7 @@ struct ChecksummedFile {
   const char* name;  // valid until the file is closed
   bool is_wal;
 
-  static ChecksummedFile& of(sqlite3_file* file) { return *reinterpret_cast<ChecksummedFile*>(file); }
+  static ChecksummedFile& from_base(sqlite3_file* file) { return *reinterpret_cast<ChecksummedFile*>(file); }
   sqlite3_file* inner() { return reinterpret_cast<sqlite3_file*>(this + 1); }
   std::uint64_t page_number(sqlite3_int64 offset) const {
     return is_wal ? 0 : static_cast<std::uint64_t>(offset / kPageBytes) + 1;
@@ -81,17 +81,17 @@ struct ChecksummedFile {
 
 template <auto Method, class... Arguments>
 int pass_to_inner_file(sqlite3_file* file, Arguments... arguments) {
-  sqlite3_file* const inner = ChecksummedFile::of(file).inner();
+  sqlite3_file* const inner = ChecksummedFile::from_base(file).inner();
   return (inner->pMethods->*Method)(inner, arguments...);
 }
 
 int read_verified_page(ChecksummedFile& file, char* page, sqlite3_int64 offset) {
   const int outcome = file.inner()->pMethods->xRead(file.inner(), page, kPageBytes, offset);
   if (outcome != SQLITE_OK && outcome != SQLITE_IOERR_SHORT_READ) return outcome;
-  if (outcome == SQLITE_OK && page_is_intact(page, file.page_number(offset))) return SQLITE_OK;
+  if (outcome == SQLITE_OK && is_page_intact(page, file.page_number(offset))) return SQLITE_OK;
   // SQLite also reads new pages behind the end of the file, and expects zeros.
-  if (outcome != SQLITE_OK && !file.is_wal && number_at<PageBuffer>(page) == PageBuffer{}) return outcome;
-  DamageWatch::report(sqlite3_filename_database(file.name),
+  if (outcome != SQLITE_OK && !file.is_wal && load_unaligned<PageBuffer>(page) == PageBuffer{}) return outcome;
+  CorruptionListener::report(sqlite3_filename_database(file.name),
                       fmt::format("the page at byte {} of {} has a wrong checksum", offset, file.name));
   return SQLITE_CORRUPT;
 }
@@ -103,13 +103,13 @@ constexpr int kFrameHeaderBytes = 24;
 int read_wal_frame(ChecksummedFile& file, char* frame, sqlite3_int64 offset) {
   constexpr int kChecksumInFrame = 16;
   const int outcome = file.inner()->pMethods->xRead(file.inner(), frame, kFrameHeaderBytes + kPageBytes, offset);
-  if (outcome == SQLITE_OK && !page_is_intact(frame + kFrameHeaderBytes, 0))
+  if (outcome == SQLITE_OK && !is_page_intact(frame + kFrameHeaderBytes, 0))
     frame[kChecksumInFrame] = static_cast<char>(~frame[kChecksumInFrame]);
   return outcome;
 }
 
 int read_checksummed(sqlite3_file* raw, void* to, int bytes, sqlite3_int64 offset) {
-  ChecksummedFile& file = ChecksummedFile::of(raw);
+  ChecksummedFile& file = ChecksummedFile::from_base(raw);
   if (bytes == kPageBytes) return read_verified_page(file, static_cast<char*>(to), offset);
   if (file.is_wal && bytes == kFrameHeaderBytes + kPageBytes)
     return read_wal_frame(file, static_cast<char*>(to), offset);
@@ -130,7 +130,7 @@ int write_checksummed(sqlite3_file* raw, const void* from, int bytes, sqlite3_in
   if (bytes != kPageBytes) return pass_to_inner_file<&sqlite3_io_methods::xWrite>(raw, from, bytes, offset);
   PageBuffer page;
   std::memcpy(page.data(), from, kPageContentBytes);
-  const PageTrailer trailer = trailer_of_page(hash_of_page(page.data()), ChecksummedFile::of(raw).page_number(offset));
+  const PageTrailer trailer = make_page_trailer(hash_page(page.data()), ChecksummedFile::from_base(raw).page_number(offset));
   std::memcpy(page.data() + kPageContentBytes, trailer.data(), sizeof trailer);
   return pass_to_inner_file<&sqlite3_io_methods::xWrite>(raw, page.data(), bytes, offset);
 }
@@ -154,7 +154,7 @@ constexpr sqlite3_io_methods kChecksummedMethods{
     .xShmLock = pass_to_inner_file<&sqlite3_io_methods::xShmLock>,
     .xShmBarrier =
         [](sqlite3_file* file) {
-          sqlite3_file* const inner = ChecksummedFile::of(file).inner();
+          sqlite3_file* const inner = ChecksummedFile::from_base(file).inner();
           inner->pMethods->xShmBarrier(inner);
         },
     .xShmUnmap = pass_to_inner_file<&sqlite3_io_methods::xShmUnmap>,
@@ -166,14 +166,14 @@ sqlite3_vfs& default_vfs() {
   return *vfs;
 }
 
-int open_checksummed(sqlite3_vfs*, const char* name, sqlite3_file* raw, int how, int* opened_how) {
+int open_checksummed(sqlite3_vfs*, const char* name, sqlite3_file* raw, int flags, int* out_flags) {
   sqlite3_vfs& vfs = default_vfs();
-  if ((how & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_WAL)) == 0) return vfs.xOpen(&vfs, name, raw, how, opened_how);
-  ChecksummedFile& file = ChecksummedFile::of(raw);
+  if ((flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_WAL)) == 0) return vfs.xOpen(&vfs, name, raw, flags, out_flags);
+  ChecksummedFile& file = ChecksummedFile::from_base(raw);
   file.name = name;
-  file.is_wal = (how & SQLITE_OPEN_WAL) != 0;
+  file.is_wal = (flags & SQLITE_OPEN_WAL) != 0;
   file.inner()->pMethods = nullptr;
-  const int outcome = vfs.xOpen(&vfs, name, file.inner(), how, opened_how);
+  const int outcome = vfs.xOpen(&vfs, name, file.inner(), flags, out_flags);
   file.base.pMethods = file.inner()->pMethods == nullptr ? nullptr : &kChecksummedMethods;
   return outcome;
 }
@@ -184,14 +184,14 @@ struct WalChecksum {
   std::uint32_t first = 0, second = 0;
 
   void add(const char* bytes, std::size_t size) {
-    for (const char* at = bytes; at != bytes + size; at += 8) {
-      first += number_at<std::uint32_t>(at) + second;
-      second += number_at<std::uint32_t>(at + 4) + first;
+    for (const char* pos = bytes; pos != bytes + size; pos += 8) {
+      first += load_unaligned<std::uint32_t>(pos) + second;
+      second += load_unaligned<std::uint32_t>(pos + 4) + first;
     }
   }
   bool is_stored_at(const char* bytes) const {
-    return first == std::byteswap(number_at<std::uint32_t>(bytes)) &&
-           second == std::byteswap(number_at<std::uint32_t>(bytes + 4));
+    return first == std::byteswap(load_unaligned<std::uint32_t>(bytes)) &&
+           second == std::byteswap(load_unaligned<std::uint32_t>(bytes + 4));
   }
 };
 
@@ -199,39 +199,39 @@ struct WalChecksum {
 
 const char* page_checksum_vfs() {
   static sqlite3_vfs vfs = [] {
-    sqlite3_vfs own = default_vfs();
-    own.szOsFile += static_cast<int>(sizeof(ChecksummedFile));
-    own.zName = "page-checksums";
-    own.xOpen = open_checksummed;
-    return own;
+    sqlite3_vfs copy = default_vfs();
+    copy.szOsFile += static_cast<int>(sizeof(ChecksummedFile));
+    copy.zName = "page-checksums";
+    copy.xOpen = open_checksummed;
+    return copy;
   }();
   static const int registered = sqlite3_vfs_register(&vfs, 0);
   static_cast<void>(registered);  // otherwise no file can be opened
   return vfs.zName;
 }
 
-bool has_damaged_checkpointed_frames(const Path& file) {
+bool has_corrupt_checkpointed_frames(const Path& file) {
   constexpr std::size_t kFramesInIndex = 16, kSaltInIndex = 32, kCheckpointedInIndex = 96;
-  constexpr std::size_t kSaltInHeader = 16, kSumInHeader = 24, kSaltInFrame = 8, kSumInFrame = 16, kPageInFrame = 24;
+  constexpr std::size_t kSaltInHeader = 16, kChecksumInHeader = 24, kSaltInFrame = 8, kChecksumInFrame = 16, kPageInFrame = 24;
   const auto read = [](std::ifstream& from, auto& bytes) { return !from.read(bytes.data(), std::ssize(bytes)).fail(); };
   std::ifstream shm(file.string() + "-shm", std::ios::binary), wal(file.string() + "-wal", std::ios::binary);
   std::array<char, 100> index{};
   std::array<char, 32> header{};
   if (!read(shm, index) || !read(wal, header) || header == decltype(header){}) return false;
-  const auto checkpointed = number_at<std::uint32_t>(&index[kCheckpointedInIndex]);
-  if (checkpointed == 0 || checkpointed > number_at<std::uint32_t>(&index[kFramesInIndex])) return false;
+  const auto checkpointed = load_unaligned<std::uint32_t>(&index[kCheckpointedInIndex]);
+  if (checkpointed == 0 || checkpointed > load_unaligned<std::uint32_t>(&index[kFramesInIndex])) return false;
 
-  WalChecksum sum;
-  sum.add(header.data(), kSumInHeader);
-  if (!sum.is_stored_at(&header[kSumInHeader])) return true;
-  const auto salt = number_at<std::uint64_t>(&header[kSaltInHeader]);
-  if (salt != number_at<std::uint64_t>(&index[kSaltInIndex])) return false;  // the index is of another log
+  WalChecksum checksum;
+  checksum.add(header.data(), kChecksumInHeader);
+  if (!checksum.is_stored_at(&header[kChecksumInHeader])) return true;
+  const auto salt = load_unaligned<std::uint64_t>(&header[kSaltInHeader]);
+  if (salt != load_unaligned<std::uint64_t>(&index[kSaltInIndex])) return false;  // the index is of another log
   std::array<char, kPageInFrame + kPageBytes> frame{};
   for (std::uint32_t i = 0; i < checkpointed; ++i) {
-    if (!read(wal, frame) || number_at<std::uint64_t>(&frame[kSaltInFrame]) != salt) return true;
-    sum.add(frame.data(), kSaltInFrame);
-    sum.add(&frame[kPageInFrame], kPageBytes);
-    if (!sum.is_stored_at(&frame[kSumInFrame])) return true;
+    if (!read(wal, frame) || load_unaligned<std::uint64_t>(&frame[kSaltInFrame]) != salt) return true;
+    checksum.add(frame.data(), kSaltInFrame);
+    checksum.add(&frame[kPageInFrame], kPageBytes);
+    if (!checksum.is_stored_at(&frame[kChecksumInFrame])) return true;
   }
   return false;
 }

@@ -1,6 +1,6 @@
 // Checksums of all pages of a state file and of its write-ahead log: a VFS of SQLite writes them into the reserved
 // bytes at the end of each page, and verifies them at each read. A wrong checksum is SQLITE_CORRUPT, and is reported to
-// DamageWatch.
+// CorruptionListener.
 //
 // Other programs, such as sqlite3, can read and checkpoint the file. A page that they change counts as damaged.
 #pragma once
@@ -18,6 +18,6 @@ const char* page_checksum_vfs();
 // Whether a crash has left a write-ahead log that is damaged in a part that was already checkpointed. SQLite would
 // silently use the frames before the damage together with newer pages of the file. Damage in a later part only removes
 // the newest transactions, as a power failure does. requires: no connection writes to the file
-bool has_damaged_checkpointed_frames(const Path& file);
+bool has_corrupt_checkpointed_frames(const Path& file);
 
 }  // namespace cc::state

@@ -19,14 +19,14 @@ class PageChecksums : public StateTest {
  protected:
   static constexpr std::size_t kPage = kPageBytes, kWalHeader = 32, kFrame = 24 + kPage;
 
-  PageChecksums() { done(commands.publish_uncompressed(kKey, std::string(20'000, 'x'))); }
+  PageChecksums() { run_ok(commands.publish_uncompressed(kAddress, std::string(20'000, 'x'))); }
 
   static void flip(const Path& path, std::size_t offset, unsigned bit = 0) {
     std::fstream stream(path, std::ios::in | std::ios::out | std::ios::binary);
     const int byte = stream.seekg(static_cast<std::streamoff>(offset)).get();
     stream.seekp(static_cast<std::streamoff>(offset)).put(static_cast<char>(byte ^ (1 << bit)));
   }
-  static Path wal_of(const Path& path) { return path.string() + "-wal"; }
+  static Path wal_path(const Path& path) { return path.string() + "-wal"; }
   // The files as a crash would leave them.
   void copy_files() {
     for (const char* suffix : {"", "-wal", "-shm"}) {
@@ -37,7 +37,7 @@ class PageChecksums : public StateTest {
 
   Path copy = directory.path() / "copy.db";
   std::vector<std::string> reports;
-  DamageWatch watch{file, [this](const std::string& what) { reports.push_back(what); }};
+  CorruptionListener listener{file, [this](const std::string& description) { reports.push_back(description); }};
 };
 
 TEST_F(PageChecksums, DetectAFlippedBitInEachPage) {
@@ -76,7 +76,7 @@ TEST_F(PageChecksums, DetectAPageInTheWrongPlace) {
 }
 
 TEST_F(PageChecksums, DetectDamageInTheWriteAheadLogOfAnOpenState) {
-  flip(wal_of(file), read_file(wal_of(file)).value().rfind(std::string(4000, 'x')));
+  flip(wal_path(file), read_file(wal_path(file)).value().rfind(std::string(4000, 'x')));
   EXPECT_EQ(state->checksum().error().code, Code::corruption);
   EXPECT_THAT(reports, testing::Contains(testing::HasSubstr("state.db-wal")));
   EXPECT_FALSE(state->begin_snapshot().value()->write(copy)) << "a snapshot must not give the page a new checksum";
@@ -89,12 +89,12 @@ TEST_F(PageChecksums, KeepTheWriteAheadLogValidAfterACrash) {
 
 TEST_F(PageChecksums, TakeAFrameWithoutItsTrailerAsAnIncompleteWrite) {
   const std::string before = checksum();
-  done(commands.publish(kKey, "lost", "text"));
+  run_ok(commands.publish(kAddress, "lost", "text"));
   copy_files();
-  std::string wal = read_file(wal_of(copy)).value();
+  std::string wal = read_file(wal_path(copy)).value();
   constexpr std::size_t kTrailer = kReservedPageBytes;
   wal.replace(wal.size() - kTrailer, kTrailer, std::string(kTrailer, '\0'));
-  ASSERT_TRUE(write_file(wal_of(copy), wal));
+  ASSERT_TRUE(write_file(wal_path(copy), wal));
   EXPECT_EQ(State::open(copy).value()->checksum().value(), before);
 }
 
@@ -105,8 +105,8 @@ TEST_F(PageChecksums, SurviveACheckpointByAnotherProgram) {
 }
 
 TEST_F(PageChecksums, CoverPagesThatWereWrittenTwiceOrFreedInOneTransaction) {
-  Database(file, Database::Access::write)
-      .execute(
+  Database(file, Database::OpenMode::write)
+      .execute_script(
           "PRAGMA cache_size = 10; BEGIN; CREATE TABLE t (x); INSERT INTO t VALUES (zeroblob(500000));"
           "UPDATE t SET x = randomblob(600000); DROP TABLE t; COMMIT");
   copy_files();
@@ -116,20 +116,20 @@ TEST_F(PageChecksums, CoverPagesThatWereWrittenTwiceOrFreedInOneTransaction) {
 }
 
 TEST_F(PageChecksums, RefuseDamagedFramesOnlyIfTheyWereCheckpointed) {
-  Database(file, Database::Access::checkpoint).execute("PRAGMA wal_checkpoint(PASSIVE)");
+  Database(file, Database::OpenMode::checkpoint).execute_script("PRAGMA wal_checkpoint(PASSIVE)");
   copy_files();
-  EXPECT_FALSE(has_damaged_checkpointed_frames(copy));
-  const std::size_t last_frame = std::filesystem::file_size(wal_of(file)) - kFrame;
+  EXPECT_FALSE(has_corrupt_checkpointed_frames(copy));
+  const std::size_t last_frame = std::filesystem::file_size(wal_path(file)) - kFrame;
   for (const std::size_t offset : {std::size_t{17}, kWalHeader + 9, last_frame + 100}) {
     copy_files();
-    flip(wal_of(copy), offset);
+    flip(wal_path(copy), offset);
     EXPECT_EQ(State::open(copy).error().code, Code::corruption) << "byte " << offset;
   }
 
   const std::string checkpointed = checksum();
-  done(commands.publish(kKey, "lost", "text"));
+  run_ok(commands.publish(kAddress, "lost", "text"));
   copy_files();
-  flip(wal_of(copy), kWalHeader + 100);
+  flip(wal_path(copy), kWalHeader + 100);
   EXPECT_EQ(State::open(copy).value()->checksum().value(), checkpointed);
 }
 

@@ -17,17 +17,17 @@ struct FileIdentity {
   bool operator==(const FileIdentity&) const = default;
 };
 
-FileIdentity identity_of(const Path& file) {
+FileIdentity read_file_identity(const Path& file) {
   struct stat status{};
   if (::stat(file.c_str(), &status) != 0) throw SQLite::Exception("unable to open database file", SQLITE_CANTOPEN);
   return {.device = status.st_dev, .inode = status.st_ino};
 }
 
 // SQLite instructions between two checks of the clock: about ten microseconds.
-constexpr int kInstructionsPerLook = 1000;
+constexpr int kInstructionsPerCheck = 1000;
 
-int must_end(void* until) {
-  return static_cast<const Deadline*>(until)->passed() ? 1 : 0;
+int should_interrupt(void* deadline) {
+  return static_cast<const Deadline*>(deadline)->is_expired() ? 1 : 0;
 }
 
 }  // namespace
@@ -38,8 +38,8 @@ std::shared_mutex& state_file_mutex() {
 }
 
 std::unique_ptr<Database> open_reader(const Path& file) {
-  const std::shared_lock in_place(state_file_mutex());
-  auto database = std::make_unique<Database>(file, Database::Access::read);
+  const std::shared_lock lock(state_file_mutex());
+  auto database = std::make_unique<Database>(file, Database::OpenMode::read);
   // SQLite opens the -wal at the first query: run it while the lock is held.
   static_cast<void>(database->query("SELECT revision FROM position").next());
   return database;
@@ -50,63 +50,63 @@ struct ReaderPool::Connection {
   std::unique_ptr<Database> database;
 };
 
-ReaderPool::ReaderPool(Path file, std::size_t limit) : file_(std::move(file)), limit_(limit == 0 ? 1 : limit) {}
+ReaderPool::ReaderPool(Path file, std::size_t max_connections) : file_(std::move(file)), max_connections_(max_connections == 0 ? 1 : max_connections) {}
 
 ReaderPool::~ReaderPool() = default;
 
 std::unique_ptr<ReaderPool::Connection> ReaderPool::open() const {
   auto connection = std::make_unique<Connection>();
   // Before opening: if the file is replaced in between, the connection is only opened once more.
-  connection->identity = identity_of(file_);
+  connection->identity = read_file_identity(file_);
   connection->database = open_reader(file_);
   return connection;
 }
 
-ReaderPool::Lease ReaderPool::take(const Deadline& until) {
+ReaderPool::Lease ReaderPool::acquire(const Deadline& deadline) {
   std::unique_ptr<Connection> connection;
   {
     std::unique_lock lock(mutex_);
-    if (!given_back_.wait_for(lock, until.left(), [&] { return taken_ < limit_; }))
+    if (!released_.wait_for(lock, deadline.remaining(), [&] { return in_use_ < max_connections_; }))
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
-    ++taken_;
+    ++in_use_;
     if (!idle_.empty()) {
       connection = std::move(idle_.back());
       idle_.pop_back();
     }
   }
   try {
-    if (connection && connection->identity != identity_of(file_)) connection.reset();
+    if (connection && connection->identity != read_file_identity(file_)) connection.reset();
     if (!connection) connection = open();
-    connection->database->execute("BEGIN");
-    return {*this, std::move(connection), until};
+    connection->database->execute_script("BEGIN");
+    return {*this, std::move(connection), deadline};
   } catch (...) {
-    give_back(nullptr);
+    release(nullptr);
     throw;
   }
 }
 
-void ReaderPool::give_back(std::unique_ptr<Connection> connection) {
+void ReaderPool::release(std::unique_ptr<Connection> connection) {
   {
     const std::lock_guard lock(mutex_);
-    --taken_;
+    --in_use_;
     if (connection) idle_.push_back(std::move(connection));
   }
-  given_back_.notify_one();
+  released_.notify_one();
 }
 
-ReaderPool::Lease::Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& until)
-    : owner_(owner), connection_(std::move(connection)), until_(until) {
-  sqlite3_progress_handler(connection_->database->handle(), kInstructionsPerLook, must_end, &until_);
+ReaderPool::Lease::Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& deadline)
+    : owner_(owner), connection_(std::move(connection)), deadline_(deadline) {
+  sqlite3_progress_handler(connection_->database->handle(), kInstructionsPerCheck, should_interrupt, &deadline_);
 }
 
 ReaderPool::Lease::~Lease() {
   sqlite3_progress_handler(connection_->database->handle(), 0, nullptr, nullptr);
   try {
-    connection_->database->execute("COMMIT");
+    connection_->database->execute_script("COMMIT");
   } catch (const SQLite::Exception&) {
     connection_.reset();  // the next use opens a new one
   }
-  owner_.give_back(std::move(connection_));
+  owner_.release(std::move(connection_));
 }
 
 Database& ReaderPool::Lease::operator*() const {

@@ -24,7 +24,7 @@ std::unique_ptr<Database> open_reader(const Path& file);
 // A small pool of read-only connections. Thread-safe.
 class ReaderPool {
  public:
-  ReaderPool(Path file, std::size_t limit);
+  ReaderPool(Path file, std::size_t max_connections);
   ~ReaderPool();
 
   const Path& file() const { return file_; }
@@ -33,25 +33,25 @@ class ReaderPool {
   // of the lease ends the transaction and returns the connection. Throws SQLITE_INTERRUPT when the deadline passes
   // while waiting or during a query.
   class Lease;
-  Lease take(const Deadline& until);
+  Lease acquire(const Deadline& deadline);
 
  private:
   struct Connection;
 
   std::unique_ptr<Connection> open() const;
-  void give_back(std::unique_ptr<Connection> connection);
+  void release(std::unique_ptr<Connection> connection);
 
   Path file_;
-  std::size_t limit_;
+  std::size_t max_connections_;
   std::mutex mutex_;
-  std::condition_variable given_back_;
+  std::condition_variable released_;
   std::vector<std::unique_ptr<Connection>> idle_;  // guarded by mutex_
-  std::size_t taken_ = 0;                          // guarded by mutex_
+  std::size_t in_use_ = 0;                          // guarded by mutex_
 };
 
 class ReaderPool::Lease {
  public:
-  Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& until);
+  Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& deadline);
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
   ~Lease();
@@ -61,7 +61,7 @@ class ReaderPool::Lease {
  private:
   ReaderPool& owner_;
   std::unique_ptr<Connection> connection_;
-  Deadline until_;
+  Deadline deadline_;
 };
 
 }  // namespace cc::state

@@ -9,19 +9,19 @@
 namespace cc::state {
 namespace {
 
-Result<> read_part(Database& database, const std::string& first_key, const ReleaseReader::EachRelease& each) {
+Result<> read_shard_rows(Database& database, const std::string& start, const ReleaseReader::ReleaseVisitor& visitor) {
   const bool any_gray = database.query("SELECT 1 FROM gray_history LIMIT 1").next();
   Release release;
-  CompressedContents contents(database);
+  CompressedContentReader contents(database);
   Rows rows = select_releases<
       ", c.key, c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key >= ? ORDER BY "
-      "c.key LIMIT ?">(database, first_key, ReleaseReader::kConfigsOfPart);
+      "c.key LIMIT ?">(database, start, ReleaseReader::kConfigsPerShard);
   while (rows.next()) {
-    read_release(contents, rows, rows.view(kReleaseColumns), release);
-    release.created = rows.number(kReleaseColumns + 1);
-    release.flags = rows.number(kReleaseColumns + 2);
-    release.gray = any_gray ? load_gray_releases(database, release) : nullptr;
-    TRYV(each(release, contents.frame_of(rows.number(kReleaseIdColumn))));
+    read_release(contents, rows, rows.get_view(kReleaseColumnCount), release);
+    release.create_revision = rows.get_uint(kReleaseColumnCount + 1);
+    release.flags = rows.get_uint(kReleaseColumnCount + 2);
+    release.gray_releases = any_gray ? load_gray_releases(database, release) : nullptr;
+    TRYV(visitor(release, contents.cached_frame(rows.get_uint(kReleaseIdColumn))));
   }
   return {};
 }
@@ -32,42 +32,42 @@ ReleaseReader::ReleaseReader(Path file) : file_(std::move(file)) {}
 ReleaseReader::~ReleaseReader() = default;
 
 Result<std::unique_ptr<ReleaseReader>> ReleaseReader::open(const Path& file, std::size_t connections) {
-  return guarded(file, [&]() -> Result<std::unique_ptr<ReleaseReader>> {
+  return catch_sqlite_errors(file, [&]() -> Result<std::unique_ptr<ReleaseReader>> {
     std::unique_ptr<ReleaseReader> reader(new ReleaseReader(file));
     do {
       Database& database = *reader->idle_.emplace_back(open_reader(file));
-      database.execute("BEGIN");
-      static_cast<void>(database.number("SELECT revision FROM position"));  // the first read chooses the state
+      database.execute_script("BEGIN");
+      static_cast<void>(database.query_uint("SELECT revision FROM position"));  // the first read chooses the state
     } while (reader->idle_.size() < connections);
     Database& database = *reader->idle_.front();
-    reader->configs_ = database.number("SELECT count(*) FROM config WHERE deleted = 0");
+    reader->config_count_ = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0");
     for (;;) {
-      const std::string from = reader->first_keys_.back();
+      const std::string from = reader->shard_starts_.back();
       Rows rows =
-          database.query("SELECT key FROM config WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ?", from, kConfigsOfPart);
+          database.query("SELECT key FROM config WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ?", from, kConfigsPerShard);
       if (!rows.next()) return reader;
-      reader->first_keys_.push_back(rows.text(0));
+      reader->shard_starts_.push_back(rows.get_string(0));
     }
   });
 }
 
-Result<> ReleaseReader::read(std::size_t part, const EachRelease& each) {
+Result<> ReleaseReader::read_shard(std::size_t shard, const ReleaseVisitor& visitor) {
   std::unique_lock lock(mutex_);
-  given_back_.wait(lock, [this] { return !idle_.empty(); });
-  const auto give_back = [this](Database* database) {
-    const std::lock_guard again(mutex_);
+  released_.wait(lock, [this] { return !idle_.empty(); });
+  const auto return_to_pool = [this](Database* database) {
+    const std::lock_guard return_lock(mutex_);
     idle_.emplace_back(database);
-    given_back_.notify_one();
+    released_.notify_one();
   };
-  const std::unique_ptr<Database, decltype(give_back)> database(idle_.back().release(), give_back);
+  const std::unique_ptr<Database, decltype(return_to_pool)> database(idle_.back().release(), return_to_pool);
   idle_.pop_back();
   lock.unlock();
-  return guarded(file_, [&] { return read_part(*database, first_keys_.at(part), each); });
+  return catch_sqlite_errors(file_, [&] { return read_shard_rows(*database, shard_starts_.at(shard), visitor); });
 }
 
-Result<> ReleaseReader::read_all(const EachRelease& each) {
-  for (std::size_t part = 0; part < first_keys_.size(); ++part)
-    TRYV(read(part, each));
+Result<> ReleaseReader::read_all(const ReleaseVisitor& visitor) {
+  for (std::size_t shard = 0; shard < shard_starts_.size(); ++shard)
+    TRYV(read_shard(shard, visitor));
   return {};
 }
 

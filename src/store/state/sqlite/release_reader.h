@@ -21,31 +21,31 @@ class Database;
 // Thread-safe. It holds read transactions, so the write-ahead log grows as long as it exists.
 class ReleaseReader {
  public:
-  static constexpr std::size_t kConfigsOfPart = 256;  // about two milliseconds
+  static constexpr std::size_t kConfigsPerShard = 256;  // about two milliseconds
 
   // `connections`: so many parts can be read at once. requires: nothing is committed during this call
   static Result<std::unique_ptr<ReleaseReader>> open(const Path& file, std::size_t connections);
   ~ReleaseReader();
 
   // A part has the keys from its own entry up to the next one. The first entry is "".
-  const std::vector<std::string>& first_keys() const { return first_keys_; }
-  std::size_t configs() const { return configs_; }  // without tombstones
+  const std::vector<std::string>& shard_starts() const { return shard_starts_; }
+  std::size_t config_count() const { return config_count_; }  // without tombstones
 
   // `release` is the same object each time, and its members may be moved. `frame`: the content as zstd_compress() makes
   // it, if the state has it so; else empty.
-  using EachRelease = std::function<Result<>(Release& release, std::string_view frame)>;
-  // Calls `each` in order of key, until it returns an error.
-  Result<> read(std::size_t part, const EachRelease& each);
-  Result<> read_all(const EachRelease& each);
+  using ReleaseVisitor = std::function<Result<>(Release& release, std::string_view frame)>;
+  // Calls `visitor` in order of key, until it returns an error.
+  Result<> read_shard(std::size_t shard, const ReleaseVisitor& visitor);
+  Result<> read_all(const ReleaseVisitor& visitor);
 
  private:
   explicit ReleaseReader(Path file);
 
   const Path file_;
-  std::vector<std::string> first_keys_{""};
-  std::size_t configs_ = 0;
+  std::vector<std::string> shard_starts_{""};
+  std::size_t config_count_ = 0;
   std::mutex mutex_;
-  std::condition_variable given_back_;
+  std::condition_variable released_;
   std::vector<std::unique_ptr<Database>> idle_;  // guarded by mutex_
 };
 

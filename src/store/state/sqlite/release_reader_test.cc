@@ -10,21 +10,21 @@ namespace {
 using ReleaseReaderTest = StateTest;
 
 TEST_F(ReleaseReaderTest, ReadsEachConfigOnceAsItWasWhenItWasOpened) {
-  constexpr std::size_t kConfigs = ReleaseReader::kConfigsOfPart + 1;
+  constexpr std::size_t kConfigs = ReleaseReader::kConfigsPerShard + 1;
   const auto name = [](std::size_t number) { return "prod/shop/default/" + std::to_string(1000 + number); };
   for (std::size_t number = 0; number < kConfigs; ++number)
     apply(commands.publish(name(number), "old", "text"));
   commit();
-  const auto reader = state->read_releases(2).value();
-  done(commands.publish(name(kConfigs - 1), "new", "text"));
-  done(commands.remove(name(0)));
+  const auto reader = state->open_release_reader(2).value();
+  run_ok(commands.publish(name(kConfigs - 1), "new", "text"));
+  run_ok(commands.remove(name(0)));
 
-  EXPECT_EQ(reader->first_keys(), (std::vector<std::string>{"", name(kConfigs - 1)}));
-  EXPECT_EQ(reader->configs(), kConfigs);
+  EXPECT_EQ(reader->shard_starts(), (std::vector<std::string>{"", name(kConfigs - 1)}));
+  EXPECT_EQ(reader->config_count(), kConfigs);
   std::size_t next = 0;
   EXPECT_TRUE(reader->read_all([&](const Release& release, std::string_view) {
-    EXPECT_EQ(release.key_text, name(next++));
-    EXPECT_EQ(release.content.unguarded(), "old");
+    EXPECT_EQ(release.address_text, name(next++));
+    EXPECT_EQ(release.content.unchecked_bytes(), "old");
     return Result<>();
   }));
   EXPECT_EQ(next, kConfigs);

@@ -18,10 +18,10 @@ namespace {
 Path with_suffix(const Path& file, const char* suffix) {
   return file.string() + suffix;
 }
-Path incoming(const Path& file) {
+Path incoming_path(const Path& file) {
   return with_suffix(file, ".incoming");
 }
-Path restored(const Path& file) {
+Path restored_path(const Path& file) {
   return with_suffix(file, ".restored");
 }
 
@@ -32,52 +32,52 @@ Result<> remove_file(const Path& file) {
   return {};
 }
 
-Result<> remove_with_companions(const Path& file) {
+Result<> remove_database_files(const Path& file) {
   TRYV(remove_file(file));
   TRYV(remove_file(with_suffix(file, "-wal")));
   return remove_file(with_suffix(file, "-shm"));
 }
 
 // Opens it as a state: an invalid file must not replace the current one.
-Result<> verify(const Path& file, std::uint32_t known_version, const std::stop_token& stop) {
-  auto verified = guarded(file, [&]() -> Result<> {
-    Database database(file, Database::Access::write);
+Result<> verify(const Path& file, std::uint32_t supported_version, const std::stop_token& stop) {
+  auto verified = catch_sqlite_errors(file, [&]() -> Result<> {
+    Database database(file, Database::OpenMode::write);
     const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
-    TRYV(migrate(database, file, known_version));
-    TRYV(check_stop(stop));
-    if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
+    TRYV(migrate(database, file, supported_version));
+    TRYV(check_not_stopped(stop));
+    if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_view(0) != "ok")
       return fail(errors::StateSnapshotDamaged{});
     return {};
   });
-  if (!verified) TRYV(check_stop(stop));  // instead of the error of the interrupted query
+  if (!verified) TRYV(check_not_stopped(stop));  // instead of the error of the interrupted query
   return verified;
 }
 
 }  // namespace
 
-Result<> prepare_replacement(const Path& file, const Path& other, std::uint32_t known_version,
+Result<> prepare_replacement(const Path& file, const Path& source, std::uint32_t supported_version,
                              const std::stop_token& stop) {
-  const Path beside = incoming(file);
-  TRYV(remove_with_companions(beside));
-  auto fine = copy_file(other, beside, 0600, stop);
-  if (fine) fine = verify(beside, known_version, stop);  // closing it writes back and removes its -wal
-  if (fine) return move_file(beside, restored(file));
-  std::ignore = remove_with_companions(beside);  // the original error is returned
-  return fine;
+  const Path staged = incoming_path(file);
+  TRYV(remove_database_files(staged));
+  auto result = copy_file(source, staged, 0600, stop);
+  if (result) result = verify(staged, supported_version, stop);  // closing it writes back and removes its -wal
+  if (result) return move_file(staged, restored_path(file));
+  std::ignore = remove_database_files(staged);  // the original error is returned
+  return result;
 }
 
-Result<> put_replacement_in_place(const Path& file) {
-  const std::unique_lock alone(state_file_mutex());
+Result<> commit_replacement(const Path& file) {
+  const std::unique_lock lock(state_file_mutex());
   TRYV(remove_file(with_suffix(file, "-wal")));
   TRYV(remove_file(with_suffix(file, "-shm")));
-  return move_file(restored(file), file);
+  return move_file(restored_path(file), file);
 }
 
-Result<> finish_replacement(const Path& file) {
+Result<> recover_replacement(const Path& file) {
   std::error_code error;
-  const bool decided = std::filesystem::exists(restored(file), error);
-  if (decided) TRYV(put_replacement_in_place(file));
-  if (std::filesystem::exists(incoming(file), error)) return remove_with_companions(incoming(file));
+  const bool decided = std::filesystem::exists(restored_path(file), error);
+  if (decided) TRYV(commit_replacement(file));
+  if (std::filesystem::exists(incoming_path(file), error)) return remove_database_files(incoming_path(file));
   return {};
 }
 

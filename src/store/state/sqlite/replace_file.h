@@ -17,11 +17,11 @@ namespace cc::state {
 
 // Steps 1 and 2. corruption when the other file is not a valid state, unavailable once `stop` is requested: then
 // nothing has changed.
-Result<> prepare_replacement(const Path& file, const Path& other, std::uint32_t known_version,
+Result<> prepare_replacement(const Path& file, const Path& source, std::uint32_t supported_version,
                              const std::stop_token& stop);
 // Steps 3 and 4. requires: no connection of this process writes to the file.
-Result<> put_replacement_in_place(const Path& file);
+Result<> commit_replacement(const Path& file);
 // At start: completes or discards an interrupted replacement.
-Result<> finish_replacement(const Path& file);
+Result<> recover_replacement(const Path& file);
 
 }  // namespace cc::state

@@ -22,103 +22,103 @@
 namespace cc::state {
 namespace {
 
-// As kFarAbove, for versions and change requests, whose numbers people read and type.
-constexpr std::uint64_t kVersionsFarAbove = 1'000'000;
+// As kRestoreSequenceGap, for versions and change requests, whose numbers people read and type.
+constexpr std::uint64_t kRestoreNumberGap = 1'000'000;
 // Refused requests and logins have audit records, but no revision. So many of them can follow a comparison, and the
 // archive has them: their ids must not be reused.
-constexpr std::uint64_t kMaxAttemptsSince = 1'000'000;
+constexpr std::uint64_t kRestoreAuditIdGap = 1'000'000;
 // Rounded, so that it is the same on all nodes, although they may have applied a different number of entries.
-std::uint64_t far_above(Index applied, Index above) {
-  return above < applied ? kFarAbove : ((above - applied) / kFarAbove + 1) * kFarAbove;
+std::uint64_t compute_sequence_gap(Index applied_index, Index above) {
+  return above < applied_index ? kRestoreSequenceGap : ((above - applied_index) / kRestoreSequenceGap + 1) * kRestoreSequenceGap;
 }
 
 // The changes for clients that have seen nothing newer than the state.
-ChangesSince nothing_since(Database& database, const ApplyCursor& cursor) {
+ChangesSinceBackup make_empty_changes(Database& database, const ApplyCursor& cursor) {
   return {.cluster_id = cursor.position.cluster_id,
-          .from = cursor.position.revision,
-          .applied = cursor.position.applied,
+          .backup_revision = cursor.position.revision,
+          .applied_index = cursor.position.applied_index,
           .revision = cursor.position.revision,
-          .last_release = cursor.last_release,
-          .last_audit = cursor.last_audit,
+          .last_release_id = cursor.last_release_id,
+          .last_audit_id = cursor.last_audit_id,
           .last_change_request =
-              std::max(database.number("SELECT max(number) FROM change_request"), cursor.floors.change_request),
-          .version_floor = cursor.floors.version};
+              std::max(database.query_uint("SELECT max(number) FROM change_request"), cursor.floors.change_request),
+          .release_number_floor = cursor.floors.release_number};
 }
 
 // Assumes that clients have seen newer data of all configs, also of those that the state does not have.
-ChangesSince unknown(Database& database, const ApplyCursor& cursor, Wall made, std::uint64_t far) {
-  const std::uint64_t skipped = far / kFarAbove * kVersionsFarAbove;
-  ChangesSince since = nothing_since(database, cursor);
-  since.found = made;
-  since.revision += far;
-  since.last_release += far;
-  since.last_audit += far;
-  since.last_change_request += skipped;
-  since.version_floor = std::max(since.version_floor, database.number("SELECT max(version) FROM config")) + skipped;
+ChangesSinceBackup assume_all_changed(Database& database, const ApplyCursor& cursor, Timestamp backup_time, std::uint64_t gap) {
+  const std::uint64_t skipped = gap / kRestoreSequenceGap * kRestoreNumberGap;
+  ChangesSinceBackup changes = make_empty_changes(database, cursor);
+  changes.compared_at = backup_time;
+  changes.revision += gap;
+  changes.last_release_id += gap;
+  changes.last_audit_id += gap;
+  changes.last_change_request += skipped;
+  changes.release_number_floor = std::max(changes.release_number_floor, database.query_uint("SELECT max(version) FROM config")) + skipped;
   for (Rows rows = database.query("SELECT key, version FROM config WHERE deleted = 0 ORDER BY key"); rows.next();)
-    since.configs.push_back({.key = rows.text(0), .version = rows.number(1)});
-  return since;
+    changes.configs.push_back({.address = rows.get_string(0), .release_number = rows.get_uint(1)});
+  return changes;
 }
 
 // Adds the results of a comparison to an assumption.
-void add_known_changes(ChangesSince& assumed, const ChangesSince& known) {
+void add_known_changes(ChangesSinceBackup& assumed, const ChangesSinceBackup& known) {
   assumed.cluster_id = known.cluster_id;
-  assumed.from = known.from;
-  assumed.found = known.found;
+  assumed.backup_revision = known.backup_revision;
+  assumed.compared_at = known.compared_at;
   assumed.last_change_request = std::max(assumed.last_change_request, known.last_change_request);
-  assumed.version_floor = std::max(assumed.version_floor, known.version_floor);
+  assumed.release_number_floor = std::max(assumed.release_number_floor, known.release_number_floor);
   assumed.access = known.access;
-  assumed.forgotten = known.forgotten;
-  std::map<std::string, ChangesSince::Config> configs;
-  for (const ChangesSince::Config& each : assumed.configs)
-    configs[each.key] = each;
-  for (const ChangesSince::Config& each : known.configs)
-    configs[each.key] = each;
+  assumed.purge_watermark = known.purge_watermark;
+  std::map<std::string, ChangesSinceBackup::Config> configs;
+  for (const ChangesSinceBackup::Config& entry : assumed.configs)
+    configs[entry.address] = entry;
+  for (const ChangesSinceBackup::Config& entry : known.configs)
+    configs[entry.address] = entry;
   assumed.configs.clear();
-  for (const auto& [name, each] : configs)
-    assumed.configs.push_back(each);
+  for (const auto& [name, entry] : configs)
+    assumed.configs.push_back(entry);
 }
 
-void raise_number_floors(Database& database, ApplyCursor& cursor, const ChangesSince& since) {
-  NumberFloors& floors = cursor.floors;
-  floors.version = std::max(floors.version, since.version_floor);
-  floors.change_request = std::max(floors.change_request, since.last_change_request);
-  floors.release = std::max(floors.release, since.last_release);
-  database.run("UPDATE number_floor SET version = ?, change_request = ?, release = ?", floors.version,
-               floors.change_request, floors.release);
+void raise_number_floors(Database& database, ApplyCursor& cursor, const ChangesSinceBackup& changes) {
+  SequenceFloors& floors = cursor.floors;
+  floors.release_number = std::max(floors.release_number, changes.release_number_floor);
+  floors.change_request = std::max(floors.change_request, changes.last_change_request);
+  floors.release_id = std::max(floors.release_id, changes.last_release_id);
+  database.execute("UPDATE number_floor SET version = ?, change_request = ?, release = ?", floors.release_number,
+               floors.change_request, floors.release_id);
 }
 
-Release newest_of(ApplyContext& context, const std::string& key, std::uint64_t config) {
+Release load_latest_live_release(ApplyContext& context, const std::string& address, std::uint64_t config) {
   Rows rows = select_releases<
       " FROM release WHERE release.config = ? AND release.deleted = 0 ORDER BY release.version DESC LIMIT 1">(
       context.db, config);
-  if (!rows.next()) throw SQLite::Exception("there is no release of " + key, SQLITE_CORRUPT);
-  return *read_release(context.db, rows, key);
+  if (!rows.next()) throw SQLite::Exception("there is no release of " + address, SQLITE_CORRUPT);
+  return *read_release(context.db, rows, address);
 }
 
 // Publishes the config of the state again for clients that have seen it as `seen`. A config that does not exist in the
 // state becomes a tombstone, also when clients have seen its deletion, because the ids of rows that were seen must not
 // be reused.
-void restore_config(ApplyContext& context, const ChangesSince::Config& seen, const std::string& comment) {
-  auto current = find_latest_release(context, seen.key);
-  if (current) current->version = std::max(current->version, seen.version);
+void restore_config(ApplyContext& context, const ChangesSinceBackup::Config& seen, const std::string& comment) {
+  auto current = find_latest_release(context, seen.address);
+  if (current) current->number = std::max(current->number, seen.release_number);
   Release release;
-  if (published(current)) {
-    release = newest_of(context, seen.key, current->number);
+  if (is_live(current)) {
+    release = load_latest_live_release(context, seen.address, current->config_id);
   } else {
-    release.key_text = seen.key;
-    release.key = ConfigKey::of(parts_of(seen.key));
+    release.address_text = seen.address;
+    release.address = ConfigAddress::from_parts(split_address(seen.address));
     release.deleted = true;
   }
   release.comment = comment;
   release.rolled_back_from.reset();
   release.draft_author.clear();
   release.warnings.clear();
-  const bool unknown_here = !current;
+  const bool is_absent = !current;
   add_release(context, current, std::move(release));
-  if (unknown_here) {  // the tombstone of a config that did not exist yet gets the version that clients have seen
-    context.db.run("UPDATE release SET version = ? WHERE id = ?", seen.version, context.cursor.last_release);
-    context.db.run("UPDATE config SET version = ? WHERE key = ?", seen.version, seen.key);
+  if (is_absent) {  // the tombstone of a config that did not exist yet gets the version that clients have seen
+    context.db.execute("UPDATE release SET version = ? WHERE id = ?", seen.release_number, context.cursor.last_release_id);
+    context.db.execute("UPDATE config SET version = ? WHERE key = ?", seen.release_number, seen.address);
   }
   context.cursor.changes.events.clear();  // events are not needed without watchers, and they contain all contents
   context.outcome.clear_published();
@@ -126,166 +126,166 @@ void restore_config(ApplyContext& context, const ChangesSince::Config& seen, con
 
 // Publishes the configs again. Drafts, gray releases and change requests that are based on the newest release of their
 // config stay based on it: it has the same content, but another version.
-void restore_configs(ApplyContext& context, const ChangesSince& since, const std::string& comment) {
-  const CurrentContents proposed = find_current_contents(context);
-  context.db.execute(
+void restore_configs(ApplyContext& context, const ChangesSinceBackup& changes, const std::string& comment) {
+  const ChangeItemRefs proposed = find_up_to_date_items(context);
+  context.db.execute_script(
       "CREATE TEMP TABLE current_draft AS SELECT d.key FROM draft d JOIN config c ON c.key = d.key "
       "WHERE c.deleted = 0 AND d.base_version = c.version;"
       "CREATE TEMP TABLE current_gray AS SELECT g.key, g.name FROM gray_release g JOIN config c ON c.key = g.key "
       "WHERE c.deleted = 0 AND g.base_version = c.version");
-  for (const ChangesSince::Config& seen : since.configs)
+  for (const ChangesSinceBackup::Config& seen : changes.configs)
     restore_config(context, seen, comment);
-  context.db.execute(
+  context.db.execute_script(
       "UPDATE draft SET base_version = (SELECT c.version FROM config c WHERE c.key = draft.key) "
       "WHERE key IN (SELECT key FROM temp.current_draft);"
       "UPDATE gray_release SET base_version = (SELECT c.version FROM config c WHERE c.key = gray_release.key) "
       "WHERE (key, name) IN (SELECT key, name FROM temp.current_gray);"
       "DROP TABLE temp.current_draft; DROP TABLE temp.current_gray");
-  renew_bases(context, proposed);
+  rebase_items(context, proposed);
 }
 
 void pause_gray_steps(ApplyContext& context) {
-  for (const std::string& key : context.cursor.gray) {
-    for (GrayRelease& each : find_gray_releases(context.db, key)) {
-      if (each.due == Wall{} || each.held) continue;
-      const std::string before = state::describe(each);
-      each.held = true;
-      each.problem = "restored from a backup: --resume lets it go on";
-      context.db.run("UPDATE gray_release SET held = 1, problem = ? WHERE key = ? AND name = ?", each.problem, key,
-                     each.name);
-      context.audit_change(AuditAction::gray_change, key, before, state::describe(each));
+  for (const std::string& address : context.cursor.gray_addresses) {
+    for (GrayRelease& entry : find_gray_releases(context.db, address)) {
+      if (entry.due_at == Timestamp{} || entry.paused) continue;
+      const std::string before = state::describe(entry);
+      entry.paused = true;
+      entry.problem = "restored from a backup: --resume lets it go on";
+      context.db.execute("UPDATE gray_release SET held = 1, problem = ? WHERE key = ? AND name = ?", entry.problem, address,
+                     entry.name);
+      context.audit_change(AuditAction::gray_change, address, before, state::describe(entry));
     }
   }
 }
 
 // Writes an audit record for each application in an environment, such as "prod/shop", so that subscriptions to it send
 // a message. Records for single configs could displace all others.
-void audit_restored_configs(ApplyContext& context, const ChangesSince& since, const std::string& backup) {
+void audit_restored_configs(ApplyContext& context, const ChangesSinceBackup& changes, const std::string& backup) {
   std::map<std::string, std::uint64_t> configs;
-  for (const ChangesSince::Config& each : since.configs) {
-    const KeyParts parts = parts_of(each.key);
+  for (const ChangesSinceBackup::Config& entry : changes.configs) {
+    const AddressParts parts = split_address(entry.address);
     ++configs[fmt::format("{}/{}", parts.environment, parts.application)];
   }
-  for (const auto& [place, count] : configs)
-    context.audit_change(AuditAction::config_restore, place, "", json_text({{"backup", backup}, {"configs", count}}));
+  for (const auto& [scope, count] : configs)
+    context.audit_change(AuditAction::config_restore, scope, "", to_json_string({{"backup", backup}, {"configs", count}}));
 }
 
-Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& how, const ChangesSince& since) {
+Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& options, const ChangesSinceBackup& changes) {
   log::Command command;
   command.set_actor("restore");  // not a user of the cluster, and equal on all nodes
-  command.set_time_ms(milliseconds(since.found));
-  const Options options;
-  ApplyContext context(database, cursor, options, command);
-  cursor.position.revision = since.revision;
-  cursor.last_release = since.last_release;
-  cursor.last_audit = since.last_audit + kMaxAttemptsSince;
-  raise_number_floors(database, cursor, since);
-  raise_forgotten(database, since.forgotten);  // the archive still has their releases
-  if (how.seen != RestoreOptions::Seen::unknown) TRYV(limit_access_to(context, since.access));
-  context.set_action(AuditAction::cluster_restore, how.what);
-  const std::string comment = "restored: " + how.what;
-  restore_configs(context, since, comment);
-  database.run("REPLACE INTO restore VALUES (?, ?, ?)", context.revision(), since.from, milliseconds(how.made));
-  tell_of_gray_releases_anew(context);
-  database.run("UPDATE user SET token_epoch = ?", context.revision());
+  command.set_time_ms(to_unix_ms(changes.compared_at));
+  const Options state_options;
+  ApplyContext context(database, cursor, state_options, command);
+  cursor.position.revision = changes.revision;
+  cursor.last_release_id = changes.last_release_id;
+  cursor.last_audit_id = changes.last_audit_id + kRestoreAuditIdGap;
+  raise_number_floors(database, cursor, changes);
+  advance_purge_watermark(database, changes.purge_watermark);  // the archive still has their releases
+  if (options.later_changes != RestoreOptions::LaterChanges::unknown) TRYV(restrict_access(context, changes.access));
+  context.set_action(AuditAction::cluster_restore, options.backup_name);
+  const std::string comment = "restored: " + options.backup_name;
+  restore_configs(context, changes, comment);
+  database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.revision(), changes.backup_revision, to_unix_ms(options.backup_time));
+  renotify_gray_releases(context);
+  database.execute("UPDATE user SET token_epoch = ?", context.revision());
   // One of them may be the reason for the restore.
-  cancel_scheduled_publishes(context, "restored from the backup " + how.what);
+  cancel_scheduled_publishes(context, "restored from the backup " + options.backup_name);
   pause_gray_steps(context);
-  audit_restored_configs(context, since, how.what);
-  context.audit_change("", json_text({{"from_revision", since.from}, {"configs", since.configs.size()}}));
+  audit_restored_configs(context, changes, options.backup_name);
+  context.audit_change("", to_json_string({{"from_revision", changes.backup_revision}, {"configs", changes.configs.size()}}));
   write_change_log(context);
   return {};
 }
 
-Result<> must_include_all_changes(const ChangesSince& since, const RestoreOptions& how) {
-  const Position& replaced = how.replaced;
-  if (how.seen == RestoreOptions::Seen::unknown || replaced.cluster_id != since.cluster_id ||
-      replaced.revision <= since.revision)
+Result<> check_changes_complete(const ChangesSinceBackup& changes, const RestoreOptions& options) {
+  const Position& replaced = options.replaced_position;
+  if (options.later_changes == RestoreOptions::LaterChanges::unknown || replaced.cluster_id != changes.cluster_id ||
+      replaced.revision <= changes.revision)
     return {};
-  if (how.seen == RestoreOptions::Seen::nothing_newer) {
-    return fail(errors::NodeNewerThanBackup{.revision = replaced.revision, .backup = since.revision});
+  if (options.later_changes == RestoreOptions::LaterChanges::none) {
+    return fail(errors::NodeNewerThanBackup{.revision = replaced.revision, .backup = changes.revision});
   }
-  return fail(errors::NodeChangedSinceComparison{.revision = replaced.revision, .comparison = since.revision});
+  return fail(errors::NodeChangedSinceComparison{.revision = replaced.revision, .comparison = changes.revision});
 }
 
 }  // namespace
 
-std::size_t ChangesSince::changed_configs() const {
-  return static_cast<std::size_t>(std::ranges::count(configs, false, &Config::only_gray));
+std::size_t ChangesSinceBackup::changed_config_count() const {
+  return static_cast<std::size_t>(std::ranges::count(configs, false, &Config::gray_only));
 }
 
-Result<ChangesSince> changed_since(const Path& file, const Position& earlier, Wall now) {
-  return guarded(file, [&]() -> Result<ChangesSince> {
+Result<ChangesSinceBackup> compute_changes_since_backup(const Path& file, const Position& backup_position, Timestamp now) {
+  return catch_sqlite_errors(file, [&]() -> Result<ChangesSinceBackup> {
     const auto database = open_reader(file);
-    database->execute("BEGIN");  // reads one state; ended by closing the connection
+    database->execute_script("BEGIN");  // reads one state; ended by closing the connection
     const Position position = read_position(*database);
-    if (position.cluster_id != earlier.cluster_id) {
+    if (position.cluster_id != backup_position.cluster_id) {
       return fail(errors::ComparedStateOfOtherCluster{
-          .file = file.string(), .cluster = position.cluster_id, .expected = earlier.cluster_id});
+          .file = file.string(), .cluster = position.cluster_id, .expected = backup_position.cluster_id});
     }
-    if (position.revision < earlier.revision) {
+    if (position.revision < backup_position.revision) {
       return fail(errors::ComparedStateOlder{
-          .file = file.string(), .revision = position.revision, .expected = earlier.revision});
+          .file = file.string(), .revision = position.revision, .expected = backup_position.revision});
     }
     const ApplyCursor cursor = read_cursor(*database);
-    ChangesSince since = nothing_since(*database, cursor);
-    since.access = read_later_access(*database, earlier.revision);
-    since.from = earlier.revision;
-    since.found = now;
-    if (const Forgotten newest = read_forgotten(*database); newest.revision > earlier.revision)
-      since.forgotten = newest;
+    ChangesSinceBackup changes = make_empty_changes(*database, cursor);
+    changes.access = read_access_snapshot(*database, backup_position.revision);
+    changes.backup_revision = backup_position.revision;
+    changes.compared_at = now;
+    if (const PurgeWatermark latest = read_purge_watermark(*database); latest.revision > backup_position.revision)
+      changes.purge_watermark = latest;
     for (Rows rows = database->query("SELECT c.key, c.version, c.deleted, r.author, r.time, r.revision FROM config c "
                                      "JOIN release r ON r.id = c.release WHERE r.revision > ?1 OR c.key IN "
                                      "(SELECT key FROM gray_history WHERE revision > ?1) ORDER BY c.key",
-                                     earlier.revision);
+                                     backup_position.revision);
          rows.next();) {
-      since.configs.push_back({.key = rows.text(0),
-                               .version = rows.number(1),
-                               .deleted = rows.flag(2),
-                               .author = rows.text(3),
-                               .time = rows.time(4),
-                               .only_gray = rows.number(5) <= earlier.revision});
+      changes.configs.push_back({.address = rows.get_string(0),
+                               .release_number = rows.get_uint(1),
+                               .deleted = rows.get_bool(2),
+                               .author = rows.get_string(3),
+                               .time = rows.get_time(4),
+                               .gray_only = rows.get_uint(5) <= backup_position.revision});
     }
     for (Rows rows = database->query("SELECT action, target, actor, time FROM audit WHERE revision > ? "
                                      "AND action NOT LIKE 'config.%' ORDER BY id",
-                                     earlier.revision);
+                                     backup_position.revision);
          rows.next();) {
-      since.others.push_back(
-          {.action = rows.text(0), .target = rows.text(1), .actor = rows.text(2), .time = rows.time(3)});
+      changes.other_changes.push_back(
+          {.action = rows.get_string(0), .target = rows.get_string(1), .actor = rows.get_string(2), .time = rows.get_time(3)});
     }
-    return since;
+    return changes;
   });
 }
 
-Result<Position> restore_state(const Path& file, const RestoreOptions& how) {
-  using Seen = RestoreOptions::Seen;
-  return guarded(file, [&]() -> Result<Position> {
-    Database database(file, Database::Access::write);
+Result<Position> restore_state(const Path& file, const RestoreOptions& options) {
+  using LaterChanges = RestoreOptions::LaterChanges;
+  return catch_sqlite_errors(file, [&]() -> Result<Position> {
+    Database database(file, Database::OpenMode::write);
     TRYV(migrate(database, file));
     ApplyCursor cursor = read_cursor(database);
-    const Seen seen = how.seen == Seen::since && how.since.forgotten.revision != 0 ? Seen::at_least : how.seen;
-    ChangesSince since =
-        seen == Seen::since ? how.since
-        : seen == Seen::nothing_newer
-            ? nothing_since(database, cursor)
-            : unknown(database, cursor, how.made, far_above(cursor.position.applied, how.replaced.applied));
-    if (seen == Seen::at_least) add_known_changes(since, how.since);
-    if (since.cluster_id != cursor.position.cluster_id || since.from != cursor.position.revision) {
-      return fail(errors::ComparisonOfOtherBackup{.revision = since.from,
-                                                  .cluster = since.cluster_id,
+    const LaterChanges seen = options.later_changes == LaterChanges::known && options.changes.purge_watermark.revision != 0 ? LaterChanges::partially_known : options.later_changes;
+    ChangesSinceBackup changes =
+        seen == LaterChanges::known ? options.changes
+        : seen == LaterChanges::none
+            ? make_empty_changes(database, cursor)
+            : assume_all_changed(database, cursor, options.backup_time, compute_sequence_gap(cursor.position.applied_index, options.replaced_position.applied_index));
+    if (seen == LaterChanges::partially_known) add_known_changes(changes, options.changes);
+    if (changes.cluster_id != cursor.position.cluster_id || changes.backup_revision != cursor.position.revision) {
+      return fail(errors::ComparisonOfOtherBackup{.revision = changes.backup_revision,
+                                                  .cluster = changes.cluster_id,
                                                   .backup_revision = cursor.position.revision,
                                                   .backup_cluster = cursor.position.cluster_id});
     }
-    TRYV(must_include_all_changes(how.seen == Seen::since ? how.since : since, how));
-    database.execute("BEGIN IMMEDIATE");
-    if (how.seen != Seen::nothing_newer) TRYV(restore(database, cursor, how, since));
-    cursor.position.applied = since.applied + far_above(since.applied, how.replaced.applied);
+    TRYV(check_changes_complete(options.later_changes == LaterChanges::known ? options.changes : changes, options));
+    database.execute_script("BEGIN IMMEDIATE");
+    if (options.later_changes != LaterChanges::none) TRYV(restore(database, cursor, options, changes));
+    cursor.position.applied_index = changes.applied_index + compute_sequence_gap(changes.applied_index, options.replaced_position.applied_index);
     cursor.position.applied_crc = 0;
-    begin_timeline(database, how.made);
+    start_timeline(database, options.backup_time);
     write_position(database, cursor.position);
-    database.execute("COMMIT");
+    database.execute_script("COMMIT");
     // One file, without a -wal: it will be moved.
-    database.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+    database.execute_script("PRAGMA wal_checkpoint(TRUNCATE)");
     return cursor.position;
   });
 }

@@ -6,6 +6,6 @@
 namespace cc::state {
 
 // The schema version of new files, and the newest that can be read.
-std::int64_t newest_schema_version();
+std::int64_t latest_schema_version();
 
 }  // namespace cc::state

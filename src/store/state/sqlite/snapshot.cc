@@ -12,25 +12,25 @@
 namespace cc::state {
 namespace {
 
-constexpr int kPagesAtOnce = 256;  // one megabyte
+constexpr int kPagesPerStep = 256;  // one megabyte
 
-class HeldSnapshot final : public State::Snapshot {
+class SqliteSnapshot final : public State::Snapshot {
  public:
-  HeldSnapshot(Path file, std::unique_ptr<Database> database, std::stop_token stop)
+  SqliteSnapshot(Path file, std::unique_ptr<Database> database, std::stop_token stop)
       : file_(std::move(file)), database_(std::move(database)), stop_(std::move(stop)) {
-    database_->execute("BEGIN");
+    database_->execute_script("BEGIN");
     position_ = read_position(*database_);  // the transaction holds the state from its first query on
-    bytes_ = database_->number("PRAGMA page_count") * database_->number("PRAGMA page_size");
+    bytes_ = database_->query_uint("PRAGMA page_count") * database_->query_uint("PRAGMA page_size");
   }
 
   const Position& position() const override { return position_; }
-  std::uint64_t bytes() const override { return bytes_; }
+  std::uint64_t size_bytes() const override { return bytes_; }
 
   // Copies page by page within the read transaction, so that later commits are not included.
   Result<> write(const Path& file) override {
     if (!database_) return fail(Code::internal, "the snapshot was written already");
     const auto source = std::move(database_);
-    return guarded(file, [&]() -> Result<> {
+    return catch_sqlite_errors(file, [&]() -> Result<> {
       SQLite::Database copy(file.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE | SQLite::OPEN_NOMUTEX, 0,
                             page_checksum_vfs());
       copy.exec("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");  // after a crash the file is not used
@@ -39,9 +39,9 @@ class HeldSnapshot final : public State::Snapshot {
       int outcome = SQLITE_OK;
       Result<> out;
       while (outcome == SQLITE_OK && out) {
-        outcome = sqlite3_backup_step(backup, kPagesAtOnce);
-        out = write_back(file);
-        if (out) out = check_stop(stop_);
+        outcome = sqlite3_backup_step(backup, kPagesPerStep);
+        out = flush_dirty_pages(file);
+        if (out) out = check_not_stopped(stop_);
         throttle_background_work();
       }
       sqlite3_backup_finish(backup);
@@ -52,7 +52,7 @@ class HeldSnapshot final : public State::Snapshot {
 
   // Everything that is no longer in SQLite's write-ahead log has been synced in the file itself, before the log was
   // reused. Closing the descriptor that is opened here releases no POSIX locks: there are none on that file.
-  Result<> secure() override {
+  Result<> make_durable() override {
     database_.reset();
     TRYV(sync_file(file_.string() + "-wal"));
     return sync_directory(file_.parent_path());
@@ -68,9 +68,9 @@ class HeldSnapshot final : public State::Snapshot {
 
 }  // namespace
 
-Result<std::unique_ptr<State::Snapshot>> hold_snapshot(const Path& file, const std::stop_token& stop) {
-  return guarded(file, [&]() -> Result<std::unique_ptr<State::Snapshot>> {
-    return std::make_unique<HeldSnapshot>(file, open_reader(file), stop);
+Result<std::unique_ptr<State::Snapshot>> open_snapshot(const Path& file, const std::stop_token& stop) {
+  return catch_sqlite_errors(file, [&]() -> Result<std::unique_ptr<State::Snapshot>> {
+    return std::make_unique<SqliteSnapshot>(file, open_reader(file), stop);
   });
 }
 

@@ -12,6 +12,6 @@ namespace cc::state {
 
 // Holds the committed state on its own connection, until it is written or discarded. write() ends early, with
 // `unavailable` and an incomplete file, once `stop` is requested.
-Result<std::unique_ptr<State::Snapshot>> hold_snapshot(const Path& file, const std::stop_token& stop = {});
+Result<std::unique_ptr<State::Snapshot>> open_snapshot(const Path& file, const std::stop_token& stop = {});
 
 }  // namespace cc::state

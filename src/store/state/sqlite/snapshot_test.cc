@@ -38,24 +38,24 @@ class Snapshots : public StateTest {
 };
 
 TEST_F(Snapshots, ContainTheirPosition) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const auto held = state->begin_snapshot().value();
-  const Position& said = held->position();
+  const Position& reported = held->position();
   const Position is = state->position();
-  EXPECT_EQ(said.applied, is.applied);
-  EXPECT_EQ(said.applied_crc, is.applied_crc);
-  EXPECT_EQ(said.revision, is.revision);
-  EXPECT_EQ(said.cluster_id, is.cluster_id);
-  EXPECT_EQ(held->bytes(), std::filesystem::file_size(written(*held)));
+  EXPECT_EQ(reported.applied_index, is.applied_index);
+  EXPECT_EQ(reported.applied_crc, is.applied_crc);
+  EXPECT_EQ(reported.revision, is.revision);
+  EXPECT_EQ(reported.cluster_id, is.cluster_id);
+  EXPECT_EQ(held->size_bytes(), std::filesystem::file_size(written(*held)));
 }
 
 // The files after a power failure at this moment.
 TEST_F(Snapshots, NeedNoCopyWhenTheStateIsSynced) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::size_t before = files();
   const auto held = state->begin_snapshot().value();
-  done(commands.publish(kKey, "a: 2\n"));
-  ASSERT_TRUE(held->secure());
+  run_ok(commands.publish(kAddress, "a: 2\n"));
+  ASSERT_TRUE(held->make_durable());
   EXPECT_EQ(files(), before);
   for (const char* suffix : {"", "-wal"})
     std::filesystem::copy(beside(suffix), elsewhere.path() / (std::string("state.db") + suffix));
@@ -64,28 +64,28 @@ TEST_F(Snapshots, NeedNoCopyWhenTheStateIsSynced) {
 }
 
 TEST_F(Snapshots, RestoreAnotherNodeToTheSameState) {
-  done(commands.publish(kKey, "a: 1\n"));
-  done(commands.put_user("li"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.put_user("li"));
   auto other = State::open(elsewhere.path() / "state.db").value();
   ASSERT_TRUE(other->restore(snapshot()));
   EXPECT_EQ(other->checksum().value(), checksum());
-  EXPECT_EQ(other->position().applied, state->position().applied);
+  EXPECT_EQ(other->position().applied_index, state->position().applied_index);
   EXPECT_EQ(other->position().cluster_id, state->position().cluster_id);
 
-  const auto next = commands.publish(kKey, "a: 2\n").SerializeAsString();
+  const auto next = commands.publish(kAddress, "a: 2\n").SerializeAsString();
   ASSERT_TRUE(other->apply(++index_, next) && state->apply(index_, next));
   ASSERT_TRUE(other->commit() && state->commit());
   EXPECT_EQ(other->checksum().value(), checksum());
 }
 
 TEST_F(Snapshots, ContainWhatWasCommittedAtTheirStart) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::string sum = checksum();
-  apply(commands.publish(kKey, "a: not committed\n"));
+  apply(commands.publish(kAddress, "a: not committed\n"));
   auto held = state->begin_snapshot().value();
   commit();
-  done(commands.publish(kKey, "a: later\n"));
-  EXPECT_EQ(held->position().applied, 2);
+  run_ok(commands.publish(kAddress, "a: later\n"));
+  EXPECT_EQ(held->position().applied_index, 2);
   const Path file = written(*held);
 
   auto other = State::open(elsewhere.path() / "state.db").value();
@@ -123,7 +123,7 @@ TEST_F(Snapshots, ReportWriteErrors) {
 }
 
 TEST_F(Snapshots, CanBeStopped) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const Path full = snapshot();
   std::stop_source stop;
   auto other = State::open(elsewhere.path() / "state.db", {}, stop.get_token()).value();
@@ -131,37 +131,37 @@ TEST_F(Snapshots, CanBeStopped) {
   stop.request_stop();
   EXPECT_EQ(other->restore(full).error().code, Code::unavailable);
   EXPECT_EQ(other->checksum().value(), sum);
-  const auto held = hold_snapshot(file, stop.get_token()).value();
+  const auto held = open_snapshot(file, stop.get_token()).value();
   EXPECT_EQ(held->write(elsewhere.path() / "half").error().code, Code::unavailable);
 }
 
 TEST_F(Snapshots, CanOutliveARestore) {
   const Path early = snapshot();
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   auto held = state->begin_snapshot().value();
   ASSERT_TRUE(state->restore(early));
   auto other = State::open(elsewhere.path() / "state.db").value();
   ASSERT_TRUE(other->restore(written(*held)));
-  EXPECT_EQ(other->position().applied, 2);
+  EXPECT_EQ(other->position().applied_index, 2);
 }
 
 TEST_F(Snapshots, StopTheProgramInsteadOfReplacingAnOpenTransaction) {
   const Path early = snapshot();
-  apply(commands.publish(kKey, "a: 1\n"));
+  apply(commands.publish(kAddress, "a: 1\n"));
   EXPECT_DEATH(static_cast<void>(state->restore(early)), "in_transaction");
 }
 
 TEST_F(Snapshots, ReplaceTheStateAlsoAfterReopening) {
   const std::string sum = checksum();
   const Path early = snapshot();
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   ASSERT_TRUE(state->restore(early));
   EXPECT_EQ(checksum(), sum);
   EXPECT_THAT(releases(), IsEmpty());
-  index_ = state->position().applied;
-  EXPECT_EQ(done(commands.publish(kKey, "a: 2\n")).published(0).version(), 1);
+  index_ = state->position().applied_index;
+  EXPECT_EQ(run_ok(commands.publish(kAddress, "a: 2\n")).published(0).release_number(), 1);
   reopen();
-  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
+  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   state.reset();
   EXPECT_FALSE(std::filesystem::exists(beside(".incoming")));
   EXPECT_FALSE(std::filesystem::exists(beside(".restored")));
@@ -169,13 +169,13 @@ TEST_F(Snapshots, ReplaceTheStateAlsoAfterReopening) {
 
 TEST_F(Snapshots, AreDetectedByQueriesWithTheOldFileOpen) {
   const Path early = snapshot();
-  done(commands.publish(kKey, "a: 1\n"));
-  EXPECT_EQ(queries.configs({}, {}, {}).value().items.size(), 1u);
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 1u);
   ASSERT_TRUE(state->restore(early));
-  EXPECT_EQ(queries.configs({}, {}, {}).value().items.size(), 0u);
-  index_ = state->position().applied;
-  done(commands.publish(kKey, "a: 2\n"));
-  EXPECT_EQ(queries.release(key(kKey), 1).value()->content.unguarded(), "a: 2\n");
+  EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 0u);
+  index_ = state->position().applied_index;
+  run_ok(commands.publish(kAddress, "a: 2\n"));
+  EXPECT_EQ(queries.get_release(make_address(kAddress), 1).value()->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(Snapshots, CanBeRestoredWhileQueriesRun) {
@@ -184,23 +184,23 @@ TEST_F(Snapshots, CanBeRestoredWhileQueriesRun) {
   commit();
   const Path full = snapshot();
   std::atomic<bool> stop = false;
-  std::atomic<int> asked = 0;
+  std::atomic<int> query_count = 0;
   std::vector<std::jthread> askers;
   for (int i = 0; i < 3; ++i) {
     askers.emplace_back([&] {
       while (!stop) {
-        const auto page = queries.configs({}, {.limit = 1000}, {});
+        const auto page = queries.list_configs({}, {.limit = 1000}, {});
         ASSERT_TRUE(page) << page.error().message;
         ASSERT_EQ(page->items.size() % 50, 0);
-        ++asked;
+        ++query_count;
       }
     });
   }
   for (int round = 0; round < 10; ++round) {
-    while (asked < round)
+    while (query_count < round)
       std::this_thread::yield();
     ASSERT_TRUE(state->restore(full));
-    index_ = state->position().applied;
+    index_ = state->position().applied_index;
     for (int i = 0; i < 50; ++i)
       apply(commands.publish("prod/shop/more/" + std::to_string(i), "x", "text"));
     commit();
@@ -214,7 +214,7 @@ TEST_F(Snapshots, AreRejectedWithoutChangesIfInvalid) {
     apply(commands.publish("prod/shop/default/" + std::to_string(i), std::string(2000, 'x'), "text"));
   commit();
   const std::string good = read_file(snapshot()).value();
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::string sum = checksum();
   const auto refused = [&](const std::string& content) {
     const Path bad = elsewhere.path() / "bad";
@@ -231,11 +231,11 @@ TEST_F(Snapshots, AreRejectedWithoutChangesIfInvalid) {
   EXPECT_EQ(state->restore(elsewhere.path() / "none").error().code, Code::not_found);
   EXPECT_EQ(checksum(), sum);
   EXPECT_EQ(files(), 3u) << "nothing is left beside the state";
-  done(commands.publish(kKey, "a: 2\n"));
+  run_ok(commands.publish(kAddress, "a: 2\n"));
 }
 
 TEST_F(Snapshots, KeepTheOldStateAfterACrashWhileReceiving) {
-  done(commands.publish(kKey, "a: 1\n"));
+  run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::string sum = checksum();
   state.reset();
   ASSERT_TRUE(write_file(beside(".incoming"), "half a state"));
@@ -246,7 +246,7 @@ TEST_F(Snapshots, KeepTheOldStateAfterACrashWhileReceiving) {
 
 TEST_F(Snapshots, KeepTheNewStateAfterACrashDuringTheReplacement) {
   // The old state after a crash: the newest commits are only in its -wal.
-  done(commands.publish(kKey, "a: old\n"));
+  run_ok(commands.publish(kAddress, "a: old\n"));
   const TempDirectory crashed;
   for (const char* suffix : {"", "-wal"})
     std::filesystem::copy_file(beside(suffix), crashed.path() / ("state.db" + std::string(suffix)));
@@ -255,9 +255,9 @@ TEST_F(Snapshots, KeepTheNewStateAfterACrashDuringTheReplacement) {
   std::string sum;
   {
     auto other = State::open(new_file).value();
-    Commands others;
+    CommandFactory others;
     ASSERT_TRUE(other->apply(1, others.initialize().SerializeAsString()));
-    ASSERT_TRUE(other->apply(2, others.publish(kKey, "a: new\n").SerializeAsString()));
+    ASSERT_TRUE(other->apply(2, others.publish(kAddress, "a: new\n").SerializeAsString()));
     ASSERT_TRUE(other->commit());
     sum = other->checksum().value();
   }

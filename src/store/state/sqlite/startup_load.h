@@ -12,8 +12,8 @@ std::vector<std::string> load_token_keys(Database& database);  // sorted
 Result<std::vector<User>> load_users(Database& database);      // by name
 // Those of these users and keys that exist.
 Result<std::vector<User>> load_users(Database& database, std::span<const std::string> names);
-std::vector<AccessKey> load_keys(Database& database, std::span<const std::string> ids);
+std::vector<AccessKey> load_access_keys(Database& database, std::span<const std::string> ids);
 std::vector<RevokedToken> load_revoked_tokens(Database& database);
-Result<Identity> load_all_identity(Database& database);
+Result<IdentityData> load_identity_data(Database& database);
 
 }  // namespace cc::state

@@ -13,21 +13,21 @@ namespace cc::state {
 class Database;
 
 struct Timeline {
-  struct Earlier {
+  struct Ancestor {
     std::string id;
-    Wall ended{};  // when the next one began; until that has an id, when the restored backup was made
+    Timestamp ended_at{};  // when the next one began; until that has an id, when the restored backup was made
   };
   std::string id{};                // empty until its first command is applied
-  std::vector<Earlier> earlier{};  // those that it descends from, oldest first
+  std::vector<Ancestor> ancestors{};  // those that it descends from, oldest first
 };
 
 Timeline read_timeline(Database& database);
 
-// For the restore of a backup from the time `made`. The new timeline has no id yet: each node restores by itself, so a
+// For the restore of a backup from the time `backup_time`. The new timeline has no id yet: each node restores by itself, so a
 // random one would differ between them, and any other would be the same after a second restore of that backup.
-void begin_timeline(Database& database, Wall made);
+void start_timeline(Database& database, Timestamp backup_time);
 
 // Derives the id of the current timeline from its first command, and returns it.
-std::string name_timeline(Database& database, std::string_view command, Wall now);
+std::string assign_timeline_id(Database& database, std::string_view command, Timestamp now);
 
 }  // namespace cc::state

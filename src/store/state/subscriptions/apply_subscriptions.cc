@@ -11,7 +11,7 @@
 namespace cc::state {
 namespace {
 
-constexpr std::uint64_t kKeptDeliveries = 300;  // for each subscription and state
+constexpr std::uint64_t kMaxStoredDeliveries = 300;  // for each subscription and state
 
 // Not found after its scope was deleted, even if its last messages are not delivered yet.
 std::optional<Subscription> find_subscription(Database& db, const std::string& name) {
@@ -34,171 +34,171 @@ Result<> require_application(ApplyContext& context, const std::string& name) {
 // Without the address, which often contains a token.
 std::string describe_subscription(const std::string& environment, const std::string& application,
                                   const std::string& events, std::string_view form, std::string_view language) {
-  return json_text({{"environment", environment},
+  return to_json_string({{"environment", environment},
                     {"application", application},
                     {"events", events},
                     {"form", form},
                     {"language", language}});
 }
 
-std::string joined(const std::vector<std::string>& events) {
+std::string join_events(const std::vector<std::string>& events) {
   return fmt::format("{}", fmt::join(events, ","));
 }
 
-std::string describe(const Subscription& it) {
-  return describe_subscription(it.environment, it.application, joined(it.events), to_string(it.form),
-                               to_string(it.language));
+std::string describe(const Subscription& subscription) {
+  return describe_subscription(subscription.environment, subscription.application, join_events(subscription.events), to_string(subscription.receiver_type),
+                               to_string(subscription.language));
 }
 
-bool is_same(const Subscription& it, const log::PutSubscription& what) {
-  return it.environment == what.environment() && it.application == what.application() &&
-         joined(it.events) == what.events() && to_string(it.form) == what.form() &&
-         to_string(it.language) == what.language() && it.shows_values == what.shows_values() &&
-         it.address == what.address() && it.secret == what.secret();
+bool is_same(const Subscription& subscription, const log::PutSubscription& op) {
+  return subscription.environment == op.environment() && subscription.application == op.application() &&
+         join_events(subscription.events) == op.events() && to_string(subscription.receiver_type) == op.receiver_type() &&
+         to_string(subscription.language) == op.language() && subscription.include_values == op.include_values() &&
+         subscription.address == op.url() && subscription.secret == op.secret();
 }
 
-Result<> check(ApplyContext& context, const log::PutSubscription& what) {
-  if (!what.environment().empty()) TRYV(require_environment(context, what.environment()));
-  if (!what.application().empty()) TRYV(require_application(context, what.application()));
-  TRYV(parse_message_form(what.form()));
-  TRYV(parse_language(what.language()));
-  if (!is_sealed(what.address()) || (!what.secret().empty() && !is_sealed(what.secret())))
+Result<> validate_subscription(ApplyContext& context, const log::PutSubscription& op) {
+  if (!op.environment().empty()) TRYV(require_environment(context, op.environment()));
+  if (!op.application().empty()) TRYV(require_application(context, op.application()));
+  TRYV(parse_receiver_type(op.receiver_type()));
+  TRYV(parse_language(op.language()));
+  if (!is_encrypted(op.url()) || (!op.secret().empty() && !is_encrypted(op.secret())))
     return fail(errors::SubscriptionNotEncrypted{});
   return {};
 }
 
 // Each scope has its own limit, so its administrators can use up only their own places.
-Result<> check_room_for_subscription(ApplyContext& context, const log::PutSubscription& what) {
-  const std::uint64_t max = what.application().empty() ? 1000 : 250;
+Result<> check_subscription_quota(ApplyContext& context, const log::PutSubscription& op) {
+  const std::uint64_t max = op.application().empty() ? 1000 : 250;
   Rows rows = context.db.query(
       "SELECT count(*) FROM subscription WHERE environment = ? AND application = ? AND name <> ? AND until = 0",
-      what.environment(), what.application(), what.name());
-  if (!rows.next() || rows.number(0) < max) return {};
+      op.environment(), op.application(), op.name());
+  if (!rows.next() || rows.get_uint(0) < max) return {};
   return fail(errors::TooManySubscriptions{.limit = max});
 }
 
 void remove_subscription(Database& db, const std::string& name) {
-  db.run("DELETE FROM subscription WHERE name = ?", name);
-  db.run("DELETE FROM delivery WHERE subscription = ?", name);
+  db.execute("DELETE FROM subscription WHERE name = ?", name);
+  db.execute("DELETE FROM delivery WHERE subscription = ?", name);
 }
 
-void put_delivery(Database& db, const std::string& subscription, const log::RecordDeliveries::Delivery& one) {
-  db.run("INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", subscription, one.first(),
-         one.last(), one.changes(), one.action(), one.target(), one.state(), one.time_ms(), one.attempts(),
-         one.status(), one.took_ms(), one.answer());
+void put_delivery(Database& db, const std::string& subscription, const log::RecordDeliveries::Delivery& item) {
+  db.execute("INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", subscription, item.first_id(),
+         item.last_id(), item.changes(), item.action(), item.target(), item.state(), item.time_ms(), item.attempts(),
+         item.status(), item.duration_ms(), item.response());
 }
 
 // Removes the message that was failing: it was delivered or given up, is reported again, or does not match the
 // subscription any more. Messages for which a retry was requested are not after the position.
-void forget_failing(Database& db, const log::RecordDeliveries::Progress& progress) {
-  db.run(
+void delete_failing_delivery(Database& db, const log::RecordDeliveries::Progress& progress) {
+  db.execute(
       "DELETE FROM delivery WHERE subscription = ?1 AND state = 'waiting' AND first > (SELECT position FROM "
       "subscription WHERE name = ?1 AND made = ?2)",
-      progress.subscription(), progress.made());
+      progress.subscription(), progress.created_revision());
 }
 
-void forget_deliveries(Database& db, const std::string& subscription) {
-  db.run(
+void purge_deliveries(Database& db, const std::string& subscription) {
+  db.execute(
       "DELETE FROM delivery WHERE subscription = ?1 AND state = 'delivered' AND first <= (SELECT first FROM delivery "
       "WHERE subscription = ?1 AND state = 'delivered' ORDER BY first DESC LIMIT 1 OFFSET ?2)",
-      subscription, kKeptDeliveries);
-  db.run(
+      subscription, kMaxStoredDeliveries);
+  db.execute(
       "DELETE FROM delivery WHERE subscription = ?1 AND state = 'failed' AND first <= (SELECT first FROM delivery "
       "WHERE subscription = ?1 AND state = 'failed' ORDER BY first DESC LIMIT 1 OFFSET ?2)",
-      subscription, kKeptDeliveries);
+      subscription, kMaxStoredDeliveries);
 }
 
 }  // namespace
 
 void end_subscriptions(ApplyContext& context, const std::string& environment, const std::string& application) {
-  context.db.run(
+  context.db.execute(
       "UPDATE subscription SET until = ?1, revision = ?2 WHERE until = 0 AND ((?3 <> '' AND environment = ?3) OR "
       "(?4 <> '' AND application = ?4))",
-      context.cursor.last_audit, context.revision(), environment, application);
+      context.cursor.last_audit_id, context.revision(), environment, application);
 }
 
-Result<> apply(ApplyContext& context, const log::PutSubscription& what) {
-  const auto before = find_subscription(context.db, what.name());
-  context.set_action(before ? AuditAction::subscription_update : AuditAction::subscription_create, what.name());
-  if ((before ? before->revision : 0) != what.after())
-    return context.refuse_outdated(errors::SubscriptionWasChanged{.name = what.name()});
-  TRYV(check(context, what));
-  TRYV(check_room_for_subscription(context, what));
+Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
+  const auto before = find_subscription(context.db, op.name());
+  context.set_action(before ? AuditAction::subscription_update : AuditAction::subscription_create, op.name());
+  if ((before ? before->revision : 0) != op.expected_revision())
+    return context.reject_as_outdated(errors::SubscriptionWasChanged{.name = op.name()});
+  TRYV(validate_subscription(context, op));
+  TRYV(check_subscription_quota(context, op));
   context.outcome.set_created(!before);
-  if (before && is_same(*before, what) && !before->paused) {
+  if (before && is_same(*before, op) && !before->paused) {
     context.audit_unchanged();
     return {};
   }
   const std::string after =
-      describe_subscription(what.environment(), what.application(), what.events(), what.form(), what.language());
+      describe_subscription(op.environment(), op.application(), op.events(), op.receiver_type(), op.language());
   context.audit_change(before ? describe(*before) : "", after);
   if (before) {
-    context.db.run(
+    context.db.execute(
         "UPDATE subscription SET environment = ?, application = ?, events = ?, form = ?, language = ?, shows_values = "
         "?, address = ?, secret = ?, revision = ? WHERE name = ?",
-        what.environment(), what.application(), what.events(), what.form(), what.language(), what.shows_values(),
-        Blob{what.address()}, Blob{what.secret()}, context.revision(), what.name());
+        op.environment(), op.application(), op.events(), op.receiver_type(), op.language(), op.include_values(),
+        Blob{op.url()}, Blob{op.secret()}, context.revision(), op.name());
     // The new scope can be beyond the permissions of the owner.
-    if (before->paused || before->address != what.address() || find_subscription(context.db, what.name())->paused)
-      context.db.run("UPDATE subscription SET owner = ? WHERE name = ?", context.command.actor(), what.name());
+    if (before->paused || before->address != op.url() || find_subscription(context.db, op.name())->paused)
+      context.db.execute("UPDATE subscription SET owner = ? WHERE name = ?", context.command.actor(), op.name());
     return {};
   }
-  remove_subscription(context.db, what.name());  // a deleted one that still sends its last messages
-  context.db.run("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?)",
-                 what.name(), what.environment(), what.application(), what.events(), what.form(), what.language(),
-                 what.shows_values(), Blob{what.address()}, Blob{what.secret()}, context.command.actor(),
-                 context.command.time_ms(), context.revision(), context.revision(), context.cursor.last_audit,
+  remove_subscription(context.db, op.name());  // a deleted one that still sends its last messages
+  context.db.execute("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?)",
+                 op.name(), op.environment(), op.application(), op.events(), op.receiver_type(), op.language(),
+                 op.include_values(), Blob{op.url()}, Blob{op.secret()}, context.command.actor(),
+                 context.command.time_ms(), context.revision(), context.revision(), context.cursor.last_audit_id,
                  context.command.actor());
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::DeleteSubscription& what) {
-  context.set_action(AuditAction::subscription_delete, what.name());
-  TRY(const Subscription before, require_subscription(context, what.name()));
-  remove_subscription(context.db, what.name());
+Result<> apply(ApplyContext& context, const log::DeleteSubscription& op) {
+  context.set_action(AuditAction::subscription_delete, op.name());
+  TRY(const Subscription before, require_subscription(context, op.name()));
+  remove_subscription(context.db, op.name());
   context.audit_change(describe(before), "");
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what) {
-  context.set_action(AuditAction::subscription_retry, what.name());
-  TRY(const Subscription subscription, require_subscription(context, what.name()));
-  for (const std::uint64_t first : what.deliveries()) {
-    if (!context.db.query("SELECT 1 FROM delivery WHERE subscription = ? AND first = ?", what.name(), first).next()) {
-      return fail(errors::DeliveryNotFound{.name = what.name(), .number = first, .kept = kKeptDeliveries});
+Result<> apply(ApplyContext& context, const log::RetryDeliveries& op) {
+  context.set_action(AuditAction::subscription_retry, op.name());
+  TRY(const Subscription subscription, require_subscription(context, op.name()));
+  for (const std::uint64_t first : op.deliveries()) {
+    if (!context.db.query("SELECT 1 FROM delivery WHERE subscription = ? AND first = ?", op.name(), first).next()) {
+      return fail(errors::DeliveryNotFound{.name = op.name(), .number = first, .kept = kMaxStoredDeliveries});
     }
   }
-  int repeated = 0;
-  for (const std::uint64_t first : what.deliveries())
-    repeated += context.db.run("UPDATE delivery SET state = 'waiting' WHERE subscription = ? AND first = ?",
-                               what.name(), first);
-  if (what.deliveries().empty()) {
-    repeated = context.db.run("UPDATE delivery SET state = 'waiting' WHERE subscription = ? AND state = 'failed'",
-                              what.name());
+  int retried = 0;
+  for (const std::uint64_t first : op.deliveries())
+    retried += context.db.execute("UPDATE delivery SET state = 'waiting' WHERE subscription = ? AND first = ?",
+                               op.name(), first);
+  if (op.deliveries().empty()) {
+    retried = context.db.execute("UPDATE delivery SET state = 'waiting' WHERE subscription = ? AND state = 'failed'",
+                              op.name());
     // The leader sends the message that is failing now as soon as the revision of the subscription changes.
-    if (subscription.failure.attempts != 0) ++repeated;
+    if (subscription.failure.attempts != 0) ++retried;
   }
-  if (repeated == 0) {
+  if (retried == 0) {
     context.audit_unchanged();
     return {};
   }
-  context.db.run("UPDATE subscription SET revision = ? WHERE name = ?", context.revision(), what.name());
-  context.audit_change("", json_text({{"deliveries", repeated}}));
+  context.db.execute("UPDATE subscription SET revision = ? WHERE name = ?", context.revision(), op.name());
+  context.audit_change("", to_json_string({{"deliveries", retried}}));
   return {};
 }
 
-Result<> apply(ApplyContext& context, const log::RecordDeliveries& what) {
-  for (const auto& one : what.progress()) {
-    const std::string& name = one.subscription();
-    forget_failing(context.db, one);
-    const int known = context.db.run(
+Result<> apply(ApplyContext& context, const log::RecordDeliveries& op) {
+  for (const auto& item : op.progress()) {
+    const std::string& name = item.subscription();
+    delete_failing_delivery(context.db, item);
+    const int known = context.db.execute(
         "UPDATE subscription SET position = max(position, ?), attempts = ?, failing_since = ?, failure = ? WHERE name "
         "= ? AND made = ?",
-        one.position(), one.attempts(), one.failing_since_ms(), one.failure(), name, one.made());
+        item.position(), item.attempts(), item.failing_since_ms(), item.failure(), name, item.created_revision());
     if (known == 0) continue;
-    for (const auto& delivery : one.deliveries())
+    for (const auto& delivery : item.deliveries())
       put_delivery(context.db, name, delivery);
-    if (!one.deliveries().empty()) forget_deliveries(context.db, name);
+    if (!item.deliveries().empty()) purge_deliveries(context.db, name);
     if (context.db.query("SELECT 1 FROM subscription WHERE name = ? AND until <> 0 AND position >= until", name).next())
       remove_subscription(context.db, name);
   }

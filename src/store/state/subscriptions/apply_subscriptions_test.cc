@@ -16,171 +16,171 @@ class Subscriptions : public StateTest {
  protected:
   log::Command put(const std::string& name, const std::string& environment = "", Revision after = 0) {
     auto command = commands.make();
-    auto& what = *command.mutable_put_subscription();
-    what.set_name(name);
-    what.set_environment(environment);
-    what.set_events("publish,delete");
-    what.set_form("webhook");
-    what.set_language("en");
-    what.set_address(std::string(kSealedMagic) + "address");
-    what.set_after(after);
+    auto& op = *command.mutable_put_subscription();
+    op.set_name(name);
+    op.set_environment(environment);
+    op.set_events("publish,delete");
+    op.set_receiver_type("webhook");
+    op.set_language("en");
+    op.set_url(std::string(kEncryptedMagic) + "address");
+    op.set_expected_revision(after);
     return command;
   }
-  log::Command record(const Subscription& of, std::uint64_t position,
+  log::Command record(const Subscription& target, std::uint64_t position,
                       std::initializer_list<std::pair<std::uint64_t, const char*>> deliveries = {}) {
     auto command = commands.make();
     auto& progress = *command.mutable_record_deliveries()->add_progress();
-    progress.set_subscription(of.name);
-    progress.set_made(of.made);
+    progress.set_subscription(target.name);
+    progress.set_created_revision(target.create_revision);
     progress.set_position(position);
     for (const auto& [first, state] : deliveries) {
-      auto& one = *progress.add_deliveries();
-      one.set_first(first);
-      one.set_last(first);
-      one.set_state(state);
+      auto& item = *progress.add_deliveries();
+      item.set_first_id(first);
+      item.set_last_id(first);
+      item.set_state(state);
     }
     return command;
   }
-  Subscription only() const { return queries.subscriptions().value().at(0); }
+  Subscription only() const { return queries.list_subscriptions().value().at(0); }
   std::vector<std::uint64_t> deliveries(std::optional<Delivery::State> which = {}) const {
     std::vector<std::uint64_t> ids;
-    for (const Delivery& each : queries.deliveries("a", which, {.limit = 1000}).value().items)
-      ids.push_back(each.first);
+    for (const Delivery& entry : queries.list_deliveries("a", which, {.limit = 1000}).value().items)
+      ids.push_back(entry.first_audit_id);
     return ids;
   }
 };
 
 TEST_F(Subscriptions, BeginWithTheNextEvent) {
-  done(commands.publish(kKey, "a: 1"));
-  done(put("a"));
+  run_ok(commands.publish(kAddress, "a: 1"));
+  run_ok(put("a"));
   const NotificationFeed feed(file, 1);
-  EXPECT_THAT(feed.changes(only().position, 100, {}).value().records, IsEmpty());
-  done(commands.publish(kKey, "a: 2"));
-  const auto changes = feed.changes(only().position, 100, {}).value();
+  EXPECT_THAT(feed.read_changes(only().audit_position, 100, {}).value().records, IsEmpty());
+  run_ok(commands.publish(kAddress, "a: 2"));
+  const auto changes = feed.read_changes(only().audit_position, 100, {}).value();
   ASSERT_THAT(changes.records, SizeIs(1));
-  EXPECT_EQ(changes.records[0].target, kKey);
-  const auto config = feed.config_change(kKey, changes.records[0].revision, {}).value();
-  EXPECT_EQ(config.before->content.unguarded(), "a: 1");
-  EXPECT_EQ(config.after->content.unguarded(), "a: 2");
+  EXPECT_EQ(changes.records[0].target, kAddress);
+  const auto config = feed.get_config_change(kAddress, changes.records[0].revision, {}).value();
+  EXPECT_EQ(config.before->content.unchecked_bytes(), "a: 1");
+  EXPECT_EQ(config.after->content.unchecked_bytes(), "a: 2");
 }
 
 TEST_F(Subscriptions, AreStoredEncrypted) {
   auto command = put("a");
-  command.mutable_put_subscription()->set_address("https://hooks.example.com/token");
+  command.mutable_put_subscription()->set_url("https://hooks.example.com/token");
   EXPECT_NE(run(command).code(), 0);
 }
 
 TEST_F(Subscriptions, RejectAChangeBasedOnAnOlderState) {
-  done(put("a"));
+  run_ok(put("a"));
   const log::Outcome outcome = run(put("a", "prod"));
   EXPECT_EQ(outcome.details(), R"({"outdated":true})");
-  done(put("a", "prod", only().revision));
+  run_ok(put("a", "prod", only().revision));
   EXPECT_EQ(only().environment, "prod");
 }
 
 TEST_F(Subscriptions, AreLimitedForEachScope) {
-  done(commands.publish(kKey, "a: 1"));
-  const auto of_shop = [&](const std::string& name, const std::string& environment, Revision after) {
+  run_ok(commands.publish(kAddress, "a: 1"));
+  const auto put_shop_subscription = [&](const std::string& name, const std::string& environment, Revision after) {
     auto command = put(name, environment, after);
     command.mutable_put_subscription()->set_application("shop");
     return command;
   };
-  const auto revision_of = [&](const std::string& name) {
-    const auto all = queries.subscriptions().value();
+  const auto get_revision = [&](const std::string& name) {
+    const auto all = queries.list_subscriptions().value();
     return std::ranges::find(all, name, &Subscription::name)->revision;
   };
   for (int i = 0; i < 250; ++i)
-    done(of_shop(std::to_string(i), "dev", 0));
-  EXPECT_EQ(static_cast<Code>(run(of_shop("more", "dev", 0)).code() - 1), Code::exhausted);
-  done(of_shop("0", "dev", revision_of("0")));
-  done(put("all", "dev"));
-  done(of_shop("more", "prod", 0));
-  EXPECT_EQ(static_cast<Code>(run(of_shop("more", "dev", revision_of("more"))).code() - 1), Code::exhausted);
+    run_ok(put_shop_subscription(std::to_string(i), "dev", 0));
+  EXPECT_EQ(static_cast<Code>(run(put_shop_subscription("more", "dev", 0)).code() - 1), Code::exhausted);
+  run_ok(put_shop_subscription("0", "dev", get_revision("0")));
+  run_ok(put("all", "dev"));
+  run_ok(put_shop_subscription("more", "prod", 0));
+  EXPECT_EQ(static_cast<Code>(run(put_shop_subscription("more", "dev", get_revision("more"))).code() - 1), Code::exhausted);
 }
 
 TEST_F(Subscriptions, IgnoreProgressOfAnEarlierSubscriptionWithTheSameName) {
-  done(put("a"));
+  run_ok(put("a"));
   const Subscription before = only();
-  done(record(before, before.position + 5, {{3, "delivered"}, {4, "failed"}}));
-  EXPECT_EQ(only().position, before.position + 5);
+  run_ok(record(before, before.audit_position + 5, {{3, "delivered"}, {4, "failed"}}));
+  EXPECT_EQ(only().audit_position, before.audit_position + 5);
   EXPECT_THAT(deliveries(), ElementsAre(4, 3));
   EXPECT_THAT(deliveries(Delivery::State::failed), ElementsAre(4));
 
   auto remove = commands.make();
   remove.mutable_delete_subscription()->set_name("a");
-  done(remove);
-  done(put("a"));
-  const std::uint64_t position = only().position;
-  done(record(before, position + 100, {{5, "delivered"}}));
-  EXPECT_EQ(only().position, position);
+  run_ok(remove);
+  run_ok(put("a"));
+  const std::uint64_t position = only().audit_position;
+  run_ok(record(before, position + 100, {{5, "delivered"}}));
+  EXPECT_EQ(only().audit_position, position);
   EXPECT_THAT(deliveries(), IsEmpty());
 }
 
 TEST_F(Subscriptions, RetryFailedDeliveries) {
-  done(put("a"));
-  done(record(only(), only().position, {{3, "delivered"}, {4, "failed"}, {5, "failed"}}));
+  run_ok(put("a"));
+  run_ok(record(only(), only().audit_position, {{3, "delivered"}, {4, "failed"}, {5, "failed"}}));
   const NotificationFeed feed(file, 1);
   const auto before = feed.generation({}).value();
   auto retry = commands.make();
-  retry.mutable_repeat_deliveries()->set_name("a");
-  done(retry);
-  EXPECT_THAT(feed.waiting("a", {}).value(), SizeIs(2));
+  retry.mutable_retry_deliveries()->set_name("a");
+  run_ok(retry);
+  EXPECT_THAT(feed.list_pending_deliveries("a", {}).value(), SizeIs(2));
   EXPECT_FALSE(feed.generation({}).value() == before);
   retry = commands.make();
-  retry.mutable_repeat_deliveries()->set_name("a");
-  retry.mutable_repeat_deliveries()->add_deliveries(99);
+  retry.mutable_retry_deliveries()->set_name("a");
+  retry.mutable_retry_deliveries()->add_deliveries(99);
   EXPECT_EQ(static_cast<Code>(run(retry).code() - 1), Code::not_found);
 }
 
 TEST_F(Subscriptions, ListAndRetryTheMessageThatIsFailingNow) {
-  done(put("a"));
-  const std::uint64_t position = only().position, failing = position + 1;
+  run_ok(put("a"));
+  const std::uint64_t position = only().audit_position, failing = position + 1;
   auto refused = record(only(), position, {{failing, "waiting"}});
   refused.mutable_record_deliveries()->mutable_progress(0)->set_attempts(1);
-  done(refused);
+  run_ok(refused);
   EXPECT_THAT(deliveries(Delivery::State::waiting), ElementsAre(failing));
 
   const NotificationFeed feed(file, 1);
   for (const bool by_id : {false, true}) {
     const auto before = feed.generation({}).value();
     auto retry = commands.make();
-    retry.mutable_repeat_deliveries()->set_name("a");
-    if (by_id) retry.mutable_repeat_deliveries()->add_deliveries(failing);
-    done(retry);
+    retry.mutable_retry_deliveries()->set_name("a");
+    if (by_id) retry.mutable_retry_deliveries()->add_deliveries(failing);
+    run_ok(retry);
     EXPECT_FALSE(feed.generation({}).value() == before) << "the leader notices it";
   }
 
-  done(record(only(), failing, {{failing, "delivered"}}));
+  run_ok(record(only(), failing, {{failing, "delivered"}}));
   EXPECT_THAT(deliveries(Delivery::State::delivered), ElementsAre(failing));
-  done(record(only(), failing, {{failing + 2, "waiting"}}));
-  done(record(only(), failing + 5));
+  run_ok(record(only(), failing, {{failing + 2, "waiting"}}));
+  run_ok(record(only(), failing + 5));
   EXPECT_THAT(deliveries(Delivery::State::waiting), IsEmpty()) << "it does not match the subscription any more";
 }
 
 TEST_F(Subscriptions, EndAfterReportingTheDeletionOfTheirPlace) {
-  done(put("a", "staging"));
+  run_ok(put("a", "staging"));
   auto remove = commands.make();
   remove.mutable_delete_environment()->set_name("staging");
-  done(remove);
-  EXPECT_THAT(queries.subscriptions().value(), IsEmpty());
+  run_ok(remove);
+  EXPECT_THAT(queries.list_subscriptions().value(), IsEmpty());
   const NotificationFeed feed(file, 1);
-  const auto ending = feed.subscriptions({}).value();
+  const auto ending = feed.list_subscriptions({}).value();
   ASSERT_THAT(ending, SizeIs(1));
-  EXPECT_EQ(ending[0].until, feed.newest({}).value());
-  done(record(ending[0], ending[0].until));
-  EXPECT_THAT(feed.subscriptions({}).value(), IsEmpty());
+  EXPECT_EQ(ending[0].end_position, feed.latest_audit_id({}).value());
+  run_ok(record(ending[0], ending[0].end_position));
+  EXPECT_THAT(feed.list_subscriptions({}).value(), IsEmpty());
 }
 
 TEST_F(Subscriptions, KeepTheLatestDeliveries) {
-  done(put("a"));
+  run_ok(put("a"));
   for (std::uint64_t first = 1; first <= 400; first += 100) {
     auto command = record(only(), 0);
     for (std::uint64_t i = first; i < first + 100; ++i) {
-      auto& one = *command.mutable_record_deliveries()->mutable_progress(0)->add_deliveries();
-      one.set_first(i);
-      one.set_state(i == 1 ? "failed" : "delivered");
+      auto& item = *command.mutable_record_deliveries()->mutable_progress(0)->add_deliveries();
+      item.set_first_id(i);
+      item.set_state(i == 1 ? "failed" : "delivered");
     }
-    done(command);
+    run_ok(command);
   }
   EXPECT_THAT(deliveries(), SizeIs(301));
   EXPECT_EQ(deliveries().back(), 1u) << "one that was given up is not pushed out by others";

@@ -9,11 +9,11 @@
 namespace cc::state {
 namespace {
 
-constexpr char kByDelivery = 'm';
+constexpr char kDeliveryCursor = 'm';
 
 }  // namespace
 
-Result<std::vector<Subscription>> Queries::subscriptions() const {
+Result<std::vector<Subscription>> Queries::list_subscriptions() const {
   return query([](Database& db) -> Result<std::vector<Subscription>> {
     std::vector<Subscription> found;
     Rows rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription WHERE until = 0 ORDER BY name");
@@ -23,10 +23,10 @@ Result<std::vector<Subscription>> Queries::subscriptions() const {
   });
 }
 
-Result<Page<Delivery>> Queries::deliveries(const std::string& subscription, std::optional<Delivery::State> state,
+Result<Page<Delivery>> Queries::list_deliveries(const std::string& subscription, std::optional<Delivery::State> state,
                                            const PageRequest& page) const {
-  TRY(const std::uint64_t before, decode_numbered_cursor(page, kByDelivery, std::numeric_limits<std::int64_t>::max()));
-  const std::string wanted(state ? to_string(*state) : "");
+  TRY(const std::uint64_t before, decode_numeric_cursor(page, kDeliveryCursor, std::numeric_limits<std::int64_t>::max()));
+  const std::string state_filter(state ? to_string(*state) : "");
   return query([&](Database& db) -> Result<Page<Delivery>> {
     if (!db.query("SELECT 1 FROM subscription WHERE name = ? AND until = 0", subscription).next())
       return fail(errors::SubscriptionNotFound{.name = subscription});
@@ -34,9 +34,9 @@ Result<Page<Delivery>> Queries::deliveries(const std::string& subscription, std:
     Rows rows = db.query("SELECT " CC_DELIVERY_COLUMNS
                          " FROM delivery WHERE subscription = ?1 AND first < ?2 AND (?3 = '' OR state = ?3) ORDER BY "
                          "first DESC",
-                         subscription, before, wanted);
-    const auto name = [](const Delivery& delivery) { return std::to_string(delivery.first); };
-    while (rows.next() && add_to_page(found, page.limit, kByDelivery, read_delivery(rows), name)) {
+                         subscription, before, state_filter);
+    const auto name = [](const Delivery& delivery) { return std::to_string(delivery.first_audit_id); };
+    while (rows.next() && add_to_page(found, page.limit, kDeliveryCursor, read_delivery(rows), name)) {
     }
     return found;
   });

@@ -20,40 +20,40 @@ namespace cc::state {
 inline Subscription read_subscription(Database& database, const Rows& rows) {
   // The grants for a scope are deleted with it, but its subscriptions still report the deletion.
   const auto has_lost_permission = [&] {
-    return rows.number(14) == 0 &&
-           lacks_permission(database, rows.text(18), Permission::manage_applications, rows.view(1), rows.view(2));
+    return rows.get_uint(14) == 0 &&
+           is_user_denied(database, rows.get_string(18), Permission::manage_applications, rows.get_view(1), rows.get_view(2));
   };
-  return {.name = rows.text(0),
-          .environment = rows.text(1),
-          .application = rows.text(2),
-          .events = CommasCodec::parse(rows.view(3)),
-          .form = parse_message_form(rows.view(4)).value_or(MessageForm::webhook),
-          .language = parse_language(rows.view(5)).value_or(Language::english),
-          .shows_values = rows.flag(6),
-          .address = rows.text(7),
-          .secret = rows.text(8),
-          .created_by = rows.text(9),
-          .created = rows.time(10),
-          .revision = rows.number(11),
-          .made = rows.number(12),
-          .position = rows.number(13),
-          .until = rows.number(14),
-          .failure = {.attempts = rows.number(15), .since = rows.time(16), .reason = rows.text(17)},
-          .paused = rows.flag(19) && (rows.flag(20) || has_lost_permission())};
+  return {.name = rows.get_string(0),
+          .environment = rows.get_string(1),
+          .application = rows.get_string(2),
+          .events = CommaListCodec::parse(rows.get_view(3)),
+          .receiver_type = parse_receiver_type(rows.get_view(4)).value_or(ReceiverType::webhook),
+          .language = parse_language(rows.get_view(5)).value_or(Language::english),
+          .include_values = rows.get_bool(6),
+          .address = rows.get_string(7),
+          .secret = rows.get_string(8),
+          .created_by = rows.get_string(9),
+          .created_at = rows.get_time(10),
+          .revision = rows.get_uint(11),
+          .create_revision = rows.get_uint(12),
+          .audit_position = rows.get_uint(13),
+          .end_position = rows.get_uint(14),
+          .failure = {.attempts = rows.get_uint(15), .since = rows.get_time(16), .reason = rows.get_string(17)},
+          .paused = rows.get_bool(19) && (rows.get_bool(20) || has_lost_permission())};
 }
 
 inline Delivery read_delivery(const Rows& rows) {
-  return {.first = rows.number(0),
-          .last = rows.number(1),
-          .changes = rows.number(2),
-          .action = rows.text(3),
-          .target = rows.text(4),
-          .state = parse_delivery_state(rows.view(5)).value_or(Delivery::State::failed),
-          .time = rows.time(6),
-          .attempts = rows.number(7),
-          .status = static_cast<unsigned>(rows.number(8)),
-          .took = std::chrono::milliseconds(rows.number(9)),
-          .answer = rows.text(10)};
+  return {.first_audit_id = rows.get_uint(0),
+          .last_audit_id = rows.get_uint(1),
+          .change_count = rows.get_uint(2),
+          .action = rows.get_string(3),
+          .target = rows.get_string(4),
+          .state = parse_delivery_state(rows.get_view(5)).value_or(Delivery::State::failed),
+          .time = rows.get_time(6),
+          .attempts = rows.get_uint(7),
+          .status = static_cast<unsigned>(rows.get_uint(8)),
+          .duration = std::chrono::milliseconds(rows.get_uint(9)),
+          .response = rows.get_string(10)};
 }
 
 }  // namespace cc::state

@@ -26,198 +26,198 @@
 namespace cc::cli {
 namespace {
 
-Result<> check_move_options(const Session& session, const ImportOptions& options) {
-  if (options.drafts || options.diff || options.change_request.is_given() || options.by_application ||
-      options.in_parts || session.no_wait || !options.formats.empty() || !options.selection.include.empty()) {
-    return wrong_usage(
-        translated("a plan cannot be used with --draft, --diff, --change-request, --by-application, --in-parts, "
+Result<> validate_migration_options(const Session& session, const ImportOptions& options) {
+  if (options.as_drafts || options.show_diff || options.change_request.is_set() || options.split_by_application ||
+      options.allow_split || session.no_wait || !options.format_overrides.empty() || !options.read_options.include_glob.empty()) {
+    return usage_error(
+        tr("a plan cannot be used with --draft, --diff, --change-request, --by-application, --in-parts, "
                    "--no-wait, --format or --include"));
   }
   return {};
 }
 
 // Before the first change, and not after half of them.
-Result<> check_rules_of_targets(MoveRun& run) {
-  if (!run.session.emergency.empty()) return {};
-  TRY(const auto all, run.session.list(contract::kListEnvironments));
-  for (const contract::EnvironmentNow& here : all) {
-    for (const auto& [name, planned] : run.plan.environments) {
-      if (planned.to != here.name || (here.approvals == 0 && !here.frozen_until)) continue;
+Result<> check_target_rules(MigrationContext& context) {
+  if (!context.session.emergency_reason.empty()) return {};
+  TRY(const auto targets, context.session.list_all(contract::kListEnvironments));
+  for (const contract::EnvironmentResponse& target : targets) {
+    for (const auto& [name, planned] : context.plan.environments) {
+      if (planned.target != target.name || (target.approvals == 0 && !target.frozen_until)) continue;
       return fail(Code::conflict,
-                  translated("{} needs approvals or is frozen, and a migration does not open change requests; nothing "
+                  tr("{} needs approvals or is frozen, and a migration does not open change requests; nothing "
                              "was changed. Have the plan reviewed, and add --emergency REASON",
-                             here.name));
+                             target.name));
     }
   }
   return {};
 }
 
-void select_configs(MoveRun& run, MovedEnvironment& environment) {
+void select_configs(MigrationContext& context, EnvironmentMigration& environment) {
   std::map<std::string, std::string> sources;
-  std::erase_if(environment.old.configs, [&](const importers::Config& each) {
-    environment.listed.insert(environment.key_of(each).to_string());
-    if (is_excluded(run.plan, each)) return true;
+  std::erase_if(environment.source.configs, [&](const importers::SourceConfig& config) {
+    environment.source_addresses.insert(environment.target_address(config).to_string());
+    if (is_excluded(context.plan, config)) return true;
     const bool has_shared_name =
-        run.plan.kind == importers::Kind::apollo && each.source.starts_with(run.plan.shared_application + "+");
-    const std::string fault =
-        has_shared_name ? translated("all applications would read these configs here: add them to `exclude`")
-        : run.plan.applications.contains(each.application)
-            ? fault_of(each, environment.name, sources)
-            : translated(
+        context.plan.kind == importers::SourceKind::apollo && config.source_name.starts_with(context.plan.shared_application + "+");
+    const std::string problem =
+        has_shared_name ? tr("all applications would read these configs here: add them to `exclude`")
+        : context.plan.applications.contains(config.application)
+            ? describe_import_problem(config, environment.name, sources)
+            : tr(
                   "the plan does not include the application {}: add it to `applications`, or its configs to `exclude`",
-                  each.application);
-    sources.emplace(each.path(), each.source);
-    if (!fault.empty()) run.report.problems[fault].insert(each.source);
-    return !fault.empty();
+                  config.application);
+    sources.emplace(config.path(), config.source_name);
+    if (!problem.empty()) context.report.problems[problem].insert(config.source_name);
+    return !problem.empty();
   });
 }
 
-Result<> read_environment_here(Session& session, MovedEnvironment& environment) {
-  TRY(const auto configs, session.list(contract::kListConfigs, {{environment.name}}));
-  for (const contract::Config& each : configs)
-    environment.md5s.emplace(each.key, each.md5);
-  TRY(const auto imported, session.list(contract::kListMigratedConfigs, {environment.name}));
-  for (const MigratedConfig& each : imported)
-    environment.imported.emplace(each.key, each);
+Result<> load_target_environment(Session& session, EnvironmentMigration& environment) {
+  TRY(const auto configs, session.list_all(contract::kListConfigs, {{environment.name}}));
+  for (const contract::ConfigInfo& config : configs)
+    environment.target_md5s.emplace(config.address, config.md5);
+  TRY(const auto imported, session.list_all(contract::kListMigratedConfigs, {environment.name}));
+  for (const MigratedConfig& config : imported)
+    environment.imported.emplace(config.address, config);
   return {};
 }
 
 // Reads both sides, and then changes this one.
-class WholeMove {
+class Migrator {
  public:
-  WholeMove(MoveRun& run, const importers::Options& credentials, NameMappings mappings)
-      : run_(run), credentials_(credentials), mappings_(run, std::move(mappings)) {}
+  Migrator(MigrationContext& context, const importers::SourceOptions& credentials, NameMappings mappings)
+      : context_(context), credentials_(credentials), mappings_(context, std::move(mappings)) {}
 
   Result<> prepare() {
-    const importers::MovePlan& plan = run_.plan;
-    TRYV(check_rules_of_targets(run_));
-    TRY(existing_, names_here(run_.session, contract::kListEnvironments));
+    const importers::MigrationPlan& plan = context_.plan;
+    TRYV(check_target_rules(context_));
+    TRY(existing_, list_names(context_.session, contract::kListEnvironments));
     for (const auto& [name, planned] : plan.environments) {
-      if (planned.to.empty()) continue;
-      const Waiting waiting(translated("reading {}", visible(name)));
-      MovedEnvironment environment{.name = planned.to, .description = planned.description};
-      TRY(environment.old, importers::list_environment(plan, name, credentials_, mappings_.after()));
-      select_configs(run_, environment);
-      if (existing_.contains(planned.to)) TRYV(read_environment_here(run_.session, environment));
-      TRYV(mappings_.check(environment));
-      environments_.emplace(planned.to, std::move(environment));
+      if (planned.target.empty()) continue;
+      const WaitIndicator waiting(tr("reading {}", escape_for_terminal(name)));
+      EnvironmentMigration environment{.name = planned.target, .description = planned.description};
+      TRY(environment.source, importers::list_source_environment(plan, name, credentials_, mappings_.planned_mappings()));
+      select_configs(context_, environment);
+      if (existing_.contains(planned.target)) TRYV(load_target_environment(context_.session, environment));
+      TRYV(mappings_.check_conflicts(environment));
+      environments_.emplace(planned.target, std::move(environment));
     }
-    if (plan.kind != importers::Kind::nacos || plan.users.empty()) return {};
-    TRY(importers::NacosServer server, importers::NacosServer::connect(credentials_));
-    TRY(importers::NacosAccounts accounts, server.accounts());
+    if (plan.kind != importers::SourceKind::nacos || plan.users.empty()) return {};
+    TRY(importers::NacosClient server, importers::NacosClient::connect(credentials_));
+    TRY(importers::NacosAccounts accounts, server.fetch_accounts());
     password_hashes_ = std::move(accounts.password_hashes);
     return {};
   }
 
   Result<> print_addresses() const {
-    Table table(columns({"SOURCE", "CONFIG"}));
+    Table table(translate_headers({"SOURCE", "CONFIG"}));
     boost::json::array configs;
     for (const auto& [name, environment] : environments_) {
-      for (const importers::Config& each : environment.old.configs) {
-        table.add({each.source, environment.key_of(each).to_string()});
-        configs.push_back({{"source", each.source}, {"key", environment.key_of(each).to_string()}});
+      for (const importers::SourceConfig& config : environment.source.configs) {
+        table.add_row({config.source_name, environment.target_address(config).to_string()});
+        configs.push_back({{"source", config.source_name}, {"key", environment.target_address(config).to_string()}});
       }
     }
-    boost::json::object json = run_.report.json();
+    boost::json::object json = context_.report.to_json();
     json["configs"] = std::move(configs);
-    return run_.session.print(
-        json, [&] { return table.to_text() + run_.report.text() + translated("nothing was changed") + "\n"; });
+    return context_.session.print(
+        json, [&] { return table.render() + context_.report.to_text() + tr("nothing was changed") + "\n"; });
   }
 
   // An application is locked before its configs come.
-  Result<> change() {
+  Result<> execute() {
     for (const auto& [name, environment] : environments_) {
       const EnvironmentChange created{.name = environment.name, .description = environment.description};
-      TRY(const bool exists, run_.create("environment/" + environment.name, existing_.contains(environment.name),
-                                         run_.by(contract::kPutEnvironment, created)));
+      TRY(const bool exists, context_.ensure_exists("environment/" + environment.name, existing_.contains(environment.name),
+                                         context_.bind_request(contract::kPutEnvironment, created)));
       if (!exists) {
-        return fail(Code::not_found, translated("the environment {} is missing here: remove it from `to` in the plan, "
+        return fail(Code::not_found, tr("the environment {} is missing here: remove it from `to` in the plan, "
                                                 "or restore everything that was deleted with --force",
-                                                visible(environment.name)));
+                                                escape_for_terminal(environment.name)));
       }
     }
-    TRYV(move_owners(run_, password_hashes_, environments_));
+    TRYV(migrate_ownership(context_, password_hashes_, environments_));
     TRYV(mappings_.apply());
     for (const auto& [name, environment] : environments_) {
-      TRYV(move_client_access(run_, environment));
-      TRYV(move_configs(run_, environment));
+      TRYV(migrate_client_access(context_, environment));
+      TRYV(migrate_configs(context_, environment));
     }
     return {};
   }
 
  private:
-  MoveRun& run_;
-  const importers::Options& credentials_;
-  MappingMove mappings_;
+  MigrationContext& context_;
+  const importers::SourceOptions& credentials_;
+  MappingMigrator mappings_;
   std::set<std::string> existing_;  // the environments here
-  MovedEnvironments environments_;
+  EnvironmentMigrations environments_;
   std::map<std::string, std::string> password_hashes_;
 };
 
-Result<Verification> verify_plan(const MoveRun& run, const importers::Options& credentials) {
-  std::vector<MovedSource> sources;
+Result<VerificationReport> verify_plan(const MigrationContext& context, const importers::SourceOptions& credentials) {
+  std::vector<MigrationSource> sources;
   std::vector<std::string> left_behind;
-  for (const auto& [name, planned] : run.plan.environments) {
-    if (planned.to.empty()) {
-      left_behind.push_back(run.plan.kind == importers::Kind::nacos ? planned.nacos_namespace : name);
+  for (const auto& [name, planned] : context.plan.environments) {
+    if (planned.target.empty()) {
+      left_behind.push_back(context.plan.kind == importers::SourceKind::nacos ? planned.nacos_namespace : name);
       continue;
     }
-    MovedSource& moved = sources.emplace_back();
-    moved.option = run.options.source;
-    if (!planned.admin_service.empty()) moved.option.server = planned.config_service;
-    moved.source = {.kind = run.plan.kind,
-                    .options = importers::options_for(run.plan, name, credentials),
-                    .exclude = run.plan.exclude};
+    MigrationSource& source = sources.emplace_back();
+    source.options = context.options.source;
+    if (!planned.admin_service_url.empty()) source.options.verify_server_url = planned.config_service_url;
+    source.source = {.kind = context.plan.kind,
+                    .options = importers::make_source_options(context.plan, name, credentials),
+                    .exclude = context.plan.exclude};
   }
-  return verify_move(run.session, sources, left_behind);
+  return verify_migration(context.session, sources, left_behind);
 }
 
 // The move stays, whatever the verification finds.
-Result<int> finish_move(const MoveRun& run, const importers::Options& credentials) {
-  Result<Verification> verification = verify_plan(run, credentials);
-  boost::json::object json = run.report.json();
+Result<int> finish_migration(const MigrationContext& context, const importers::SourceOptions& credentials) {
+  Result<VerificationReport> verification = verify_plan(context, credentials);
+  boost::json::object json = context.report.to_json();
   if (verification) json["verification"] = verification->json;
-  TRYV(run.session.print(json, [&] { return run.report.text() + (verification ? verification->text : ""); }));
+  TRYV(context.session.print(json, [&] { return context.report.to_text() + (verification ? verification->text : ""); }));
   if (!verification)
-    return fail(std::move(verification).error().with_context(translated("the migration is not verified")));
-  if (!run.report.problems.empty())
+    return fail(std::move(verification).error().with_context(tr("the migration is not verified")));
+  if (!context.report.problems.empty())
     return fail(Code::conflict,
-                translated("the migration is not complete: review what was not moved, then run it again"));
-  return verification->equal ? 0 : 1;
+                tr("the migration is not complete: review what was not moved, then run it again"));
+  return verification->passed ? 0 : 1;
 }
 
 }  // namespace
 
-Result<int> carry_out_move(Session& session, ImportOptions options) {
-  TRY(const std::string text, read_file(options.from));
-  auto read = importers::read_plan(text, options.from);
-  if (!read) return wrong_usage(std::move(read).error());
-  TRYV(check_move_options(session, options));
-  importers::MovePlan& plan = *read;
+Result<int> execute_migration(Session& session, ImportOptions options) {
+  TRY(const std::string text, read_file(options.source_path));
+  auto parsed = importers::parse_plan(text, options.source_path);
+  if (!parsed) return usage_error(std::move(parsed).error());
+  TRYV(validate_migration_options(session, options));
+  importers::MigrationPlan& plan = *parsed;
   plan.exclude.insert(plan.exclude.end(), options.source.exclude.begin(), options.source.exclude.end());
-  options.source.kind = plan.product();
+  options.source.product = plan.product();
   options.source.shared_application = plan.shared_application;
   if (options.source.user.empty()) options.source.user = plan.user;
-  importers::Options credentials{.url = plan.server, .target = import_target_of(session, {})};
-  TRYV(add_credentials(options.source, credentials));
+  importers::SourceOptions credentials{.url = plan.server_url, .target = make_import_target(session, {})};
+  TRYV(load_source_credentials(options.source, credentials));
 
-  MoveRun run{.session = session, .options = options, .plan = plan};
-  if (options.only_verify) return finish_move(run, credentials);
-  TRYV(run.marks.load());
-  TRY(NameMappings mappings, credentials.target.mappings());
-  WholeMove whole(run, credentials, std::move(mappings));
-  TRYV(whole.prepare());
+  MigrationContext context{.session = session, .options = options, .plan = plan};
+  if (options.verify_only) return finish_migration(context, credentials);
+  TRYV(context.marks.load());
+  TRY(NameMappings mappings, credentials.target.load_mappings());
+  Migrator migrator(context, credentials, std::move(mappings));
+  TRYV(migrator.prepare());
   if (session.dry_run) {
-    TRYV(whole.print_addresses());
-    return run.report.problems.empty() ? 0 : 1;
+    TRYV(migrator.print_addresses());
+    return context.report.problems.empty() ? 0 : 1;
   }
-  Result<> changed = whole.change();
-  Result<> stored = run.marks.store();
-  if (changed && stored) return finish_move(run, credentials);
-  fmt::print(stderr, "{}", run.report.text());
+  Result<> changed = migrator.execute();
+  Result<> stored = context.marks.flush();
+  if (changed && stored) return finish_migration(context, credentials);
+  fmt::print(stderr, "{}", context.report.to_text());
   return fail(std::move(changed ? stored : changed)
                   .error()
-                  .with_advice(translated("\nThe migration stopped. Run it again to continue")));
+                  .with_advice(tr("\nThe migration stopped. Run it again to continue")));
 }
 
 }  // namespace cc::cli

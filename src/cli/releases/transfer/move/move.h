@@ -8,8 +8,8 @@
 namespace cc::cli {
 
 // Changes neither server.
-Result<int> plan_move(Session& session, const ImportOptions& options);
+Result<int> plan_migration(Session& session, const ImportOptions& options);
 // Ends with the verification. After an error or an interruption, the same call continues.
-Result<int> carry_out_move(Session& session, ImportOptions options);
+Result<int> execute_migration(Session& session, ImportOptions options);
 
 }  // namespace cc::cli

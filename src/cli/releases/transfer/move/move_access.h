@@ -10,13 +10,13 @@
 namespace cc::cli {
 
 // Whether a move has created the user or the team. `kind`: "user" or "team".
-bool is_claimed(const ImportMarks& marks, const std::string& kind, const std::string& name);
+bool is_created_by_migration(const ImportMarkStore& marks, const std::string& kind, const std::string& name);
 
-// Users, teams, applications and roles. Fills MoveRun::applications.
-Result<> move_owners(MoveRun& run, const std::map<std::string, std::string>& password_hashes,
-                     const MovedEnvironments& environments);
+// Users, teams, applications and roles. Fills MigrationContext::applications.
+Result<> migrate_ownership(MigrationContext& context, const std::map<std::string, std::string>& password_hashes,
+                     const EnvironmentMigrations& environments);
 
 // Access keys, and reading without one.
-Result<> move_client_access(MoveRun& run, const MovedEnvironment& environment);
+Result<> migrate_client_access(MigrationContext& context, const EnvironmentMigration& environment);
 
 }  // namespace cc::cli

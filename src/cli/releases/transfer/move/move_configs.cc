@@ -25,185 +25,185 @@ namespace cc::cli {
 namespace {
 
 // Of one revision.
-constexpr std::size_t kReleasesInBatch = 2000, kBytesInBatch = 4u << 20;
+constexpr std::size_t kMaxBatchReleases = 2000, kMaxBatchBytes = 4u << 20;
 
-bool fits_one_revision(std::span<const importers::Config> configs) {
+bool fits_one_revision(std::span<const importers::SourceConfig> configs) {
   std::size_t releases = 0, bytes = 0;
-  for (const importers::Config& config : configs) {
-    releases += config.earlier.size();
+  for (const importers::SourceConfig& config : configs) {
+    releases += config.history.size();
     bytes += config.content.size();
-    for (const SourceRelease& each : config.earlier)
-      bytes += each.content.size();
+    for (const SourceRelease& release : config.history)
+      bytes += release.content.size();
   }
-  return releases <= kReleasesInBatch && bytes <= kBytesInBatch;
+  return releases <= kMaxBatchReleases && bytes <= kMaxBatchBytes;
 }
 
-class ConfigMove {
+class ConfigMigrator {
  public:
-  ConfigMove(MoveRun& run, const MovedEnvironment& environment, GrayImport grays)
-      : run_(run),
+  ConfigMigrator(MigrationContext& context, const EnvironmentMigration& environment, GrayReleaseImporter grays)
+      : context_(context),
         environment_(environment),
-        counts_(run.report.environments[environment.name]),
+        counts_(context.report.environments[environment.name]),
         grays_(std::move(grays)),
-        options_(run.options),
-        in_source_(environment.listed) {
-    options_.migration_source = environment.old.source;
-    options_.is_part_of_move = true;
+        options_(context.options),
+        source_addresses_(environment.source_addresses) {
+    options_.migration_source = environment.source.source_id;
+    options_.is_migration = true;
   }
 
-  Result<> move_all() {
-    TRYV(move_clusters());
-    TRY(const auto drafts, run_.session.list(contract::kListDrafts, {{environment_.name}}));
-    for (const Draft& each : drafts)
-      drafts_.emplace(each.key, each);
-    TRYV(move_batches());
+  Result<> run() {
+    TRYV(migrate_clusters());
+    TRY(const auto drafts, context_.session.list_all(contract::kListDrafts, {{environment_.name}}));
+    for (const Draft& draft : drafts)
+      drafts_.emplace(draft.address, draft);
+    TRYV(migrate_batches());
     TRYV(prune());
-    counts_.gray_releases = grays_.changes();
+    counts_.gray_releases = grays_.change_count();
     return {};
   }
 
  private:
   // Also the empty ones, which pipelines expect.
-  Result<> move_clusters() {
-    TRY(const auto listed, run_.session.list(contract::kListClusters, {.environment = environment_.name}));
-    std::set<std::pair<std::string, std::string>> here;
-    for (const Cluster& each : listed)
-      here.emplace(each.application, each.name);
-    for (const importers::ApolloApplication& application : environment_.old.apollo_applications) {
+  Result<> migrate_clusters() {
+    TRY(const auto clusters, context_.session.list_all(contract::kListClusters, {.environment = environment_.name}));
+    std::set<std::pair<std::string, std::string>> existing;
+    for (const Cluster& cluster : clusters)
+      existing.emplace(cluster.application, cluster.name);
+    for (const importers::ApolloApplication& application : environment_.source.apollo_applications) {
       for (const auto& [name, description] : application.clusters) {
-        if (name == importers::kDefaultCluster || !run_.applications.contains(application.id)) continue;
+        if (name == importers::kDefaultCluster || !context_.applications.contains(application.id)) continue;
         TRY(const bool exists,
-            run_.create(fmt::format("cluster/{}/{}/{}", environment_.name, application.id, name),
-                        here.contains({application.id, name}),
-                        run_.by(contract::kPutCluster, {{environment_.name, application.id, name}, description})));
+            context_.ensure_exists(fmt::format("cluster/{}/{}/{}", environment_.name, application.id, name),
+                        existing.contains({application.id, name}),
+                        context_.bind_request(contract::kPutCluster, {{environment_.name, application.id, name}, description})));
         if (!exists) missing_clusters_.emplace(application.id, name);
       }
     }
     return {};
   }
 
-  Result<> move_batches() {
-    const std::span<const importers::Config> all = environment_.old.configs;
-    Progress progress(translated("{}: configs", environment_.name), all.size());
-    for (std::size_t first = 0; first < all.size(); first += kConfigsInBatch) {
-      const auto part = all.subspan(first, std::min(kConfigsInBatch, all.size() - first));
-      TRYV(move_batch({part.begin(), part.end()}));
+  Result<> migrate_batches() {
+    const std::span<const importers::SourceConfig> configs = environment_.source.configs;
+    ProgressBar progress(tr("{}: configs", environment_.name), configs.size());
+    for (std::size_t first = 0; first < configs.size(); first += kMaxBatchConfigs) {
+      const auto part = configs.subspan(first, std::min(kMaxBatchConfigs, configs.size() - first));
+      TRYV(migrate_batch({part.begin(), part.end()}));
       progress.advance(part.size());
     }
     return {};
   }
 
-  Result<> move_batch(std::vector<importers::Config> batch) {
-    std::erase_if(batch, [&](const importers::Config& each) {
-      return !run_.applications.contains(each.application) ||
-             missing_clusters_.contains({each.application, each.cluster});
+  Result<> migrate_batch(std::vector<importers::SourceConfig> batch) {
+    std::erase_if(batch, [&](const importers::SourceConfig& config) {
+      return !context_.applications.contains(config.application) ||
+             missing_clusters_.contains({config.application, config.cluster});
     });
-    TRYV(environment_.old.read(batch, [&](const importers::Config& each) {
-      const auto here = environment_.md5s.find(address_of(each));
-      return here == environment_.md5s.end() || here->second != md5_hex(each.content);
+    TRYV(environment_.source.fetch_configs(batch, [&](const importers::SourceConfig& config) {
+      const auto existing = environment_.target_md5s.find(format_target_address(config));
+      return existing == environment_.target_md5s.end() || existing->second != md5_hex(config.content);
     }));
-    const auto unreleased = std::ranges::partition(batch, &importers::Config::is_released);
+    const auto unreleased = std::ranges::partition(batch, &importers::SourceConfig::is_released);
     const std::span released(batch.begin(), unreleased.begin());
-    for (importers::Config& each : released) {
+    for (importers::SourceConfig& config : released) {
       // Clients without a credential get no secret config, and only they can decrypt this one.
-      if (!each.encrypted_data_key.empty() && run_.stays_open(environment_, each.application)) each.secret = false;
-      std::vector<ErrorValue> why;
-      importers::use_text_if_invalid(each, why);
-      if (!why.empty())
-        run_.report.notes[translated("treated as text because they are invalid in their format")].insert(
-            address_of(each));
+      if (!config.encrypted_data_key.empty() && context_.allows_anonymous_read(environment_, config.application)) config.secret = false;
+      std::vector<ErrorValue> reason;
+      importers::fall_back_to_text_if_invalid(config, reason);
+      if (!reason.empty())
+        context_.report.notes[tr("treated as text because they are invalid in their format")].insert(
+            format_target_address(config));
     }
-    for (const importers::Config& each : unreleased)
-      in_source_.erase(address_of(each));
+    for (const importers::SourceConfig& config : unreleased)
+      source_addresses_.erase(format_target_address(config));
     TRYV(publish(released));
-    for (const importers::Config& each : batch)
-      TRYV(move_unpublished(each));
-    return run_.marks.store();
+    for (const importers::SourceConfig& config : batch)
+      TRYV(migrate_unpublished(config));
+    return context_.marks.flush();
   }
 
   // Halves what is too large or is refused, until the config that causes it is alone.
-  Result<> publish(std::span<importers::Config> configs) {
+  Result<> publish(std::span<importers::SourceConfig> configs) {
     if (configs.empty()) return {};
     if (configs.size() == 1 || fits_one_revision(configs)) {
-      Tree tree;
-      for (const importers::Config& each : configs)
-        add_to_tree(each, tree);
+      ConfigTree tree;
+      for (const importers::SourceConfig& config : configs)
+        add_to_tree(config, tree);
       Result<> sent = send(std::move(tree));
-      if (sent || (sent.error().code != Code::invalid_argument && !is_too_large(sent.error()))) return sent;
-      if (configs.size() == 1) return publish_less(configs.front(), sent.error());
+      if (sent || (sent.error().code != Code::invalid_argument && !is_too_large_error(sent.error()))) return sent;
+      if (configs.size() == 1) return retry_with_shorter_history(configs.front(), sent.error());
     }
     TRYV(publish(configs.first(configs.size() / 2)));
     return publish(configs.subspan(configs.size() / 2));
   }
 
-  Result<> publish_less(importers::Config& config, const Error& refusal) {
+  Result<> retry_with_shorter_history(importers::SourceConfig& config, const Error& error) {
     // The limit of a proxy can be raised, and a history cannot be added later.
-    if (config.earlier.empty() || !is_too_large(refusal) || refusal.is<errors::ProxyRefusesSize>()) {
-      run_.report.problems[translated_error(refusal)].insert(address_of(config));
+    if (config.history.empty() || !is_too_large_error(error) || error.is<errors::ProxyRefusesSize>()) {
+      context_.report.problems[localize_error(error)].insert(format_target_address(config));
       return {};
     }
-    config.earlier.erase(config.earlier.begin(), config.earlier.end() - (std::ssize(config.earlier) / 2));
-    note_shorter_history(address_of(config));
+    config.history.erase(config.history.begin(), config.history.end() - (std::ssize(config.history) / 2));
+    report_truncated_history(format_target_address(config));
     return publish({&config, 1});
   }
 
-  void note_shorter_history(const std::string& where) {
-    run_.report.notes[translated("some earlier releases are not migrated, such as those that are too large")].insert(
-        where);
+  void report_truncated_history(const std::string& scope) {
+    context_.report.notes[tr("some earlier releases are not migrated, such as those that are too large")].insert(
+        scope);
   }
 
-  Result<> send(Tree tree) {
-    TRY(const ImportOutcome outcome, send_tree(run_.session, options_, environment_.name, "", std::move(tree)));
-    MoveReport& report = run_.report;
-    for (const contract::ImportedConfig& each : outcome.published) {
-      ++(each.unchanged ? counts_.unchanged : counts_.published);
-      arrived_.insert(each.key);
-      if (!each.unchanged && !each.plain_secrets.empty())
-        report.notes[translated("these have passwords in clear text; to list them: config-center secret find")].insert(
-            each.key);
+  Result<> send(ConfigTree tree) {
+    TRY(const ImportResult outcome, import_tree(context_.session, options_, environment_.name, "", std::move(tree)));
+    MigrationReport& report = context_.report;
+    for (const contract::ImportedConfig& config : outcome.published) {
+      ++(config.unchanged ? counts_.unchanged : counts_.published);
+      synced_addresses_.insert(config.address);
+      if (!config.unchanged && !config.plaintext_secrets.empty())
+        report.notes[tr("these have passwords in clear text; to list them: config-center secret find")].insert(
+            config.address);
     }
     counts_.deleted += outcome.deleted.size();
-    counts_.earlier_releases += outcome.earlier_releases;
-    if (outcome.history_left_out > 0) note_shorter_history(environment_.name);
-    for (const std::string& key : outcome.kept.value_or(std::vector<std::string>()))
-      report.add_kept(key);
-    for (const contract::ImportConflict& each : outcome.conflicts) {
+    counts_.earlier_releases += outcome.imported_history_count;
+    if (outcome.skipped_history_count > 0) report_truncated_history(environment_.name);
+    for (const std::string& address : outcome.retained.value_or(std::vector<std::string>()))
+      report.add_locally_modified(address);
+    for (const contract::ImportConflict& conflict : outcome.conflicts) {
       report
-          .problems[translated("these have changed on both sides, or have a different origin here. Make them match, "
+          .problems[tr("these have changed on both sides, or have a different origin here. Make them match, "
                                "add them to `exclude`, or overwrite all changes with --force")]
-          .insert(each.key);
+          .insert(conflict.address);
     }
     for (const std::string& source : outcome.other_sources)
       report
-          .notes[translated("this environment also has configs from {}: clients get the configs from all sources",
+          .notes[tr("this environment also has configs from {}: clients get the configs from all sources",
                             source)]
           .insert(environment_.name);
     return {};
   }
 
   // A draft or a gray release is based on the old server's content. Beside another content, it can only end.
-  Result<> move_unpublished(const importers::Config& config) {
-    const ConfigKey key = environment_.key_of(config);
-    const std::string address = key.to_string();
-    for (const Error& why : config.left_behind)
-      run_.report.problems[translated_error(why)].insert(address);
-    const bool is_equal = config.is_released ? arrived_.contains(address) : !environment_.md5s.contains(address);
-    if (config.grays && (is_equal || config.grays->empty()))
-      TRYV(run_.succeeded(address, grays_.follow(key, *config.grays, config.secret)));
-    return is_equal || !config.draft ? move_draft(key, config) : Result<>();
+  Result<> migrate_unpublished(const importers::SourceConfig& config) {
+    const ConfigAddress address = environment_.target_address(config);
+    const std::string address_text = address.to_string();
+    for (const Error& error : config.unsupported)
+      context_.report.problems[localize_error(error)].insert(address_text);
+    const bool is_equal = config.is_released ? synced_addresses_.contains(address_text) : !environment_.target_md5s.contains(address_text);
+    if (config.gray_releases && (is_equal || config.gray_releases->empty()))
+      TRYV(context_.record_result(address_text, grays_.sync(address, *config.gray_releases, config.secret)));
+    return is_equal || !config.draft ? migrate_draft(address, config) : Result<>();
   }
 
-  Result<> move_draft(const ConfigKey& key, const importers::Config& config) {
-    const auto found = drafts_.find(key.to_string());
-    const Draft here = found == drafts_.end() ? Draft() : found->second;
-    const contract::Precondition unchanged = contract::expecting(here.revision);
+  Result<> migrate_draft(const ConfigAddress& address, const importers::SourceConfig& config) {
+    const auto found = drafts_.find(address.to_string());
+    const Draft existing = found == drafts_.end() ? Draft() : found->second;
+    const contract::Precondition unchanged = contract::make_precondition(existing.revision);
     TRYV(
-        run_.bring("draft/" + key.to_string(), config.draft ? md5_hex(*config.draft) : "", here.md5, [&]() -> Result<> {
+        context_.reconcile("draft/" + address.to_string(), config.draft ? md5_hex(*config.draft) : "", existing.md5, [&]() -> Result<> {
           if (!config.draft)
-            return run_.by(contract::kDiscardDraft, {.key = key, .force = true, .if_match = unchanged.if_match})();
-          TRYV(run_.session.call(
+            return context_.bind_request(contract::kDiscardDraft, {.address = address, .force = true, .if_match = unchanged.if_match})();
+          TRYV(context_.session.call(
               contract::kSaveDraft,
-              {.key = key, .content = *config.draft, .may_be_empty = true, .force = true, .precondition = unchanged}));
+              {.address = address, .content = *config.draft, .allow_empty = true, .force = true, .precondition = unchanged}));
           ++counts_.drafts;
           return {};
         }));
@@ -212,53 +212,53 @@ class ConfigMove {
 
   // Only with --prune, because a wrong address of the old server looks the same.
   Result<> prune() {
-    std::vector<std::string> gone;
-    for (const auto& [address, each] : environment_.imported) {
-      if (!each.deleted && !each.changed_here && !in_source_.contains(address) &&
-          is_same_source(each.source, environment_.old.source))
-        gone.push_back(address);
+    std::vector<std::string> obsolete;
+    for (const auto& [address, config] : environment_.imported) {
+      if (!config.deleted && !config.modified_locally && !source_addresses_.contains(address) &&
+          is_same_source(config.source, environment_.source.source_id))
+        obsolete.push_back(address);
     }
-    if (gone.empty()) return {};
+    if (obsolete.empty()) return {};
     if (!options_.prune) {
-      run_.report
-          .problems[translated(
+      context_.report
+          .problems[tr(
               "these were deleted on the old server, or have a different address now; to delete them here: --prune")]
-          .insert(gone.begin(), gone.end());
+          .insert(obsolete.begin(), obsolete.end());
       return {};
     }
-    for (const std::string& address : gone)
-      fmt::print(stderr, "{}", translated("to be deleted: {}\n", visible(address)));
-    TRYV(run_.session.confirm(translated_plural(gone.size(), "delete {} config that is not in {}",
-                                                "delete {} configs that are not in {}", gone.size(),
-                                                visible(environment_.old.source))));
-    Tree tree;
-    for (const std::string& address : gone) {
-      TRY(const ConfigKey key, parse_key(address));
-      TRYV(grays_.follow(key, {}, false));
-      tree.listing.configs[address.substr(environment_.name.size() + 1)].removed = true;
-      if (tree.listing.configs.size() == kConfigsInBatch || address == gone.back()) TRYV(send(std::exchange(tree, {})));
+    for (const std::string& address : obsolete)
+      fmt::print(stderr, "{}", tr("to be deleted: {}\n", escape_for_terminal(address)));
+    TRYV(context_.session.confirm(tr_plural(obsolete.size(), "delete {} config that is not in {}",
+                                                "delete {} configs that are not in {}", obsolete.size(),
+                                                escape_for_terminal(environment_.source.source_id))));
+    ConfigTree tree;
+    for (const std::string& address_text : obsolete) {
+      TRY(const ConfigAddress address, parse_config_address(address_text));
+      TRYV(grays_.sync(address, {}, false));
+      tree.manifest.configs[address_text.substr(environment_.name.size() + 1)].removed = true;
+      if (tree.manifest.configs.size() == kMaxBatchConfigs || address_text == obsolete.back()) TRYV(send(std::exchange(tree, {})));
     }
     return {};
   }
 
-  std::string address_of(const importers::Config& config) const { return environment_.key_of(config).to_string(); }
+  std::string format_target_address(const importers::SourceConfig& config) const { return environment_.target_address(config).to_string(); }
 
-  MoveRun& run_;
-  const MovedEnvironment& environment_;
-  MoveReport::Counts& counts_;
-  GrayImport grays_;
+  MigrationContext& context_;
+  const EnvironmentMigration& environment_;
+  MigrationReport::Counts& counts_;
+  GrayReleaseImporter grays_;
   ImportOptions options_;
-  std::set<std::string> in_source_;                                 // addresses
-  std::set<std::string> arrived_;                                   // the addresses that have the old server's content
+  std::set<std::string> source_addresses_;                                 // addresses
+  std::set<std::string> synced_addresses_;                                   // the addresses that have the old server's content
   std::set<std::pair<std::string, std::string>> missing_clusters_;  // with their applications
   std::map<std::string, Draft> drafts_;
 };
 
 }  // namespace
 
-Result<> move_configs(MoveRun& run, const MovedEnvironment& environment) {
-  TRY(GrayImport grays, GrayImport::begin(run.session, run.marks, environment.name, run.options.force));
-  return ConfigMove(run, environment, std::move(grays)).move_all();
+Result<> migrate_configs(MigrationContext& context, const EnvironmentMigration& environment) {
+  TRY(GrayReleaseImporter grays, GrayReleaseImporter::create(context.session, context.marks, environment.name, context.options.force));
+  return ConfigMigrator(context, environment, std::move(grays)).run();
 }
 
 }  // namespace cc::cli

@@ -7,7 +7,7 @@
 namespace cc::cli {
 
 // In small revisions, one after the other, so that other changes get their turn. Reads no history of a config that
-// already has its content here. Requires: move_owners()
-Result<> move_configs(MoveRun& run, const MovedEnvironment& environment);
+// already has its content here. Requires: migrate_ownership()
+Result<> migrate_configs(MigrationContext& context, const EnvironmentMigration& environment);
 
 }  // namespace cc::cli

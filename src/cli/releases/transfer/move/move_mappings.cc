@@ -21,84 +21,84 @@ std::string mapping_mark(const Mapping& mapping) {
 
 }  // namespace
 
-MappingMove::MappingMove(MoveRun& run, NameMappings before) : run_(run), before_(std::move(before)) {
+MappingMigrator::MappingMigrator(MigrationContext& context, NameMappings current) : context_(context), current_(std::move(current)) {
   std::map<std::string, Mapping> result;  // by mark
-  for (const Mapping& each : before_.all()) {
-    const std::string mark = mapping_mark(each);
-    const bool was_dropped = each.kind == MappingKind::nacos_group && !run.plan.mappings.contains(each.name) &&
-                             run.marks.value_of(mark) == each.target;
-    if (was_dropped && run.options.prune) {
-      changes_.push_back({{each.kind, each.name, ""}, each.target});
+  for (const Mapping& mapping : current_.list()) {
+    const std::string mark = mapping_mark(mapping);
+    const bool was_dropped = mapping.kind == MappingKind::nacos_group && !context.plan.mappings.contains(mapping.name) &&
+                             context.marks.get(mark) == mapping.target;
+    if (was_dropped && context.options.prune) {
+      changes_.push_back({{mapping.kind, mapping.name, ""}, mapping.target});
       continue;
     }
     if (was_dropped)
-      run.report.notes[translated("these mappings are no longer in the plan; to delete them: --prune")].insert(
-          each.name);
-    result.emplace(mark, each);
+      context.report.notes[tr("these mappings are no longer in the plan; to delete them: --prune")].insert(
+          mapping.name);
+    result.emplace(mark, mapping);
   }
-  for (const Mapping& each : importers::mappings_of(run.plan)) {
-    const std::string mark = mapping_mark(each), last = run.marks.value_of(mark);
-    const std::string here = result.contains(mark) ? result[mark].target : each.name;
-    if (here != each.target && !last.empty() && last != here && !run.options.force) {
-      run.report.add_kept(mark);
+  for (const Mapping& mapping : importers::planned_mappings(context.plan)) {
+    const std::string mark = mapping_mark(mapping), last = context.marks.get(mark);
+    const std::string current_target = result.contains(mark) ? result[mark].target : mapping.name;
+    if (current_target != mapping.target && !last.empty() && last != current_target && !context.options.force) {
+      context.report.add_locally_modified(mark);
       continue;
     }
-    changes_.push_back({each, here});
-    result[mark] = each;
+    changes_.push_back({mapping, current_target});
+    result[mark] = mapping;
   }
-  std::vector<Mapping> all;
-  all.reserve(result.size());
-  for (const auto& [mark, each] : result)
-    all.push_back(each);
-  after_ = NameMappings(all);
+  std::vector<Mapping> mappings;
+  mappings.reserve(result.size());
+  for (const auto& [mark, mapping] : result)
+    mappings.push_back(mapping);
+  planned_ = NameMappings(mappings);
 }
 
-Result<> MappingMove::check(const MovedEnvironment& environment) const {
-  if (run_.plan.kind != importers::Kind::nacos || run_.options.force) return {};
-  for (const importers::Config& each : environment.old.configs) {
-    ConfigKey key = environment.key_of(each);
-    key.application = before_.application_of_nacos(importers::group_of(each), importers::data_id_of(each));
-    if (key.application == each.application) continue;
-    const std::string address = key.to_string();
-    const auto imported = environment.imported.find(address);
-    if (imported == environment.imported.end() ? environment.md5s.contains(address) : imported->second.changed_here) {
-      return fail(Code::conflict, translated("{} was changed here, and the plan would give its clients the old "
+Result<> MappingMigrator::check_conflicts(const EnvironmentMigration& environment) const {
+  if (context_.plan.kind != importers::SourceKind::nacos || context_.options.force) return {};
+  for (const importers::SourceConfig& config : environment.source.configs) {
+    ConfigAddress address = environment.target_address(config);
+    address.application = current_.resolve_nacos_application(importers::nacos_group(config), importers::nacos_data_id(config));
+    if (address.application == config.application) continue;
+    const std::string address_text = address.to_string();
+    const auto imported = environment.imported.find(address_text);
+    if (imported == environment.imported.end() ? environment.target_md5s.contains(address_text) : imported->second.modified_locally) {
+      return fail(Code::conflict, tr("{} was changed here, and the plan would give its clients the old "
                                              "server's content in {}. Map it to {} in the plan, or add --force",
-                                             visible(address), visible(each.application), visible(key.application)));
+                                             escape_for_terminal(address_text), escape_for_terminal(config.application), escape_for_terminal(address.application)));
     }
   }
   return {};
 }
 
-Result<> MappingMove::apply() {
-  Progress progress(translated("mappings"), changes_.size());
-  for (const auto& [wanted, here] : changes_) {
-    if (wanted.target != here) {
-      if (Result<> sent = send(wanted); !sent) return fail(std::move(sent).error().with_context(visible(wanted.name)));
-      ++run_.report.other_changes;
+Result<> MappingMigrator::apply() {
+  ProgressBar progress(tr("mappings"), changes_.size());
+  for (const auto& [desired, current_target] : changes_) {
+    if (desired.target != current_target) {
+      if (Result<> sent = send(desired); !sent) return fail(std::move(sent).error().with_context(escape_for_terminal(desired.name)));
+      ++context_.report.other_change_count;
     }
-    TRYV(run_.marks.set(mapping_mark(wanted), wanted.target));
-    if (wanted.target != here) TRYV(run_.marks.store());
+    TRYV(context_.marks.set(mapping_mark(desired), desired.target));
+    if (desired.target != current_target) TRYV(context_.marks.flush());
     progress.advance();
   }
   return {};
 }
 
-Result<> MappingMove::send(const Mapping& mapping) {
-  Session& session = run_.session;
+Result<> MappingMigrator::send(const Mapping& mapping) {
+  Session& session = context_.session;
   if (mapping.target.empty()) {
-    TRYV(session.confirm(translated("delete the mapping {} {}", to_string(mapping.kind), visible(mapping.name))));
-    return run_.by(contract::kDeleteMapping, {mapping.kind, mapping.name})();
+    TRYV(session.confirm(tr("delete the mapping {} {}", to_string(mapping.kind), escape_for_terminal(mapping.name))));
+    return context_.bind_request(contract::kDeleteMapping, {mapping.kind, mapping.name})();
   }
-  http::ClientRequest dry_run = client::request_of(contract::kPutMapping, mapping);
+  http::ClientRequest dry_run = client::make_request(contract::kPutMapping, mapping);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  TRY(const auto checked, client::response_of(contract::kPutMapping, response));
-  if (!checked.preview.losses.empty()) {
-    TRYV(session.confirm(translated("map {} to {}, although instances read {}", visible(mapping.name),
-                                    visible(mapping.target), visible(checked.preview.losses.front().key))));
+  TRY(const auto result, client::parse_response(contract::kPutMapping, response));
+  if (!result.preview.impacts.empty()) {
+    TRYV(session.confirm(tr("map {} to {}, although instances read {}", escape_for_terminal(mapping.name),
+                                    escape_for_terminal(mapping.target), escape_for_terminal(result.preview.impacts.front().address))));
   }
-  return run_.by(contract::kPutMapping, mapping)();
+  return context_.bind_request(contract::kPutMapping, mapping)();
 }
 
 }  // namespace cc::cli

@@ -10,25 +10,25 @@
 
 namespace cc::cli {
 
-class MappingMove {
+class MappingMigrator {
  public:
-  MappingMove(MoveRun& run, NameMappings before);
+  MappingMigrator(MigrationContext& context, NameMappings current);
 
-  const NameMappings& after() const { return after_; }
+  const NameMappings& planned_mappings() const { return planned_; }
   // Refuses mappings that would lead clients away from a config that was changed here.
-  Result<> check(const MovedEnvironment& environment) const;
+  Result<> check_conflicts(const EnvironmentMigration& environment) const;
   // Asks before instances lose a config. Requires: the environments exist.
   Result<> apply();
 
  private:
   struct Change {
-    Mapping wanted;  // an empty target: it is deleted
-    std::string here;
+    Mapping desired;  // an empty target: it is deleted
+    std::string current_target;
   };
   Result<> send(const Mapping& mapping);
 
-  MoveRun& run_;
-  NameMappings before_, after_;
+  MigrationContext& context_;
+  NameMappings current_, planned_;
   std::vector<Change> changes_;
 };
 

@@ -21,80 +21,80 @@
 namespace cc::cli {
 
 // Read from the old server at a time, and the most in one revision.
-inline constexpr std::size_t kConfigsInBatch = 200;
+inline constexpr std::size_t kMaxBatchConfigs = 200;
 
-struct MoveReport {
+struct MigrationReport {
   struct Counts {
     std::size_t published = 0, unchanged = 0, deleted = 0, earlier_releases = 0, drafts = 0, gray_releases = 0;
   };
   using NamesByReason = std::map<std::string, std::set<std::string>>;
 
   std::map<std::string, Counts> environments;
-  std::size_t other_changes = 0;
+  std::size_t other_change_count = 0;
   NamesByReason problems;  // they fail the move
   NamesByReason notes;
 
-  void add_kept(const std::string& name);
-  std::string text() const;
-  boost::json::object json() const;
+  void add_locally_modified(const std::string& name);
+  std::string to_text() const;
+  boost::json::object to_json() const;
 };
 
 // One environment, in the old server and here before this run.
-struct MovedEnvironment {
+struct EnvironmentMigration {
   std::string name, description;
-  importers::OldEnvironment old{};                   // only the configs that the plan selects
-  std::set<std::string> listed{};                    // the addresses of all its configs
-  std::map<std::string, std::string> md5s{};         // of the configs here, by address
+  importers::SourceEnvironment source{};                   // only the configs that the plan selects
+  std::set<std::string> source_addresses{};                    // the addresses of all its configs
+  std::map<std::string, std::string> target_md5s{};         // of the configs here, by address
   std::map<std::string, MigratedConfig> imported{};  // by address
 
-  ConfigKey key_of(const importers::Config& config) const {
+  ConfigAddress target_address(const importers::SourceConfig& config) const {
     return {name, config.application, config.cluster, config.name};
   }
 };
 
-using MovedEnvironments = std::map<std::string, MovedEnvironment>;  // by name
+using EnvironmentMigrations = std::map<std::string, EnvironmentMigration>;  // by name
 
-struct MoveRun {
+struct MigrationContext {
   Session& session;
   const ImportOptions& options;
-  const importers::MovePlan& plan;
-  ImportMarks marks{session, plan.product()};
-  MoveReport report{};
+  const importers::MigrationPlan& plan;
+  ImportMarkStore marks{session, plan.product()};
+  MigrationReport report{};
   std::map<std::string, Application> applications{};  // those of the plan that exist here
 
-  // Brings one fact, such as the team of an application, from `here` to `wanted`, unless it was changed here since a
+  // Brings one fact, such as the team of an application, from `current` to `desired`, unless it was changed here since a
   // move has set it. "" means that it does not exist. Returns whether it is as wanted now.
-  Result<bool> bring(const std::string& name, const std::string& wanted, const std::string& here,
-                     const std::function<Result<>()>& change);
+  Result<bool> reconcile(const std::string& name, const std::string& desired, const std::string& current,
+                     const std::function<Result<>()>& apply);
   // The same for a fact that is true or false.
-  Result<bool> create(const std::string& name, bool exists, const std::function<Result<>()>& change) {
-    return bring(name, "yes", exists ? "yes" : "", change);
+  Result<bool> ensure_exists(const std::string& name, bool exists, const std::function<Result<>()>& apply) {
+    return reconcile(name, "yes", exists ? "yes" : "", apply);
   }
   // Whether clients need no credential. Requires: the old server and the plan have the application.
-  bool stays_open(const MovedEnvironment& environment, const std::string& application) const;
+  bool allows_anonymous_read(const EnvironmentMigration& environment, const std::string& application) const;
   // Reports a refusal as a problem and returns false, so that the other steps go on. Fails if they cannot work either.
-  Result<bool> succeeded(const std::string& name, const Result<>& outcome);
+  Result<bool> record_result(const std::string& name, const Result<>& result);
 
-  // A change for bring().
+  // A change for reconcile().
   template <class Request, class Response>
-  std::function<Result<>()> by(const contract::Operation<Request, Response>& operation,
+  std::function<Result<>()> bind_request(const contract::Operation<Request, Response>& operation,
                                const std::type_identity_t<Request>& request) {
-    return by(client::request_of(operation, request));
+    return bind_request(client::make_request(operation, request));
   }
-  std::function<Result<>()> by(http::ClientRequest request);
+  std::function<Result<>()> bind_request(http::ClientRequest request);
 };
 
 // The names of all environments, applications, teams or users.
 template <class Item>
-Result<std::set<std::string>> names_here(Session& session, const contract::Operation<PageRequest, Page<Item>>& list) {
-  TRY(const auto all, session.list(list));
+Result<std::set<std::string>> list_names(Session& session, const contract::Operation<PageRequest, Page<Item>>& operation) {
+  TRY(const auto items, session.list_all(operation));
   std::set<std::string> names;
-  for (const Item& each : all)
-    names.insert(each.name);
+  for (const Item& item : items)
+    names.insert(item.name);
   return names;
 }
 
 // Whether the plan leaves the config behind.
-bool is_excluded(const importers::MovePlan& plan, const importers::Config& config);
+bool is_excluded(const importers::MigrationPlan& plan, const importers::SourceConfig& config);
 
 }  // namespace cc::cli

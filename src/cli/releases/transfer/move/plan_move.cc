@@ -28,23 +28,23 @@
 namespace cc::cli {
 namespace {
 
-using importers::MovePlan;
+using importers::MigrationPlan;
 
 Result<> check_plan_options(const ImportOptions& options) {
-  const SourceOption& source = options.source;
-  if ((source.kind != "apollo" && source.kind != "nacos") || !is_server_url(options.from))
-    return wrong_usage(translated("--plan needs the URL of a running Apollo or Nacos"));
-  const bool has_all_environments = source.kind == "nacos" || !source.user.empty();
-  if (has_all_environments && !(options.where.empty() && source.environment.empty()))
-    return wrong_usage(translated(
+  const ImportSourceOptions& source = options.source;
+  if ((source.product != "apollo" && source.product != "nacos") || !is_server_url(options.source_path))
+    return usage_error(tr("--plan needs the URL of a running Apollo or Nacos"));
+  const bool has_all_environments = source.product == "nacos" || !source.user.empty();
+  if (has_all_environments && !(options.target_scope.empty() && source.environment.empty()))
+    return usage_error(tr(
         "the plan covers all environments: choose their targets in it, not with --to and --source-environment"));
-  if (!has_all_environments && options.where.empty() && source.environment.empty())
-    return wrong_usage(translated(
+  if (!has_all_environments && options.target_scope.empty() && source.environment.empty())
+    return usage_error(tr(
         "for the Apollo portal, add --user with a super administrator; for a config service, add --to ENVIRONMENT"));
-  std::error_code unreadable;
-  if (!options.force && std::filesystem::exists(options.plan, unreadable))
+  std::error_code error;
+  if (!options.force && std::filesystem::exists(options.plan_file, error))
     return fail(Code::already_exists,
-                translated("{} exists, and may have your edits: choose another name, or add --force", options.plan));
+                tr("{} exists, and may have your edits: choose another name, or add --force", options.plan_file));
   return {};
 }
 
@@ -53,68 +53,68 @@ struct EnvironmentSize {
 };
 
 // Reads each config, so that the plan can name what cannot come along.
-Result<EnvironmentSize> survey_environment(MovePlan& plan, const std::string& name,
-                                           const importers::Options& credentials, const NameMappings& mappings) {
-  TRY(importers::OldEnvironment old, importers::list_environment(plan, name, credentials, mappings));
-  std::erase_if(old.configs, [&](const importers::Config& each) { return is_excluded(plan, each); });
+Result<EnvironmentSize> scan_environment(MigrationPlan& plan, const std::string& name,
+                                           const importers::SourceOptions& credentials, const NameMappings& mappings) {
+  TRY(importers::SourceEnvironment old, importers::list_source_environment(plan, name, credentials, mappings));
+  std::erase_if(old.configs, [&](const importers::SourceConfig& config) { return is_excluded(plan, config); });
   EnvironmentSize size;
   std::map<std::string, std::string> sources;
-  Progress progress(translated("{}: configs", visible(name)), old.configs.size());
-  for (std::size_t first = 0; first < old.configs.size(); first += kConfigsInBatch) {
-    const auto part = std::span(old.configs).subspan(first, std::min(kConfigsInBatch, old.configs.size() - first));
-    std::vector<importers::Config> batch(part.begin(), part.end());
-    TRYV(old.read(batch, [](const importers::Config&) { return false; }));
-    for (const importers::Config& each : batch) {
-      const auto leave = [&](const std::string& why) {
-        plan.left_behind.emplace_back(translated("{}: {}", name + " " + each.source, why));
+  ProgressBar progress(tr("{}: configs", escape_for_terminal(name)), old.configs.size());
+  for (std::size_t first = 0; first < old.configs.size(); first += kMaxBatchConfigs) {
+    const auto part = std::span(old.configs).subspan(first, std::min(kMaxBatchConfigs, old.configs.size() - first));
+    std::vector<importers::SourceConfig> batch(part.begin(), part.end());
+    TRYV(old.fetch_configs(batch, [](const importers::SourceConfig&) { return false; }));
+    for (const importers::SourceConfig& config : batch) {
+      const auto add_skipped = [&](const std::string& reason) {
+        plan.not_migrated.emplace_back(tr("{}: {}", name + " " + config.source_name, reason));
       };
-      size.configs += each.is_released ? 1 : 0;
-      size.drafts += each.draft ? 1 : 0;
-      size.gray_releases += each.grays ? each.grays->size() : 0;
-      for (const Error& why : each.left_behind)
-        leave(translated_error(why));
-      if (const std::string fault = fault_of(each, plan.environments.at(name).to, sources); !fault.empty())
-        leave(fault);
-      if (each.secret && each.encrypted_data_key.empty() && !old.access[each.application].needs_credential)
-        leave(translated("reading it without a login. It becomes a secret config, so its clients need an access key"));
-      if (each.content.size() > Limits{}.content)
-        leave(translated("its size is {}; set server.max_content on the nodes to at least that",
-                         format_size(each.content.size())));
-      sources.emplace(each.path(), each.source);
+      size.configs += config.is_released ? 1 : 0;
+      size.drafts += config.draft ? 1 : 0;
+      size.gray_releases += config.gray_releases ? config.gray_releases->size() : 0;
+      for (const Error& error : config.unsupported)
+        add_skipped(localize_error(error));
+      if (const std::string problem = describe_import_problem(config, plan.environments.at(name).target, sources); !problem.empty())
+        add_skipped(problem);
+      if (config.secret && config.encrypted_data_key.empty() && !old.access_by_application[config.application].needs_credential)
+        add_skipped(tr("reading it without a login. It becomes a secret config, so its clients need an access key"));
+      if (config.content.size() > Limits{}.max_content_bytes)
+        add_skipped(tr("its size is {}; set server.max_content on the nodes to at least that",
+                         format_size(config.content.size())));
+      sources.emplace(config.path(), config.source_name);
     }
     progress.advance(batch.size());
   }
   return size;
 }
 
-Result<> remark_on_taken_names(Session& session, const ImportMarks& marks, MovePlan& plan) {
-  const auto remark_on = [&](auto& planned, const std::string& kind, const std::set<std::string>& here) {
-    for (auto& [name, each] : planned) {
-      if (each.existing || !here.contains(name) || is_claimed(marks, kind, name)) continue;
-      const std::string why = translated(
+Result<> annotate_name_conflicts(Session& session, const ImportMarkStore& marks, MigrationPlan& plan) {
+  const auto annotate = [&](auto& planned, const std::string& kind, const std::set<std::string>& existing) {
+    for (auto& [name, entry] : planned) {
+      if (entry.use_existing || !existing.contains(name) || is_created_by_migration(marks, kind, name)) continue;
+      const std::string reason = tr(
           "the name is taken here. If it is the same user or team, add `existing: true` in the plan; otherwise remove "
           "it there");
-      each.remarks.emplace_back(why);
-      plan.left_behind.emplace_back(translated("{}: {}", name, why));
+      entry.comments.emplace_back(reason);
+      plan.not_migrated.emplace_back(tr("{}: {}", name, reason));
     }
   };
-  TRY(const std::set<std::string> users, names_here(session, contract::kListUsers));
-  remark_on(plan.users, "user", users);
-  TRY(const std::set<std::string> teams, names_here(session, contract::kListTeams));
-  remark_on(plan.teams, "team", teams);
-  TRY(const std::set<std::string> applications, names_here(session, contract::kListApplications));
-  for (auto& [name, each] : plan.applications) {
+  TRY(const std::set<std::string> users, list_names(session, contract::kListUsers));
+  annotate(plan.users, "user", users);
+  TRY(const std::set<std::string> teams, list_names(session, contract::kListTeams));
+  annotate(plan.teams, "team", teams);
+  TRY(const std::set<std::string> applications, list_names(session, contract::kListApplications));
+  for (auto& [name, application] : plan.applications) {
     if (applications.contains(name))
-      each.remarks.emplace_back(
-          translated("It exists here. The migrated roles and access keys also apply to its other configs."));
+      application.comments.emplace_back(
+          tr("It exists here. The migrated roles and access keys also apply to its other configs."));
   }
   return {};
 }
 
-std::string next_command(const ImportOptions& options) {
-  const SourceOption& source = options.source;
-  std::string command = "config-center apply " + options.plan;
-  if (source.kind == "nacos" && !source.password.file.empty()) command += " --password-file " + source.password.file;
+std::string format_apply_command(const ImportOptions& options) {
+  const ImportSourceOptions& source = options.source;
+  std::string command = "config-center apply " + options.plan_file;
+  if (source.product == "nacos" && !source.password.file.empty()) command += " --password-file " + source.password.file;
   if (!source.token_file.empty()) command += " --token-file " + source.token_file;
   if (!source.ca_file.empty()) command += " --source-ca-file " + source.ca_file;
   return command;
@@ -122,46 +122,46 @@ std::string next_command(const ImportOptions& options) {
 
 }  // namespace
 
-Result<int> plan_move(Session& session, const ImportOptions& options) {
+Result<int> plan_migration(Session& session, const ImportOptions& options) {
   TRYV(check_plan_options(options));
-  ImportMarks marks(session, options.source.kind);
+  ImportMarkStore marks(session, options.source.product);
   TRYV(marks.load());
-  TRY(const std::set<std::string> environments, names_here(session, contract::kListEnvironments));
-  TRY(const importers::Options source,
-      importer_options(options.source, options.from, import_target_of(session, {.environment = options.where})));
-  TRY(const NameMappings mappings, source.target.mappings());
-  MovePlan plan;
+  TRY(const std::set<std::string> environments, list_names(session, contract::kListEnvironments));
+  TRY(const importers::SourceOptions source,
+      make_importer_options(options.source, options.source_path, make_import_target(session, {.environment = options.target_scope})));
+  TRY(const NameMappings mappings, source.target.load_mappings());
+  MigrationPlan plan;
   {
-    const Waiting waiting(translated("reading {}", visible(options.from)));
-    TRY(plan, options.source.kind == "nacos" ? importers::propose_nacos_move(source, mappings, environments)
-                                             : importers::propose_apollo_move(source, options.source.server));
+    const WaitIndicator waiting(tr("reading {}", escape_for_terminal(options.source_path)));
+    TRY(plan, options.source.product == "nacos" ? importers::plan_nacos_migration(source, mappings, environments)
+                                             : importers::plan_apollo_migration(source, options.source.verify_server_url));
   }
   plan.exclude.insert(plan.exclude.end(), options.source.exclude.begin(), options.source.exclude.end());
-  TRYV(remark_on_taken_names(session, marks, plan));
+  TRYV(annotate_name_conflicts(session, marks, plan));
 
-  Table table(columns({"SOURCE", "ENVIRONMENT", "CONFIGS", "DRAFTS", "GRAY RELEASES"}));
-  boost::json::array listed, left_behind;
-  for (auto& [name, each] : plan.environments) {
-    if (each.to.empty()) {
-      table.add({name, translated("stays behind"), "", "", ""});
+  Table table(translate_headers({"SOURCE", "ENVIRONMENT", "CONFIGS", "DRAFTS", "GRAY RELEASES"}));
+  boost::json::array items, left_behind;
+  for (auto& [name, environment] : plan.environments) {
+    if (environment.target.empty()) {
+      table.add_row({name, tr("stays behind"), "", "", ""});
       continue;
     }
-    TRY(const EnvironmentSize size, survey_environment(plan, name, source, importers::mappings_after(plan, mappings)));
-    each.remarks.emplace_back(
-        translated("configs: {}, drafts: {}, gray releases: {}", size.configs, size.drafts, size.gray_releases));
-    table.add(cells(name, environments.contains(each.to) ? each.to : translated("{} (new)", each.to), size.configs,
+    TRY(const EnvironmentSize size, scan_environment(plan, name, source, importers::merge_planned_mappings(plan, mappings)));
+    environment.comments.emplace_back(
+        tr("configs: {}, drafts: {}, gray releases: {}", size.configs, size.drafts, size.gray_releases));
+    table.add_row(make_row(name, environments.contains(environment.target) ? environment.target : tr("{} (new)", environment.target), size.configs,
                     size.drafts, size.gray_releases));
-    listed.push_back({{"source", name}, {"to", each.to}, {"configs", size.configs}});
+    items.push_back({{"source", name}, {"to", environment.target}, {"configs", size.configs}});
   }
-  for (const ErrorValue& each : plan.left_behind)
-    left_behind.emplace_back(translated_phrase(each));
-  TRYV(write_output_file(options.plan, importers::write_plan(plan, translated_phrase)));
-  TRYV(session.print({{"plan", options.plan}, {"environments", listed}, {"left_behind", left_behind}}, [&] {
-    return table.to_text() +
-           translated("applications: {}, teams: {}, users: {}; nothing was changed\n", plan.applications.size(),
+  for (const ErrorValue& reason : plan.not_migrated)
+    left_behind.emplace_back(localize_phrase(reason));
+  TRYV(write_output_file(options.plan_file, importers::serialize_plan(plan, localize_phrase)));
+  TRYV(session.print({{"plan", options.plan_file}, {"environments", items}, {"left_behind", left_behind}}, [&] {
+    return table.render() +
+           tr("applications: {}, teams: {}, users: {}; nothing was changed\n", plan.applications.size(),
                       plan.teams.size(), plan.users.size()) +
-           translated("Review and edit {}; what stays behind is listed at the end. Then run: {}\n", options.plan,
-                      next_command(options));
+           tr("Review and edit {}; what stays behind is listed at the end. Then run: {}\n", options.plan_file,
+                      format_apply_command(options));
   }));
   return 0;
 }

@@ -15,124 +15,124 @@
 namespace cc::api::native {
 namespace {
 
-using service::Call;
-using service::Context;
-using ChangedRequest = Reply<contract::ShownChangeRequest>;
+using service::RequestContext;
+using service::ServiceContext;
+using ChangeRequestReply = Reply<contract::ChangeRequestResponse>;
 
 // The revision in If-Match: the contents that the user has seen.
 Result<std::optional<Revision>> seen_revision(const http::Request& http) {
-  TRY(const auto expected, expected_of(http));
-  if (!expected || expected->any) return std::nullopt;
+  TRY(const auto expected, parse_precondition(http));
+  if (!expected || expected->match_any) return std::nullopt;
   return expected->revision;
 }
 
 // The change request after a change, or the error of that change.
-Task<Result<ChangedRequest>> request_after(Context& context, const Call& call,
-                                           Result<service::ChangeRequestDone> done) {
-  CO_TRYV(done);
-  if (call.dry_run) co_return ChangedRequest{};
-  auto now = co_await service::read_change_request(context, call, done->number);
-  if (!now) co_return fail(std::move(now).error().with_advice(errors::ChangeRequestWasChanged{.number = done->number}));
-  co_return ChangedRequest{*std::move(now), {.repeated = done->repeated}};
+Task<Result<ChangeRequestReply>> reply_with_request(ServiceContext& services, const RequestContext& ctx,
+                                           Result<service::ChangeRequestResult> result) {
+  CO_TRYV(result);
+  if (ctx.dry_run) co_return ChangeRequestReply{};
+  auto current = co_await service::read_change_request(services, ctx, result->number);
+  if (!current) co_return fail(std::move(current).error().with_advice(errors::ChangeRequestWasChanged{.number = result->number}));
+  co_return ChangeRequestReply{*std::move(current), {.repeated = result->replayed}};
 }
 
-Task<Result<ChangedRequest>> open_request(Context& context, const Call& call, contract::NewChangeRequest wanted) {
-  service::ChangeRequestChange change{.title = std::move(wanted.title),
-                                      .description = std::move(wanted.description),
-                                      .configs = std::move(wanted.configs)};
-  if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
-  CO_TRY(const service::ChangeRequestDone done, co_await service::put_change_request(context, call, std::move(change)));
-  CO_TRY(ChangedRequest reply, co_await request_after(context, call, done));
-  if (!done.created && !call.dry_run) reply.head.status = 200;
+Task<Result<ChangeRequestReply>> open_request(ServiceContext& services, const RequestContext& ctx, contract::NewChangeRequest params) {
+  service::ChangeRequestUpdate change{.title = std::move(params.title),
+                                      .description = std::move(params.description),
+                                      .configs = std::move(params.configs)};
+  if (!params.reviewers.empty()) change.reviewers = std::move(params.reviewers);
+  CO_TRY(const service::ChangeRequestResult result, co_await service::put_change_request(services, ctx, std::move(change)));
+  CO_TRY(ChangeRequestReply reply, co_await reply_with_request(services, ctx, result));
+  if (!result.created && !ctx.dry_run) reply.head.status = 200;
   co_return reply;
 }
 
-Task<Result<ChangedRequest>> open_for_rollback(Context& context, const Call& call, contract::RollbackRequest wanted) {
-  co_return co_await request_after(context, call,
-                                   co_await service::open_rollback_request(context, call, std::move(wanted)));
+Task<Result<ChangeRequestReply>> open_for_rollback(ServiceContext& services, const RequestContext& ctx, contract::RollbackProposal params) {
+  co_return co_await reply_with_request(services, ctx,
+                                   co_await service::open_rollback_request(services, ctx, std::move(params)));
 }
 
-Task<Result<contract::ChangeRequestWithContent>> get_request(Context& context, const Call& call,
-                                                             contract::ChangeRequestNumber which, http::Request& http) {
-  CO_TRY(auto found, co_await service::read_change_request_with_content(context, call, which.number));
+Task<Result<contract::ChangeRequestWithContent>> get_request(ServiceContext& services, const RequestContext& ctx,
+                                                             contract::ChangeRequestNumber target, http::Request& http) {
+  CO_TRY(auto found, co_await service::read_change_request_with_content(services, ctx, target.number));
   std::uint64_t bytes = 0;
-  for (const contract::ShownConfig& shown : found.configs) {
-    for (const auto* const text : {&shown.content, &shown.published_content, &shown.diff})
+  for (const contract::ProposedConfigDetails& config : found.configs) {
+    for (const auto* const text : {&config.content, &config.published_content, &config.diff})
       bytes += text->has_value() ? (*text)->size() : 0;
   }
-  CO_TRYV(http.reserve_answer(2 * bytes));
+  CO_TRYV(http.reserve_response_memory(2 * bytes));
   co_return found;
 }
 
-Task<Result<ChangedRequest>> update_request(Context& context, const Call& call, contract::ChangeRequestUpdate update,
+Task<Result<ChangeRequestReply>> update_request(ServiceContext& services, const RequestContext& ctx, contract::ChangeRequestUpdate update,
                                             http::Request& http) {
-  service::ChangeRequestChange change{.number = update.request.number,
+  service::ChangeRequestUpdate change{.number = update.request.number,
                                       .title = std::move(update.edit.title),
                                       .description = std::move(update.edit.description),
                                       .reviewers = std::move(update.edit.reviewers)};
   if (update.edit.configs) change.configs = *std::move(update.edit.configs);
-  CO_TRY(change.expected, expected_of(http));
+  CO_TRY(change.expected, parse_precondition(http));
   if (change.number == 0) co_return fail(errors::ChangeRequestNotFound{.number = change.number});
-  co_return co_await request_after(context, call,
-                                   co_await service::put_change_request(context, call, std::move(change)));
+  co_return co_await reply_with_request(services, ctx,
+                                   co_await service::put_change_request(services, ctx, std::move(change)));
 }
 
-Task<Result<ChangedRequest>> review_request(Context& context, const Call& call, contract::Review review,
+Task<Result<ChangeRequestReply>> review_request(ServiceContext& services, const RequestContext& ctx, contract::ReviewRequest review,
                                             http::Request& http) {
   CO_TRY(const auto seen, seen_revision(http));
-  co_return co_await request_after(context, call,
-                                   co_await service::review_change_request(context, call, std::move(review), seen));
+  co_return co_await reply_with_request(services, ctx,
+                                   co_await service::review_change_request(services, ctx, std::move(review), seen));
 }
 
-Task<Result<ChangedRequest>> start_gray_request(Context& context, const Call& call,
-                                                service::ChangeRequestToPublish what,
+Task<Result<ChangeRequestReply>> start_gray_request(ServiceContext& services, const RequestContext& ctx,
+                                                service::PublishChangeRequestOptions publish,
                                                 const contract::NamedTargeting& gray) {
-  CO_TRY(service::GrayChange change, gray_change_of(gray.name, gray.targeting));
-  auto done = co_await service::start_gray_change_request(context, call, std::move(what), std::move(change));
-  CO_TRY(ChangedRequest started, co_await request_after(context, call, std::move(done)));
-  std::vector<std::string> keys;
-  keys.reserve(started.body.configs.size());
+  CO_TRY(service::GrayChange change, make_gray_change(gray.name, gray.targeting));
+  auto result = co_await service::start_gray_change_request(services, ctx, std::move(publish), std::move(change));
+  CO_TRY(ChangeRequestReply started, co_await reply_with_request(services, ctx, std::move(result)));
+  std::vector<std::string> addresses;
+  addresses.reserve(started.body.configs.size());
   for (const ProposedConfig& config : started.body.configs)
-    keys.push_back(config.key.to_string());
-  started.body.selects_no_instance = co_await service::selects_no_instance(context, call, std::move(keys), gray.name);
+    addresses.push_back(config.address.to_string());
+  started.body.selects_no_instance = co_await service::selects_no_instance(services, ctx, std::move(addresses), gray.name);
   co_return started;
 }
 
-Task<Result<http::Response>> publish_request(Context& context, const Call& call, contract::PublishChangeRequest wanted,
+Task<Result<http::Response>> publish_request(ServiceContext& services, const RequestContext& ctx, contract::PublishChangeRequest params,
                                              http::Request& http) {
   CO_TRY(const auto seen, seen_revision(http));
-  const service::ChangeRequestToPublish what{
-      .number = wanted.request.number, .comment = wanted.comment, .revision = seen};
-  ChangedRequest accepted;
-  if (!wanted.at && !wanted.gray) {
-    CO_TRY(const service::Change change, co_await service::publish_change_request(context, call, what));
+  const service::PublishChangeRequestOptions publish{
+      .number = params.request.number, .comment = params.comment, .revision = seen};
+  ChangeRequestReply accepted;
+  if (!params.publish_at && !params.gray) {
+    CO_TRY(const service::PublishResult change, co_await service::publish_change_request(services, ctx, publish));
     if (!change.rollout) {
-      const auto committed = committed_reply(change);
-      co_return write_response(contract::kPublishChangeRequestNow, call, &committed.body, committed.head);
+      const auto committed = make_commit_reply(change);
+      co_return encode_response(contract::kPublishChangeRequestNow, ctx, &committed.body, committed.head);
     }
-    const service::ChangeRequestDone done{.number = what.number, .repeated = change.repeated};
-    CO_TRY(accepted, co_await request_after(context, call, done));
+    const service::ChangeRequestResult result{.number = publish.number, .replayed = change.replayed};
+    CO_TRY(accepted, co_await reply_with_request(services, ctx, result));
     accepted.body.rollout = change.rollout;
-  } else if (wanted.gray) {
-    CO_TRY(accepted, co_await start_gray_request(context, call, what, *wanted.gray));
+  } else if (params.gray) {
+    CO_TRY(accepted, co_await start_gray_request(services, ctx, publish, *params.gray));
   } else {
-    auto done = co_await service::schedule_change_request(context, call, what.number, wanted.at, seen);
-    CO_TRY(accepted, co_await request_after(context, call, std::move(done)));
+    auto result = co_await service::schedule_change_request(services, ctx, publish.number, params.publish_at, seen);
+    CO_TRY(accepted, co_await reply_with_request(services, ctx, std::move(result)));
   }
   accepted.head.status = 202;
-  co_return write_response(contract::kPublishChangeRequestLater, call, &accepted.body, accepted.head);
+  co_return encode_response(contract::kPublishChangeRequestLater, ctx, &accepted.body, accepted.head);
 }
 
-Task<Result<ChangedRequest>> unschedule_request(Context& context, const Call& call,
-                                                contract::ChangeRequestNumber which) {
-  auto done = co_await service::schedule_change_request(context, call, which.number, std::nullopt, std::nullopt);
-  co_return co_await request_after(context, call, std::move(done));
+Task<Result<ChangeRequestReply>> unschedule_request(ServiceContext& services, const RequestContext& ctx,
+                                                contract::ChangeRequestNumber target) {
+  auto result = co_await service::schedule_change_request(services, ctx, target.number, std::nullopt, std::nullopt);
+  co_return co_await reply_with_request(services, ctx, std::move(result));
 }
 
 }  // namespace
 
-void add_change_request_routes(Routes& routes) {
-  const JsonLimits limits{.bytes = routes.context().limits.transfer, .values = 10'000};  // for 1,000 configs
+void add_change_request_routes(RouteRegistry& routes) {
+  const JsonLimits limits{.max_bytes = routes.context().limits.max_transfer_bytes, .max_values = 10'000};  // for 1,000 configs
   routes.serve(contract::kListChangeRequests, service::list_change_requests);
   routes.serve(contract::kOpenChangeRequest, open_request, {.limits = limits});
   routes.serve(contract::kOpenRollbackRequest, open_for_rollback);

@@ -8,31 +8,31 @@ namespace cc::api::native {
 namespace {
 
 // Verifies one part after the other; each request starts where the previous one ended.
-Task<Result<contract::VerifiedPart>> verify_archive_part(service::Context& context, const service::Call& call,
-                                                         contract::VerificationRequest request) {
-  const state::FeedPosition after{.release = request.after.release, .audit = request.after.audit};
-  CO_TRY(auto found, co_await service::verify_archive(context, call, after));
-  co_return contract::VerifiedPart{.until = {found.until.release, found.until.audit},
-                                   .archive = {found.archive.release, found.archive.audit},
+Task<Result<contract::VerifyArchiveResponse>> verify_archive_part(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                         contract::VerifyArchiveRequest request) {
+  const state::FeedPosition after{.release_id = request.after.release_id, .audit_id = request.after.audit_id};
+  CO_TRY(auto found, co_await service::verify_archive(services, ctx, after));
+  co_return contract::VerifyArchiveResponse{.verified_until = {found.end_position.release_id, found.end_position.audit_id},
+                                   .archive_position = {found.archive_position.release_id, found.archive_position.audit_id},
                                    .compared = {.releases = found.releases, .audit_records = found.audits},
-                                   .differences = std::move(found.differences),
-                                   .all = found.all};
+                                   .mismatches = std::move(found.mismatches),
+                                   .complete = found.done};
 }
 
-Task<Result<contract::Nothing>> start_rebuild(service::Context& context, const service::Call& call, contract::Nothing,
+Task<Result<contract::Empty>> start_rebuild(service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty,
                                               http::Request& request) {
   // The sender of a member such as "dry_run" expects something else than a rebuild.
-  CO_TRY(const json::object body, json_object_of(request, {}));
-  CO_TRYV(contract::from_json<contract::Nothing>(body, contract::Reading::strict));
-  CO_TRYV(co_await service::rebuild_archive(context, call));
-  co_return contract::Nothing{};
+  CO_TRY(const json::object body, parse_json_body(request, {}));
+  CO_TRYV(contract::from_json<contract::Empty>(body, contract::DecodeMode::strict));
+  CO_TRYV(co_await service::rebuild_archive(services, ctx));
+  co_return contract::Empty{};
 }
 
 }  // namespace
 
-void add_archive_routes(Routes& routes) {
-  routes.serve(contract::kReadArchive, [](service::Context& context, const service::Call& call, contract::Nothing) {
-    return service::archive_status(context, call);
+void add_archive_routes(RouteRegistry& routes) {
+  routes.serve(contract::kReadArchive, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+    return service::archive_status(services, ctx);
   });
   routes.serve(contract::kVerifyArchive, verify_archive_part);
   routes.serve(contract::kRebuildArchive, start_rebuild);

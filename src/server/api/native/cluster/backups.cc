@@ -9,18 +9,18 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<contract::BackupReport>> list_backups(service::Context& context, const service::Call& call,
-                                                  contract::Nothing) {
-  CO_TRYV(service::authorize(context, call, Permission::operate, AuditAction::backup_list, "backups"));
-  if (context.backups == nullptr) co_return fail(errors::BackupListMissing{});
+Task<Result<contract::ListBackupsResponse>> list_backups(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                  contract::Empty) {
+  CO_TRYV(service::authorize(services, ctx, Permission::operate, AuditAction::backup_list, "backups"));
+  if (services.backups == nullptr) co_return fail(errors::BackupListMissing{});
   // An object store can be as slow as a database.
-  co_return co_await service::on_worker(context, call, service::Work::archive_query,
-                                        [&](const Deadline&) { return context.backups->report(); });
+  co_return co_await service::run_on_worker(services, ctx, service::WorkKind::archive_query,
+                                        [&](const Deadline&) { return services.backups->list_backups(); });
 }
 
 }  // namespace
 
-void add_backup_routes(Routes& routes) {
+void add_backup_routes(RouteRegistry& routes) {
   routes.serve(contract::kListBackups, list_backups);
 }
 

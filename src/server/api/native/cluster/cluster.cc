@@ -8,50 +8,50 @@
 namespace cc::api::native {
 namespace {
 
-using GroupChange = consensus::Change::Kind;
+using MembershipChangeKind = consensus::MembershipChange::Kind;
 
-Task<Result<contract::Group>> changed_group(service::Context& context, const service::Call& call,
-                                            consensus::Change change) {
-  CO_TRYV(co_await service::change_group(context, call, std::move(change)));
-  co_return service::group_status(context.group->status());
+Task<Result<contract::ClusterStatus>> apply_membership_change(service::ServiceContext& services, const service::RequestContext& ctx,
+                                            consensus::MembershipChange change) {
+  CO_TRYV(co_await service::change_membership(services, ctx, std::move(change)));
+  co_return service::cluster_status(services.cluster->status());
 }
 
-auto add_node(service::Context& context, const service::Call& call, const contract::NewMember& member) {
-  return changed_group(context, call,
-                       {.kind = member.observer ? GroupChange::add_observer : GroupChange::add,
+auto add_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::AddMemberRequest& member) {
+  return apply_membership_change(services, ctx,
+                       {.kind = member.observer ? MembershipChangeKind::add_observer : MembershipChangeKind::add_voter,
                         .node = member.node,
                         .address = member.address});
 }
 
-auto change_node(service::Context& context, const service::Call& call, const contract::MembershipChange& change) {
-  return changed_group(
-      context, call,
-      {.kind = change.membership == "voter" ? GroupChange::promote : GroupChange::demote, .node = change.node});
+auto change_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::ChangeMembershipRequest& change) {
+  return apply_membership_change(
+      services, ctx,
+      {.kind = change.membership == "voter" ? MembershipChangeKind::promote : MembershipChangeKind::demote, .node = change.node});
 }
 
-auto remove_node(service::Context& context, const service::Call& call, const contract::MemberName& member) {
-  return changed_group(context, call, {.kind = GroupChange::remove, .node = member.node});
+auto remove_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::RemoveMemberRequest& member) {
+  return apply_membership_change(services, ctx, {.kind = MembershipChangeKind::remove, .node = member.node});
 }
 
-auto transfer_leadership(service::Context& context, const service::Call& call,
-                         const contract::LeadershipTransfer& transfer) {
-  return changed_group(context, call, {.kind = GroupChange::transfer, .node = transfer.to.value_or(NodeId())});
+auto transfer_leadership(service::ServiceContext& services, const service::RequestContext& ctx,
+                         const contract::TransferLeadershipRequest& transfer) {
+  return apply_membership_change(services, ctx, {.kind = MembershipChangeKind::transfer_leadership, .node = transfer.target.value_or(NodeId())});
 }
 
-Result<http::Response> liveness(service::Context&, const service::Call&, contract::Nothing) {
+Result<http::Response> liveness(service::ServiceContext&, const service::RequestContext&, contract::Empty) {
   return http::Response::text(200, "ok\n");
 }
 
-Result<http::Response> readiness(service::Context& context, const service::Call&,
+Result<http::Response> readiness(service::ServiceContext& services, const service::RequestContext&,
                                  const contract::ReadinessRequest& request) {
-  const auto why = service::why_not_ready(context, request.purpose == "writes");
-  if (!why) return http::Response::text(200, "ok\n");
-  return http::Response::text(503, *why + "\n").header("Retry-After", "1");
+  const auto reason = service::not_ready_reason(services, request.purpose == "writes");
+  if (!reason) return http::Response::text(200, "ok\n");
+  return http::Response::text(503, *reason + "\n").header("Retry-After", "1");
 }
 
-Result<Reply<contract::HealthReport>> health_report(service::Context& context, const service::Call&,
-                                                    contract::Nothing) {
-  service::Health health = service::health(context);
+Result<Reply<contract::HealthReport>> health_report(service::ServiceContext& services, const service::RequestContext&,
+                                                    contract::Empty) {
+  service::Health health = service::check_health(services);
   const char* const status = !health.serves_reads ? "failing" : health.degraded ? "degraded" : "ok";
   return Reply<contract::HealthReport>{
       .body = {.status = status, .revision = health.revision, .checks = std::move(health.checks)},
@@ -60,15 +60,15 @@ Result<Reply<contract::HealthReport>> health_report(service::Context& context, c
 
 }  // namespace
 
-void add_node_routes(Routes& routes) {
+void add_node_routes(RouteRegistry& routes) {
   routes.serve(contract::kReadCluster, service::node_status);
   routes.serve(contract::kAddNode, add_node);
-  routes.serve(contract::kChangeNode, change_node, {.at_voter = true});
+  routes.serve(contract::kChangeNode, change_node, {.forward_to_voter = true});
   routes.serve(contract::kRemoveNode, remove_node);
-  routes.serve(contract::kTransferLeadership, transfer_leadership, {.at_voter = true});
-  routes.serve(contract::kIsAlive, liveness, {.cost = http::Cost::bounded});
-  routes.serve(contract::kIsReady, readiness, {.cost = http::Cost::bounded});
-  routes.serve(contract::kReadHealth, health_report, {.cost = http::Cost::bounded});
+  routes.serve(contract::kTransferLeadership, transfer_leadership, {.forward_to_voter = true});
+  routes.serve(contract::kIsAlive, liveness, {.cost = http::HandlerCost::bounded});
+  routes.serve(contract::kIsReady, readiness, {.cost = http::HandlerCost::bounded});
+  routes.serve(contract::kReadHealth, health_report, {.cost = http::HandlerCost::bounded});
 }
 
 }  // namespace cc::api::native

@@ -11,18 +11,18 @@ using http::Method;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::SizeIs;
-using Kind = consensus::Change::Kind;
+using Kind = consensus::MembershipChange::Kind;
 
 class Cluster : public testing::Test {
  protected:
   // A cluster of three nodes with this node as its leader by default.
   void make_three(NodeId leader = 1) {
-    api.node.group().pretend = [leader](consensus::Status& status) {
+    api.node.cluster().status_hook = [leader](consensus::Status& status) {
       status.leader_id = leader;
       if (leader != status.node_id) status.role = consensus::Role::follower;
-      status.servers = {{.id = 1, .address = "a:1", .membership = Membership::voter},
-                        {.id = 2, .address = "b:1", .membership = Membership::voter, .reachable = true, .match = 1},
-                        {.id = 3, .address = "c:1", .membership = Membership::observer, .match = status.last}};
+      status.members = {{.id = 1, .address = "a:1", .membership = Membership::voter},
+                        {.id = 2, .address = "b:1", .membership = Membership::voter, .reachable = true, .match_index = 1},
+                        {.id = 3, .address = "c:1", .membership = Membership::observer, .match_index = status.last_index}};
     };
   }
   TestApi api;
@@ -30,7 +30,7 @@ class Cluster : public testing::Test {
 
 TEST_F(Cluster, ReturnsMembersLeaderAndProgress) {
   make_three();
-  const auto status = json_of(api.get("/v1/cluster"));
+  const auto status = json_body(api.get("/v1/cluster"));
   EXPECT_EQ(status.at("leader_id").to_number<int>(), 1);
   EXPECT_FALSE(status.at("stale").as_bool());
   const auto& members = status.at("members").as_array();
@@ -46,7 +46,7 @@ TEST_F(Cluster, ReturnsMembersLeaderAndProgress) {
 
 TEST_F(Cluster, SaysThatDetailsAreUnknownWhenTheLeaderDoesNotAnswer) {
   make_three(2);
-  const auto status = json_of(api.get("/v1/cluster"));
+  const auto status = json_body(api.get("/v1/cluster"));
   const auto& members = status.at("members").as_array();
   EXPECT_TRUE(members[0].as_object().contains("match"));
   EXPECT_FALSE(members[1].as_object().contains("reachable"));
@@ -56,37 +56,37 @@ TEST_F(Cluster, SaysThatDetailsAreUnknownWhenTheLeaderDoesNotAnswer) {
 
 TEST_F(Cluster, AsksAStalledMemberForItsOldestWork) {
   const auto stall_node_2 = [](consensus::Status& status) {
-    status.servers.push_back(
+    status.members.push_back(
         {.id = 2, .address = "b:1", .membership = Membership::voter, .stalled = true, .reachable = true});
   };
-  api.node.group().pretend = stall_node_2;
-  const auto member = [&] { return json_of(api.get("/v1/cluster")).at("members").as_array().back().as_object(); };
+  api.node.cluster().status_hook = stall_node_2;
+  const auto member = [&] { return json_body(api.get("/v1/cluster")).at("members").as_array().back().as_object(); };
   EXPECT_TRUE(member().at("stalled").as_bool());
   EXPECT_FALSE(member().contains("oldest_work")) << "it does not answer";
-  api.node.group().others = [&](const consensus::PeerQuestion& question) -> Result<std::string> {
+  api.node.cluster().peer_handler = [&](const consensus::PeerQuery& query) -> Result<std::string> {
     consensus::Status own;
-    own.node_id = question.to;
+    own.node_id = query.to;
     own.stalled = true;
-    own.oldest_work = {.kind = consensus::UnfinishedWork::Kind::write, .age = std::chrono::seconds(7)};
+    own.oldest_pending_work = {.kind = consensus::PendingWork::Kind::write, .age = std::chrono::seconds(7)};
     stall_node_2(own);
-    return service::answer_about_members(own);
+    return service::handle_members_request(own);
   };
   EXPECT_EQ(member().at("oldest_work"), boost::json::parse(R"({"kind": "write", "age_ms": 7000})"));
 }
 
 TEST_F(Cluster, ShowsNoMemberAsReachableByTheLastStatusOfALeaderThatHangs) {
-  api.node.group().pretend = [](consensus::Status& status) {
+  api.node.cluster().status_hook = [](consensus::Status& status) {
     status.stalled = status.left_behind = true;
-    status.servers.push_back({.id = 2, .address = "b:1", .membership = Membership::voter, .reachable = true});
+    status.members.push_back({.id = 2, .address = "b:1", .membership = Membership::voter, .reachable = true});
   };
-  const auto status = json_of(api.get("/v1/cluster"));
+  const auto status = json_body(api.get("/v1/cluster"));
   EXPECT_TRUE(status.at("members").at(0).at("stalled").as_bool());
   EXPECT_EQ(status.at("missing_nodes"), boost::json::parse("[2]"));
   EXPECT_FALSE(status.contains("counts")) << "they would wait for the log";
 }
 
 TEST_F(Cluster, HasAChecksumThatChangesOnlyWithTheState) {
-  const auto sum = [&] { return json_of(api.get("/v1/cluster?checksum=true")).at("checksum"); };
+  const auto sum = [&] { return json_body(api.get("/v1/cluster?checksum=true")).at("checksum"); };
   const auto before = sum();
   EXPECT_EQ(sum(), before);
   EXPECT_EQ(before.at("sha256").as_string().size(), 64u);
@@ -95,10 +95,10 @@ TEST_F(Cluster, HasAChecksumThatChangesOnlyWithTheState) {
   const auto after = sum();
   EXPECT_NE(after.at("sha256"), before.at("sha256"));
   EXPECT_GT(after.at("applied").to_number<std::uint64_t>(), before.at("applied").to_number<std::uint64_t>());
-  EXPECT_FALSE(json_of(api.get("/v1/cluster")).contains("checksum"));
+  EXPECT_FALSE(json_body(api.get("/v1/cluster")).contains("checksum"));
   EXPECT_EQ(api.get("/v1/cluster?checksum=yes").status, 400u);
-  api.node.user("vera", {{.role = Role::viewer, .scope = {}}});
-  EXPECT_EQ(api.get("/v1/cluster?checksum=true", {}, api.node.token("vera")).status, 403u) << "it reads everything";
+  api.node.create_user("vera", {{.role = Role::viewer, .scope = {}}});
+  EXPECT_EQ(api.get("/v1/cluster?checksum=true", {}, api.node.make_bearer_token("vera")).status, 403u) << "it reads everything";
 }
 
 TEST_F(Cluster, ChangesMembersAndTransfersLeadership) {
@@ -110,23 +110,23 @@ TEST_F(Cluster, ChangesMembersAndTransfersLeadership) {
   EXPECT_EQ(api.post("/v1/cluster/transfer", R"({"to":4})").status, 200u);
   const auto moved = api.post("/v1/cluster/transfer", "");
   EXPECT_EQ(moved.status, 200u);
-  EXPECT_TRUE(json_of(moved).contains("members"));
-  std::vector<std::pair<Kind, NodeId>> asked;
-  for (const auto& change : api.node.group().changes)
-    asked.emplace_back(change.kind, change.node);
-  EXPECT_THAT(asked, testing::ElementsAre(std::pair(Kind::add, NodeId(4)), std::pair(Kind::add_observer, NodeId(5)),
+  EXPECT_TRUE(json_body(moved).contains("members"));
+  std::vector<std::pair<Kind, NodeId>> requested;
+  for (const auto& change : api.node.cluster().changes)
+    requested.emplace_back(change.kind, change.node);
+  EXPECT_THAT(requested, testing::ElementsAre(std::pair(Kind::add_voter, NodeId(4)), std::pair(Kind::add_observer, NodeId(5)),
                                           std::pair(Kind::promote, NodeId(5)), std::pair(Kind::demote, NodeId(5)),
-                                          std::pair(Kind::remove, NodeId(5)), std::pair(Kind::transfer, NodeId(4)),
-                                          std::pair(Kind::transfer, NodeId(0))));
+                                          std::pair(Kind::remove, NodeId(5)), std::pair(Kind::transfer_leadership, NodeId(4)),
+                                          std::pair(Kind::transfer_leadership, NodeId(0))));
 }
 
 TEST_F(Cluster, AcceptsNamesAndNumbersAsNodeIds) {
   EXPECT_EQ(api.post("/v1/cluster/members", R"({"node":"node-d","address":"d:1"})").status, 200u);
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/node-d").status, 200u);
-  for (const auto& change : api.node.group().changes)
-    EXPECT_EQ(change.node, NodeId::of("node-d"));
-  api.node.group().pretend = [](consensus::Status& status) { status.leader_id = NodeId::of("node-d"); };
-  const auto status = json_of(api.get("/v1/cluster"));
+  for (const auto& change : api.node.cluster().changes)
+    EXPECT_EQ(change.node, NodeId::from_unchecked("node-d"));
+  api.node.cluster().status_hook = [](consensus::Status& status) { status.leader_id = NodeId::from_unchecked("node-d"); };
+  const auto status = json_body(api.get("/v1/cluster"));
   EXPECT_EQ(status.at("node_id"), boost::json::value(1)) << "a number stays one";
   EXPECT_EQ(status.at("leader_id"), boost::json::value("node-d"));
 }
@@ -144,13 +144,13 @@ TEST_F(Cluster, RejectsInvalidRequestsWithTheCorrectForm) {
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/0").status, 400u);
   EXPECT_EQ(api.post("/v1/cluster/transfer", R"({"to":0})").status, 400u);
   EXPECT_EQ(api.send(Method::post, "/v1/cluster/transfer", "", {}, "").status, 401u);
-  EXPECT_THAT(api.node.group().changes, IsEmpty());
+  EXPECT_THAT(api.node.cluster().changes, IsEmpty());
 }
 
 TEST_F(Cluster, ReturnsTheStatusOfRejectedChanges) {
-  api.node.group().refuse = [](const auto&) { return fail(Code::not_found, "there is no node 9"); };
+  api.node.cluster().on_change = [](const auto&) { return fail(Code::not_found, "there is no node 9"); };
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/9").status, 404u);
-  api.node.group().refuse = [](const auto&) { return fail(Code::unavailable, "there is no leader"); };
+  api.node.cluster().on_change = [](const auto&) { return fail(Code::unavailable, "there is no leader"); };
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/9").header("Retry-After"), "1");
 }
 

@@ -5,9 +5,9 @@
 
 namespace cc::api::native {
 
-void add_edge_routes(Routes& routes) {
-  routes.serve(contract::kReadEdge, [](service::Context& context, const service::Call& call, contract::Nothing) {
-    return service::edge_status(context, call);
+void add_edge_routes(RouteRegistry& routes) {
+  routes.serve(contract::kReadEdge, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+    return service::edge_copy_status(services, ctx);
   });
 }
 

@@ -5,13 +5,13 @@
 
 namespace cc::api::native {
 
-void add_encryption_routes(Routes& routes) {
-  routes.serve(contract::kReadEncryption, [](service::Context& context, const service::Call& call, contract::Nothing) {
-    return service::encryption_status(context, call);
+void add_encryption_routes(RouteRegistry& routes) {
+  routes.serve(contract::kReadEncryption, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+    return service::encryption_status(services, ctx);
   });
   routes.serve(contract::kRotateEncryption,
-               [](service::Context& context, const service::Call& call, contract::Nothing) {
-                 return service::rotate_encryption(context, call);
+               [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+                 return service::rotate_encryption_key(services, ctx);
                });
 }
 

@@ -16,90 +16,90 @@ namespace cc::api::native {
 namespace {
 
 // All teams read the shared configs. They do not see each other's access keys there.
-bool may_see_access_key(const service::Context& context, const identity::Caller& caller,
+bool can_see_access_key(const service::ServiceContext& services, const identity::Caller& caller,
                         const service::MergedInstance& instance) {
-  const ConfigKey config = ConfigKey::of(parts_of(instance.key));
-  return config.application != context.directory->policy().shared_application ||
-         caller.may(Permission::read_draft, config) ||
-         caller.may(Permission::read, config.environment, instance.key_application);
+  const ConfigAddress config = ConfigAddress::from_parts(split_address(instance.address));
+  return config.application != services.user_directory->policy().shared_application ||
+         caller.has_permission(Permission::read_draft, config) ||
+         caller.has_permission(Permission::read, config.environment, instance.access_key_application);
 }
 
-contract::Instance shown_instance(const service::Context& context, const identity::Caller& caller,
+contract::Instance to_instance_record(const service::ServiceContext& services, const identity::Caller& caller,
                                   const service::MergedInstance& instance) {
-  const view::PackedRelease* const newest = context.view.look_up(instance.key);
-  const KeyActor credential = may_see_access_key(context, caller, instance) ? key_of_actor(instance.owner) : KeyActor{};
-  contract::Instance shown{
-      .key = instance.key,
+  const view::PackedRelease* const latest = services.view.find_packed(instance.address);
+  const KeyActor credential = can_see_access_key(services, caller, instance) ? parse_key_actor(instance.owner) : KeyActor{};
+  contract::Instance record{
       .address = instance.address,
-      .client = printable(instance.client),
-      .name = printable(instance.name),
+      .ip = instance.ip,
+      .user_agent = escape_unprintable(instance.user_agent),
+      .name = escape_unprintable(instance.name),
       .protocol = instance.protocol,
-      .application = printable(instance.who.application),
-      .version = instance.runs.version,
-      .revision = instance.runs.revision,
-      .gray = instance.runs.gray,
-      .behind = newest != nullptr && view::revision_for(*newest, instance.who) > instance.runs.revision,
+      .application = escape_unprintable(instance.identity.application),
+      .release_number = instance.running_content.release_number,
+      .revision = instance.running_content.revision,
+      .gray_name = instance.running_content.gray_name,
+      .is_outdated = latest != nullptr && view::effective_revision(*latest, instance.identity) > instance.running_content.revision,
       .state = instance.state,
-      .got = instance.got,
-      .seen = instance.seen,
+      .received_at = instance.received_at,
+      .last_seen_at = instance.last_seen_at,
       .node = instance.node,
       .site = instance.site,
-      .access_key = std::string(credential.id),
-      .access_key_name = printable(credential.name)};
+      .access_key_id = std::string(credential.id),
+      .access_key_name = escape_unprintable(credential.name)};
   if (const auto& refusal = instance.refusal) {
-    shown.refusal = contract::InstanceRefusal{.version = refusal->content.version,
-                                              .gray = refusal->content.gray,
+    record.refusal = contract::InstanceRefusal{.release_number = refusal->content.release_number,
+                                              .gray_name = refusal->content.gray_name,
                                               .reason = refusal->reason,
                                               .time = refusal->time};
   }
-  return shown;
+  return record;
 }
 
-Task<Result<contract::InstancePage>> instance_page(service::Context& context, const service::Call& call,
+Task<Result<contract::InstancePage>> handle_list_instances(service::ServiceContext& services, const service::RequestContext& ctx,
                                                    contract::InstanceFilter filter) {
-  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, AuditAction::instances_list));
+  CO_TRYV(service::authorize_anywhere(services, ctx, Permission::read, AuditAction::instances_list));
   const auto after = from_base64url(filter.page.cursor);
   if (!after) co_return fail(errors::InstanceCursorInvalid{});
   const service::InstanceRange range{
-      .key = filter.key.value_or(filter.prefix.value_or("")), .is_prefix = !filter.key, .after = *after};
-  CO_TRY(service::InstanceListing found, co_await service::list_instances(context, call, range, filter.page.limit));
+      .address = filter.address.value_or(filter.prefix.value_or("")), .is_prefix = !filter.address, .cursor = *after};
+  CO_TRY(service::InstancePage found, co_await service::list_instances(services, ctx, range, filter.page.limit));
   contract::InstancePage page{
-      .next = to_base64url(found.next), .missing_nodes = std::move(found.missing_nodes), .filling = found.is_filling};
-  for (const service::MergedInstance& each : found.items)
-    page.items.push_back(shown_instance(context, *call.caller, each));
+      .next = to_base64url(found.next_cursor), .missing_nodes = std::move(found.missing_nodes), .warming_up = found.is_warming_up};
+  for (const service::MergedInstance& item : found.items)
+    page.items.push_back(to_instance_record(services, *ctx.caller, item));
   co_return page;
 }
 
-Task<Result<contract::InstanceCounts>> instance_counts(service::Context& context, const service::Call& call,
+Task<Result<contract::InstanceCountsResponse>> handle_count_instances(service::ServiceContext& services, const service::RequestContext& ctx,
                                                        contract::InstanceCountsRequest request) {
-  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, AuditAction::instances_list));
-  CO_TRY(service::InstanceCounts found, co_await service::count_instances(context, call, {request.key}));
-  contract::InstanceCounts counts{.missing_nodes = std::move(found.missing_nodes), .filling = found.is_filling};
-  for (const service::InstanceCount& each : found.items)
+  CO_TRYV(service::authorize_anywhere(services, ctx, Permission::read, AuditAction::instances_list));
+  CO_TRY(service::InstanceCounts found, co_await service::count_instances(services, ctx, {request.address}));
+  contract::InstanceCountsResponse counts{.missing_nodes = std::move(found.missing_nodes), .warming_up = found.is_warming_up};
+  for (const service::InstanceCount& item : found.items)
     counts.items.push_back(
-        {.version = each.version, .gray = each.gray, .instances = each.states.total(), .states = each.states});
+        {.release_number = item.release_number, .gray_name = item.gray_name, .instances = item.states.total(), .states = item.states});
   for (const auto& [application, states] : found.by_application)
     counts.applications.push_back(
-        {.application = printable(application), .instances = states.total(), .states = states});
+        {.application = escape_unprintable(application), .instances = states.total(), .states = states});
   co_return counts;
 }
 
-Result<contract::Nothing> take_report(service::Context& context, const service::Call& call,
+Result<contract::Empty> handle_instance_report(service::ServiceContext& services, const service::RequestContext& ctx,
                                       const contract::InstanceReport& report, const http::Request& request) {
   // Also for a user: clients of Nacos log in as users.
   const service::Requester requester =
-      requester_of(request, *call.caller, kNativeProtocol, instance_of_program(request, *call.caller));
-  TRYV(service::report_instance(context, call, requester, report));
-  return contract::Nothing{};
+      make_requester(request, *ctx.caller, kNativeProtocol, identify_client_instance(request, *ctx.caller));
+  TRYV(service::report_instance(services, ctx, requester, report));
+  return contract::Empty{};
 }
 
 }  // namespace
 
-void add_instance_routes(Routes& routes) {
-  routes.serve(contract::kListInstances, instance_page);
-  routes.serve(contract::kCountInstances, instance_counts);
-  routes.serve(contract::kReportInstance, take_report,
-               {.limits = {.bytes = 1U << 20, .values = 4 * contract::InstanceReport::kMaxConfigs}});
+void add_instance_routes(RouteRegistry& routes) {
+  routes.serve(contract::kListInstances, handle_list_instances);
+  routes.serve(contract::kCountInstances, handle_count_instances);
+  routes.serve(contract::kReportInstance, handle_instance_report,
+               {.limits = {.max_bytes = 1U << 20, .max_values = 4 * contract::InstanceReport::kMaxConfigs}});
 }
 
 }  // namespace cc::api::native

@@ -8,7 +8,7 @@ namespace {
 using testing::HasSubstr;
 
 boost::json::array instances(TestApi& api, const std::string& query = "") {
-  return json_of(api.get("/v1/instances" + query)).at("items").as_array();
+  return json_body(api.get("/v1/instances" + query)).at("items").as_array();
 }
 
 TEST(Instances, ReturnTheVersionOfEachClient) {
@@ -16,15 +16,15 @@ TEST(Instances, ReturnTheVersionOfEachClient) {
   constexpr auto kKey = "/v1/configs/dev/shop/default/a.yaml";
   api.put(kKey, "a: 1\n");
   api.get(kKey, {{"User-Agent", "shop/1"}, {"X-Config-Instance", "shop-1"}});
-  auto one = instances(api, "?key=dev/shop/default/a.yaml").at(0).as_object();
-  EXPECT_EQ(one.at("client").as_string(), "shop/1");
-  EXPECT_EQ(one.at("protocol").as_string(), "config-center");
-  EXPECT_EQ(one.at("version").as_int64(), 1);
-  EXPECT_FALSE(one.at("behind").as_bool());
+  auto instance = instances(api, "?key=dev/shop/default/a.yaml").at(0).as_object();
+  EXPECT_EQ(instance.at("client").as_string(), "shop/1");
+  EXPECT_EQ(instance.at("protocol").as_string(), "config-center");
+  EXPECT_EQ(instance.at("version").as_int64(), 1);
+  EXPECT_FALSE(instance.at("behind").as_bool());
   api.put(kKey, "a: 2\n");
-  one = instances(api, "?prefix=dev/").at(0).as_object();
-  EXPECT_EQ(one.at("version").as_int64(), 1);
-  EXPECT_TRUE(one.at("behind").as_bool());
+  instance = instances(api, "?prefix=dev/").at(0).as_object();
+  EXPECT_EQ(instance.at("version").as_int64(), 1);
+  EXPECT_TRUE(instance.at("behind").as_bool());
   api.get(kKey, {{"User-Agent", "shop/1"}, {"X-Config-Instance", "shop-1"}});
   EXPECT_FALSE(instances(api).at(0).at("behind").as_bool());
 }
@@ -33,10 +33,10 @@ TEST(Instances, IncludeOnlyClientsThatMayRead) {
   TestApi api;
   constexpr auto kKey = "/v1/configs/dev/shop/default/a.yaml";
   api.put(kKey, "a: 1\n");
-  const std::string newest = "?after=" + std::to_string(api.node.view().revision());
-  EXPECT_EQ(api.get(kKey + newest, {{"User-Agent", "python"}}, "").status, 401u);
+  const std::string latest = "?after=" + std::to_string(api.node.view().revision());
+  EXPECT_EQ(api.get(kKey + latest, {{"User-Agent", "python"}}, "").status, 401u);
   EXPECT_TRUE(instances(api).empty());
-  EXPECT_EQ(api.get(kKey + newest, {{"X-Config-Instance", "shop-1"}}).status, 304u);
+  EXPECT_EQ(api.get(kKey + latest, {{"X-Config-Instance", "shop-1"}}).status, 304u);
   EXPECT_EQ(instances(api).size(), 1u);
 }
 
@@ -54,9 +54,9 @@ TEST(Instances, AreListedInPages) {
     api.put("/v1/configs/dev/shop/default/" + name, "x");
     api.get("/v1/configs/dev/shop/default/" + name, {{"X-Config-Instance", "shop-1"}});
   }
-  const auto first = json_of(api.get("/v1/instances?limit=2"));
+  const auto first = json_body(api.get("/v1/instances?limit=2"));
   EXPECT_EQ(first.at("items").as_array().size(), 2u);
-  const auto rest = json_of(api.get("/v1/instances?limit=2&cursor=" + std::string(first.at("next").as_string())));
+  const auto rest = json_body(api.get("/v1/instances?limit=2&cursor=" + std::string(first.at("next").as_string())));
   ASSERT_EQ(rest.at("items").as_array().size(), 1u);
   EXPECT_EQ(rest.at("items").at(0).at("key").as_string(), "dev/shop/default/c");
   EXPECT_FALSE(rest.contains("next"));

@@ -12,28 +12,28 @@ namespace {
 
 using service::RecentMetrics;
 
-json::value number_of(float value) {
+json::value sample_to_json(float value) {
   if (!std::isfinite(value)) return nullptr;
   return value == std::floor(value) ? json::value(static_cast<std::int64_t>(value))
                                     : json::value(std::round(double{value} * 1000) / 1000);
 }
 
-Task<Result<contract::MetricSamples>> recent_samples(service::Context& context, const service::Call& call,
+Task<Result<contract::MetricSamples>> read_recent_samples(service::ServiceContext& services, const service::RequestContext& ctx,
                                                      contract::MetricsRequest request) {
-  const std::size_t samples = request.minutes * std::chrono::minutes(1) / RecentMetrics::kStep;
+  const std::size_t samples = request.minutes * std::chrono::minutes(1) / RecentMetrics::kSampleInterval;
   CO_TRY(const service::ClusterMetrics metrics,
-         co_await service::cluster_metrics(context, call, request.node.value_or(NodeId()), samples));
-  const RecentMetrics::Recent& found = metrics.recent;
-  contract::MetricSamples out{.node_id = context.group->status().node_id,
-                              .step_seconds = RecentMetrics::kStep.count(),
-                              .start = found.start,
-                              .nodes = metrics.nodes,
+         co_await service::query_cluster_metrics(services, ctx, request.node.value_or(NodeId()), samples));
+  const RecentMetrics::Window& found = metrics.window;
+  contract::MetricSamples out{.node_id = services.cluster->status().node_id,
+                              .step_seconds = RecentMetrics::kSampleInterval.count(),
+                              .start_time = found.start,
+                              .nodes = metrics.responding_nodes,
                               .missing_nodes = metrics.missing_nodes};
   for (std::size_t i = 0; i < contract::kMetricSeries.size(); ++i) {
     std::vector<json::value> values;
     values.reserve(found.samples.size());
     for (const RecentMetrics::Sample& sample : found.samples)
-      values.push_back(number_of(sample.at(i)));
+      values.push_back(sample_to_json(sample.at(i)));
     out.series.emplace_back(contract::kMetricSeries.at(i).name, std::move(values));
   }
   co_return out;
@@ -41,8 +41,8 @@ Task<Result<contract::MetricSamples>> recent_samples(service::Context& context, 
 
 }  // namespace
 
-void add_metrics_routes(Routes& routes) {
-  routes.serve(contract::kRecentMetrics, recent_samples);
+void add_metrics_routes(RouteRegistry& routes) {
+  routes.serve(contract::kRecentMetrics, read_recent_samples);
 }
 
 }  // namespace cc::api::native

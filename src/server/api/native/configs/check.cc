@@ -3,9 +3,9 @@
 
 namespace cc::api::native {
 
-void add_check_routes(Routes& routes) {
+void add_check_routes(RouteRegistry& routes) {
   routes.serve(contract::kCheckConfig, service::check_config,
-               {.limits = {.bytes = routes.context().limits.transfer, .values = 10}});
+               {.limits = {.max_bytes = routes.context().limits.max_transfer_bytes, .max_values = 10}});
 }
 
 }  // namespace cc::api::native

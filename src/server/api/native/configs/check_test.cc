@@ -15,11 +15,11 @@ using testing::SizeIs;
 class Check : public testing::Test {
  protected:
   boost::json::object check(const std::string& name, const std::string& content, const std::string& format = "") {
-    const auto answer = api.post("/v1/check", body_of(name, content, format));
-    EXPECT_EQ(answer.status, 200u) << answer.bytes();
-    return json_of(answer);
+    const auto response = api.post("/v1/check", make_body(name, content, format));
+    EXPECT_EQ(response.status, 200u) << response.bytes();
+    return json_body(response);
   }
-  static std::string body_of(const std::string& name, const std::string& content, const std::string& format = "") {
+  static std::string make_body(const std::string& name, const std::string& content, const std::string& format = "") {
     boost::json::object body{{"key", "dev/shop/default/" + name}, {"content", content}};
     if (!format.empty()) body["format"] = format;
     return boost::json::serialize(body);
@@ -39,15 +39,15 @@ TEST_F(Check, FindsNoProblemsInValidContent) {
 }
 
 TEST_F(Check, ReportsErrorsWithPositionLikePublishing) {
-  const std::string broken = "port: 1\nhost: a\nport: 2\n";
-  const auto problems = check("a.yaml", broken).at("problems").as_array();
+  const std::string parse_error = "port: 1\nhost: a\nport: 2\n";
+  const auto problems = check("a.yaml", parse_error).at("problems").as_array();
   ASSERT_THAT(problems, SizeIs(1));
   EXPECT_EQ(text(problems[0], "severity"), "error");
   EXPECT_EQ(problems[0].at("line"), 3);
   EXPECT_EQ(problems[0].at("column"), 1);
-  EXPECT_EQ(text(problems[0], "reason"), message_for(errors::SyntaxDuplicateKey{.key = "port", .first_line = 1}));
-  const auto refused = json_of(api.put("/v1/configs/dev/shop/default/a.yaml", broken));
-  EXPECT_EQ(text(problems[0], "message"), text(refused.at("error"), "message"));
+  EXPECT_EQ(text(problems[0], "reason"), english_message(errors::SyntaxDuplicateKey{.key = "port", .first_line = 1}));
+  const auto rejection = json_body(api.put("/v1/configs/dev/shop/default/a.yaml", parse_error));
+  EXPECT_EQ(text(problems[0], "message"), text(rejection.at("error"), "message"));
 }
 
 TEST_F(Check, UsesTheGivenFormatThenThatOfTheConfigThenThatOfTheName) {
@@ -73,20 +73,20 @@ TEST_F(Check, ReportsSuspiciousContentAsWarningOrNote) {
 TEST_F(Check, ChecksLargeContent) {
   EXPECT_THAT(check("a.json", "[" + std::string(100'000, ' ') + "]").at("problems").as_array(), IsEmpty());
   EXPECT_THAT(check("a.json", "[" + std::string(100'000, ' ')).at("problems").as_array(), SizeIs(1));
-  api.node.context().limits.content = 1000;
+  api.node.context().limits.max_content_bytes = 1000;
   const auto problems = check("a.json", std::string(1001, ' ')).at("problems").as_array();
   ASSERT_THAT(problems, SizeIs(1));
   EXPECT_THAT(text(problems[0], "message"), HasSubstr("server.max_content"));
 }
 
 TEST_F(Check, RequiresPermissionToEditDrafts) {
-  api.node.user("vera", {{.role = Role::viewer, .scope = {}}});
-  api.node.user("emil", {{.role = Role::developer, .scope = {.environment = "dev", .application = "shop"}}});
+  api.node.create_user("vera", {{.role = Role::viewer, .scope = {}}});
+  api.node.create_user("emil", {{.role = Role::developer, .scope = {.environment = "dev", .application = "shop"}}});
   const auto status = [&](const std::string& token) {
-    return api.send(http::Method::post, "/v1/check", body_of("a", "x"), {}, token).status;
+    return api.send(http::Method::post, "/v1/check", make_body("a", "x"), {}, token).status;
   };
-  EXPECT_EQ(status(api.node.token("emil")), 200u);
-  EXPECT_EQ(status(api.node.token("vera")), 403u);
+  EXPECT_EQ(status(api.node.make_bearer_token("emil")), 200u);
+  EXPECT_EQ(status(api.node.make_bearer_token("vera")), 403u);
   EXPECT_EQ(status(""), 401u);
 }
 

@@ -4,8 +4,8 @@
 
 namespace cc::api::native {
 
-void add_compare_routes(Routes& routes) {
-  routes.serve(contract::kCompare, service::compare);
+void add_compare_routes(RouteRegistry& routes) {
+  routes.serve(contract::kCompare, service::compare_scopes);
 }
 
 }  // namespace cc::api::native

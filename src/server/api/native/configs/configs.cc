@@ -20,122 +20,122 @@
 namespace cc::api::native {
 namespace {
 
-constexpr std::string_view kStart = "/v1/configs/";
+constexpr std::string_view kConfigsPathPrefix = "/v1/configs/";
 
 // Only when the path is the key without escapes, and the request has no cookie: it may be the login of a user.
-ReleasePtr find_for_fast_read(service::Context& context, const http::Request& request) {
+ReleasePtr find_for_fast_read(service::ServiceContext& services, const http::Request& request) {
   const std::string_view path = request.path();
-  if (!path.starts_with(kStart) || path.contains('%') || !request.header("Cookie").empty()) return nullptr;
-  return try_fast_read(context, request, path.substr(kStart.size()), request.header("Authorization"), kNativeProtocol);
+  if (!path.starts_with(kConfigsPathPrefix) || path.contains('%') || !request.header("Cookie").empty()) return nullptr;
+  return try_fast_read(services, request, path.substr(kConfigsPathPrefix.size()), request.header("Authorization"), kNativeProtocol);
 }
 
-service::Values wanted_values(const http::Request& request) {
-  return wants_sealed_values(request) ? service::Values::sealed : service::Values::shown;
+service::ValueMode requested_value_mode(const http::Request& request) {
+  return requests_encrypted_values(request) ? service::ValueMode::encrypted : service::ValueMode::decrypted;
 }
 
-http::Response newest_answer(const http::Request& request, std::string_view key, ReleasePtr release) {
-  if (!release || release->deleted) return no_content_answer(request, key, release);
-  return content_answer(request, std::move(release));
+http::Response latest_response(const http::Request& request, std::string_view address, ReleasePtr release) {
+  if (!release || release->deleted) return config_not_found_response(request, address, release);
+  return content_response(request, std::move(release));
 }
 
-Result<http::Response> read_newest(service::Context& context, const service::Call& call, const http::Request& request) {
-  TRY(const ConfigKey key, key_of(request));
-  TRY(ReleasePtr release, service::read_config(context, call, key, wanted_values(request)));
-  if (release && !release->deleted) record_client(context, request, call, *release, kNativeProtocol);
-  return newest_answer(request, key.to_string(), std::move(release));
+Result<http::Response> read_latest(service::ServiceContext& services, const service::RequestContext& ctx, const http::Request& request) {
+  TRY(const ConfigAddress address, parse_config_address(request));
+  TRY(ReleasePtr release, service::read_config(services, ctx, address, requested_value_mode(request)));
+  if (release && !release->deleted) record_instance_read(services, request, ctx, *release, kNativeProtocol);
+  return latest_response(request, address.to_string(), std::move(release));
 }
 
-http::Response read_now(service::Context& context, const http::Request& request) {
+http::Response read_now(service::ServiceContext& services, const http::Request& request) {
   http::Response response;
-  if (ReleasePtr release = find_for_fast_read(context, request)) {
-    response = content_answer(request, std::move(release));
+  if (ReleasePtr release = find_for_fast_read(services, request)) {
+    response = content_response(request, std::move(release));
   } else {
-    const auto call = call_of(context, request);
-    auto answer = call ? read_newest(context, *call, request) : fail(call.error());
-    response = answer ? *std::move(answer) : http::Response::error(answer.error(), request.request_id);
+    const auto ctx = authenticate(services, request);
+    auto result = ctx ? read_latest(services, *ctx, request) : fail(ctx.error());
+    response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
   }
-  mark_stale(context, response);
+  mark_if_stale(services, response);
   return response;
 }
 
-Task<Result<http::Response>> read_as_asked(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRY(http::Response whole, read_newest(context, call, request));
-  auto dictionary = dictionary_of(request);
-  if (!dictionary) co_return whole;
-  co_return co_await as_difference(context, call.owner(), call.instance, *std::move(dictionary),
-                                   ready(std::move(whole)));
+Task<Result<http::Response>> read_with_options(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+  CO_TRY(http::Response full_response, read_latest(services, ctx, request));
+  auto dictionary = parse_dictionary_headers(request);
+  if (!dictionary) co_return full_response;
+  co_return co_await try_encode_as_delta(services, ctx.owner(), ctx.instance, *std::move(dictionary),
+                                   make_ready_response(std::move(full_response)));
 }
 
-Task<Result<http::Response>> read_gray(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRYV(only_query_of_read(request, {"gray"}));
-  CO_TRY(const ConfigKey key, key_of(request));
+Task<Result<http::Response>> read_gray(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+  CO_TRYV(validate_read_query_names(request, {"gray"}));
+  CO_TRY(const ConfigAddress address, parse_config_address(request));
   const std::string name(request.query("gray").value_or(""));
   if (name.starts_with('@')) {
-    CO_TRY(const service::Side side, service::Side::parse(name));
-    CO_TRY(ReleasePtr content, co_await service::read_gray_content(context, call, key, side.revision));
-    co_return content_answer(request, std::move(content));
+    CO_TRY(const service::DiffSide side, service::DiffSide::parse(name));
+    CO_TRY(ReleasePtr content, co_await service::read_gray_content(services, ctx, address, side.revision));
+    co_return content_response(request, std::move(content));
   }
-  CO_TRY(ReleasePtr release, service::read_gray_release(context, call, key, name, wanted_values(request)));
-  co_return newest_answer(request, key.to_string(), std::move(release));
+  CO_TRY(ReleasePtr release, service::read_gray_release(services, ctx, address, name, requested_value_mode(request)));
+  co_return latest_response(request, address.to_string(), std::move(release));
 }
 
-Task<Result<http::Response>> read_version(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRY(const ConfigKey key, key_of(request));
-  CO_TRY(const Version version, parse_uint(request.query("version").value_or(""), "version"));
-  CO_TRY(auto release, co_await service::read_release(context, call, key, version));
-  http::Response response = content_answer(request, std::move(release.value));
-  mark_source(release.source, response);
+Task<Result<http::Response>> read_by_release_number(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+  CO_TRY(const ConfigAddress address, parse_config_address(request));
+  CO_TRY(const ReleaseNumber release_number, parse_uint(request.query("version").value_or(""), "version"));
+  CO_TRY(auto release, co_await service::read_release(services, ctx, address, release_number));
+  http::Response response = content_response(request, std::move(release.value));
+  set_source_header(release.source, response);
   co_return response;
 }
 
 // --- waiting ---
 
-Result<Waiting> waiting_in_query(service::Context& context, const http::Request& request) {
-  TRY(service::Call call, call_of(context, request));
-  TRY(const ConfigKey key, key_of(request));
-  TRY(Revision after, last_event_of(request));
-  const auto given = request.query("after");
-  if (given) {
-    TRY(after, parse_uint(*given, "after"));
+Result<WatchParams> parse_watch_query(service::ServiceContext& services, const http::Request& request) {
+  TRY(service::RequestContext ctx, authenticate(services, request));
+  TRY(const ConfigAddress address, parse_config_address(request));
+  TRY(Revision after, parse_last_event_id(request));
+  const auto after_text = request.query("after");
+  if (after_text) {
+    TRY(after, parse_uint(*after_text, "after"));
   }
   std::chrono::milliseconds wait{0};
   if (const auto text = request.query("wait")) {
     TRY(wait, parse_wait(*text));
-    if (!given) return fail(errors::WaitWithoutAfter{});
+    if (!after_text) return fail(errors::WaitWithoutAfter{});
   }
-  TRY(const service::ReadConsistency fresh, consistency_of(request));
-  Waiting waiting{.session = std::move(call.session),
-                  .instance = call.instance,
-                  .interests = {},
-                  .until = context.clock.now() + wait,
-                  .fresh = fresh,
-                  .may_wait = wait.count() != 0};
-  waiting.interests.push_back({.text = key.to_string(), .prefix = false, .after = after});
-  TRYV(service::authorize_watch(context, call, waiting.interests));
-  return waiting;
+  TRY(const service::ReadConsistency consistency, parse_consistency(request));
+  WatchParams watch_params{.session = std::move(ctx.session),
+                  .instance = ctx.instance,
+                  .watch_keys = {},
+                  .deadline = services.clock.now() + wait,
+                  .consistency = consistency,
+                  .is_long_poll = wait.count() != 0};
+  watch_params.watch_keys.push_back({.address = address.to_string(), .is_prefix = false, .after_revision = after});
+  TRYV(service::authorize_watch(services, ctx, watch_params.watch_keys));
+  return watch_params;
 }
 
-Task<http::Response> poll_answer(service::Context& context, http::Request& request, service::Watch& watch) {
+Task<http::Response> build_poll_response(service::ServiceContext& services, http::Request& request, service::Watch& watch) {
   auto changes = watch.changes();
   if (!changes.releases.empty()) {
     ReleasePtr& release = changes.releases.front();
-    if (release->is_guarded() || release->with_values) {
-      service::Call call = call_without_caller(context, request);
-      call.caller = watch.caller();
-      release = context.view.find(release->key_text, watch.instance());
-      if (wants_sealed_values(request)) release = service::with_sealed_values(std::move(release));
-      auto shown = service::show(context, call, std::move(release));
-      if (!shown) co_return http::Response::error(shown.error(), request.request_id);
-      release = *std::move(shown);
+    if (release->requires_reveal() || release->revealed_copy) {
+      service::RequestContext ctx = make_unauthenticated_context(services, request);
+      ctx.caller = watch.caller();
+      release = services.view.find(release->address_text, watch.instance());
+      if (requests_encrypted_values(request)) release = service::with_encrypted_values(std::move(release));
+      auto visible = service::reveal_or_mask(services, ctx, std::move(release));
+      if (!visible) co_return http::Response::error(visible.error(), request.request_id);
+      release = *std::move(visible);
     }
-    watch.instance_wait().note_delivery(release->key_text);
-    co_return newest_answer(request, release->key_text, release);
+    watch.instance_wait().record_delivery(release->address_text);
+    co_return latest_response(request, release->address_text, release);
   }
   http::Response response(304);
   response.header("X-Config-Revision", std::to_string(changes.revision));
   // A client that waits for a mistyped name must get the error.
-  const auto key = key_of(request);
-  const ReleasePtr published = key ? context.view.find(key->to_string()) : nullptr;
+  const auto address = parse_config_address(request);
+  const ReleasePtr published = address ? services.view.find(address->to_string()) : nullptr;
   if (!published) {
     response.header("X-Config-Missing", "true");
   } else if (published->deleted) {
@@ -144,80 +144,80 @@ Task<http::Response> poll_answer(service::Context& context, http::Request& reque
   co_return response;
 }
 
-Task<http::Response> wait_for_config(service::Context& context, http::Request& request) {
-  auto dictionary = dictionary_of(request);  // waiting frees the headers
-  auto waiting = waiting_in_query(context, request);
-  if (!dictionary || !waiting) return wait_or_stream(context, request, std::move(waiting), poll_answer);
-  identity::Owner owner = waiting->session->owner();
-  InstanceIdentity who = waiting->instance;
-  return as_difference(context, std::move(owner), std::move(who), *std::move(dictionary),
-                       wait_or_stream(context, request, std::move(waiting), poll_answer));
+Task<http::Response> wait_for_config(service::ServiceContext& services, http::Request& request) {
+  auto dictionary = parse_dictionary_headers(request);  // waiting frees the headers
+  auto watch_params = parse_watch_query(services, request);
+  if (!dictionary || !watch_params) return wait_or_stream(services, request, std::move(watch_params), build_poll_response);
+  identity::Owner owner = watch_params->session->owner();
+  InstanceIdentity instance = watch_params->instance;
+  return try_encode_as_delta(services, std::move(owner), std::move(instance), *std::move(dictionary),
+                       wait_or_stream(services, request, std::move(watch_params), build_poll_response));
 }
 
 // --- changing ---
 
-Task<Result<Reply<contract::Published>>> put_config(service::Context& context, const service::Call& call,
-                                                    contract::ConfigToPublish config, http::Request& request) {
-  CO_TRY(const auto expected, expected_of(request));
-  if (config.from) {
+Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                    contract::PublishConfigRequest config, http::Request& request) {
+  CO_TRY(const auto expected, parse_precondition(request));
+  if (config.content_source) {
     if (config.format || !request.body.empty()) co_return fail(errors::DraftPublishedWithContent{});
-    CO_TRY(const service::Change change, co_await service::publish_draft(context, call,
-                                                                         {.key = std::move(config.key),
+    CO_TRY(const service::PublishResult change, co_await service::publish_draft(services, ctx,
+                                                                         {.address = std::move(config.address),
                                                                           .secret = config.secret,
                                                                           .comment = std::move(config.comment),
                                                                           .expected = expected,
                                                                           .expected_draft = config.draft_revision,
                                                                           .force = config.force}));
-    co_return published_reply(change);
+    co_return make_publish_reply(change);
   }
-  CO_TRYV(check_document(request));
-  CO_TRY(const service::Change change, co_await service::publish(context, call,
-                                                                 {.key = std::move(config.key),
+  CO_TRYV(validate_document_body(request));
+  CO_TRY(const service::PublishResult change, co_await service::publish(services, ctx,
+                                                                 {.address = std::move(config.address),
                                                                   .content = std::move(request.body),
                                                                   .format = config.format,
                                                                   .secret = config.secret,
                                                                   .comment = std::move(config.comment),
                                                                   .expected = expected,
                                                                   .force = config.force,
-                                                                  .may_be_empty = config.may_be_empty}));
-  co_return published_reply(change);
+                                                                  .allow_empty = config.allow_empty}));
+  co_return make_publish_reply(change);
 }
 
-Task<Result<Reply<contract::Deleted>>> delete_config(service::Context& context, const service::Call& call,
-                                                     contract::ConfigToDelete config, http::Request& request) {
-  CO_TRY(const auto expected, expected_of(request));
-  CO_TRY(const service::Change change,
-         co_await service::delete_config(context, call, config.key, std::move(config.comment), expected));
-  contract::Deleted deleted{.key = config.key.to_string(), .revision = change.revision, .emergency = change.emergency};
-  if (!change.published.empty()) deleted.version = change.published.front().version;
-  co_return Reply<contract::Deleted>{std::move(deleted), head_of_change(change)};
+Task<Result<Reply<contract::DeleteConfigResponse>>> delete_config(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                     contract::DeleteConfigRequest config, http::Request& request) {
+  CO_TRY(const auto expected, parse_precondition(request));
+  CO_TRY(const service::PublishResult change,
+         co_await service::delete_config(services, ctx, config.address, std::move(config.comment), expected));
+  contract::DeleteConfigResponse deleted{.address = config.address.to_string(), .revision = change.revision, .emergency = change.emergency};
+  if (!change.published.empty()) deleted.release_number = change.published.front().release_number;
+  co_return Reply<contract::DeleteConfigResponse>{std::move(deleted), make_change_head(change)};
 }
 
-Result<contract::SealedValue> seal_one_value(service::Context& context, const service::Call& call,
-                                             const contract::ValueToSeal& place, const http::Request& request) {
-  TRYV(check_not_quoted(request));
-  TRY(std::string sealed, service::seal_value(context, call, place.environment, place.application, request.body));
-  return contract::SealedValue{std::move(sealed)};
+Result<contract::EncryptValueResponse> handle_encrypt_value(service::ServiceContext& services, const service::RequestContext& ctx,
+                                             const contract::EncryptValueRequest& scope, const http::Request& request) {
+  TRYV(reject_json_string_body(request));
+  TRY(std::string encrypted, service::encrypt_value(services, ctx, scope.environment, scope.application, request.body));
+  return contract::EncryptValueResponse{std::move(encrypted)};
 }
 
-Result<contract::UnsealedValue> unseal_one_value(service::Context& context, const service::Call& call,
-                                                 const contract::ValueToUnseal& wanted) {
-  TRY(std::string value, service::unseal_value(context, call, wanted.environment, wanted.application, wanted.sealed));
-  return contract::UnsealedValue{std::move(value)};
+Result<contract::DecryptValueResponse> handle_decrypt_value(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                 const contract::DecryptValueRequest& params) {
+  TRY(std::string value, service::decrypt_value(services, ctx, params.environment, params.application, params.ciphertext));
+  return contract::DecryptValueResponse{std::move(value)};
 }
 
 // --- listing ---
 
-contract::Config config_record(state::FoundConfig found) {
-  ConfigKey key = ConfigKey::of(parts_of(found.key_text));
-  return {.key = std::move(found.key_text),
-          .environment = std::move(key.environment),
-          .application = std::move(key.application),
-          .cluster = std::move(key.cluster),
-          .name = std::move(key.name),
+contract::ConfigInfo to_config_record(state::ConfigSearchResult found) {
+  ConfigAddress address = ConfigAddress::from_parts(split_address(found.address_text));
+  return {.address = std::move(found.address_text),
+          .environment = std::move(address.environment),
+          .application = std::move(address.application),
+          .cluster = std::move(address.cluster),
+          .name = std::move(address.name),
           .format = found.format,
           .secret = found.secret,
-          .version = found.version,
+          .release_number = found.number,
           .revision = found.revision,
           .size = found.size,
           .md5 = std::move(found.md5),
@@ -228,8 +228,8 @@ contract::Config config_record(state::FoundConfig found) {
           .matches = std::move(found.matches)};
 }
 
-Result<state::ConfigFilter::In> search_in(std::string_view word) {
-  using In = state::ConfigFilter::In;
+Result<state::ConfigFilter::SearchTarget> parse_search_target(std::string_view word) {
+  using In = state::ConfigFilter::SearchTarget;
   if (word.empty()) return In::names;
   if (word == "content") return In::content;
   if (word == "keys") return In::keys;
@@ -238,49 +238,49 @@ Result<state::ConfigFilter::In> search_in(std::string_view word) {
   return fail(errors::SearchPlaceInvalid{.value = word});
 }
 
-Task<Result<Page<contract::Config>>> list_configs(service::Context& context, const service::Call& call,
-                                                  contract::ConfigSearch search) {
-  state::ConfigFilter filter = filter_of(std::move(search.where));
-  filter.text = std::move(search.text);
-  CO_TRY(filter.in, search_in(search.in));
-  CO_TRY(auto found, co_await service::list_configs(context, call, std::move(filter), std::move(search.page)));
-  Page<contract::Config> page{
-      .items = {}, .next = std::move(found.next), .remaining = found.remaining, .skips_secrets = found.skips_secrets};
+Task<Result<Page<contract::ConfigInfo>>> list_configs(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                  contract::ListConfigsRequest search) {
+  state::ConfigFilter filter = to_config_filter(std::move(search.filter));
+  filter.text = std::move(search.search_text);
+  CO_TRY(filter.search_in, parse_search_target(search.search_in));
+  CO_TRY(auto found, co_await service::list_configs(services, ctx, std::move(filter), std::move(search.page)));
+  Page<contract::ConfigInfo> page{
+      .items = {}, .next = std::move(found.next), .remaining = found.remaining, .secrets_skipped = found.secrets_skipped};
   page.items.reserve(found.items.size());
-  for (state::FoundConfig& config : found.items)
-    page.items.push_back(config_record(std::move(config)));
+  for (state::ConfigSearchResult& config : found.items)
+    page.items.push_back(to_config_record(std::move(config)));
   co_return page;
 }
 
 }  // namespace
 
-void add_config_routes(Routes& routes) {
-  service::Context& context = routes.context();
-  routes.serve_by_hand(
+void add_config_routes(RouteRegistry& routes) {
+  service::ServiceContext& services = routes.context();
+  routes.serve_raw(
       contract::kReadConfig,
-      [&context, by_version = authenticated(context, read_version), by_gray = authenticated(context, read_gray),
-       as_asked = authenticated(context, read_as_asked)](http::Request& request) -> Task<http::Response> {
-        const bool events = wants_events(request);
-        if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionary).empty())
-          return ready(read_now(context, request));
-        if (const auto known = only_query_of_read(request, {"version", "after", "wait", "gray"}); !known) {
-          return ready(http::Response::error(known.error(), request.request_id));
+      [&services, by_release_number = make_authenticated_handler(services, read_by_release_number), by_gray = make_authenticated_handler(services, read_gray),
+       with_options = make_authenticated_handler(services, read_with_options)](http::Request& request) -> Task<http::Response> {
+        const bool events = accepts_event_stream(request);
+        if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionaryHeader).empty())
+          return make_ready_response(read_now(services, request));
+        if (const auto valid = validate_read_query_names(request, {"version", "after", "wait", "gray"}); !valid) {
+          return make_ready_response(http::Response::error(valid.error(), request.request_id));
         }
         if (request.query("gray")) return by_gray(request);
         if (request.query("version")) {
-          if (!events && !request.query("after") && !request.query("wait")) return by_version(request);
-          return ready(http::Response::error(errors::VersionWithWaiting{}, request.request_id));
+          if (!events && !request.query("after") && !request.query("wait")) return by_release_number(request);
+          return make_ready_response(http::Response::error(errors::VersionWithWaiting{}, request.request_id));
         }
-        if (events || request.query("after") || request.query("wait")) return wait_for_config(context, request);
-        return as_asked(request);
+        if (events || request.query("after") || request.query("wait")) return wait_for_config(services, request);
+        return with_options(request);
       },
-      http::Cost::bounded);
-  routes.describe(contract::kReadConfigHead);
-  routes.serve(contract::kPublishConfig, put_config, {.cost = http::Cost::bounded});
-  routes.serve(contract::kDeleteConfig, delete_config, {.cost = http::Cost::bounded});
+      http::HandlerCost::bounded);
+  routes.add_to_openapi(contract::kReadConfigHead);
+  routes.serve(contract::kPublishConfig, put_config, {.cost = http::HandlerCost::bounded});
+  routes.serve(contract::kDeleteConfig, delete_config, {.cost = http::HandlerCost::bounded});
   routes.serve(contract::kListConfigs, list_configs);
-  routes.serve(contract::kSealValue, seal_one_value, {.at_voter = true});
-  routes.serve(contract::kUnsealValue, unseal_one_value);
+  routes.serve(contract::kEncryptValue, handle_encrypt_value, {.forward_to_voter = true});
+  routes.serve(contract::kDecryptValue, handle_decrypt_value);
 }
 
 }  // namespace cc::api::native

@@ -16,17 +16,17 @@ constexpr auto kConfig = "/v1/configs/dev/shop/default/application.yaml";
 constexpr auto kDraft = "/v1/drafts/dev/shop/default/application.yaml";
 constexpr auto kReleases = "/v1/releases/dev/shop/default/application.yaml";
 
-std::string revision_of(const http::Response& response) {
-  return std::to_string(json_of(response).at("revision").to_number<Revision>());
+std::string response_revision(const http::Response& response) {
+  return std::to_string(json_body(response).at("revision").to_number<Revision>());
 }
 
 TEST(Configs, ReturnsPublishedVersionsWithHeaders) {
   TestApi api;
   const auto published = api.put(kConfig, "a: 1\n");
   ASSERT_EQ(published.status, 201u) << published.bytes();
-  EXPECT_EQ(json_of(published).size(), 5u);
-  EXPECT_EQ(json_of(published).at("key").as_string(), "dev/shop/default/application.yaml");
-  EXPECT_EQ(json_of(published).at("version").as_int64(), 1);
+  EXPECT_EQ(json_body(published).size(), 5u);
+  EXPECT_EQ(json_body(published).at("key").as_string(), "dev/shop/default/application.yaml");
+  EXPECT_EQ(json_body(published).at("version").as_int64(), 1);
   EXPECT_EQ(api.put(kConfig, "a: 2\n").status, 200u);
 
   const auto read = api.get(kConfig);
@@ -52,36 +52,36 @@ TEST(Configs, MarksSecretConfigsInAllResponses) {
   ASSERT_EQ(api.put(std::string(kConfig) + "?secret=true", "a: 2\n").status, 200u);
   EXPECT_EQ(api.get(kConfig).header("X-Config-Secret"), "true");
   const auto secret = [&](const std::string& target) {
-    return json_of(api.get(target)).at("items").at(0).at("secret").as_bool();
+    return json_body(api.get(target)).at("items").at(0).at("secret").as_bool();
   };
   EXPECT_TRUE(secret("/v1/configs?environment=dev"));
   EXPECT_TRUE(secret("/v1/releases/dev/shop/default/application.yaml"));
-  EXPECT_TRUE(json_of(api.get("/v1/releases/dev/shop/default/application.yaml?version=2")).at("secret").as_bool());
-  EXPECT_TRUE(json_of(api.get("/v1/releases/dev/shop/default/application.yaml?version=1")).at("secret").as_bool())
+  EXPECT_TRUE(json_body(api.get("/v1/releases/dev/shop/default/application.yaml?version=2")).at("secret").as_bool());
+  EXPECT_TRUE(json_body(api.get("/v1/releases/dev/shop/default/application.yaml?version=1")).at("secret").as_bool())
       << "also what was published before";
   ASSERT_EQ(api.put("/v1/drafts/dev/shop/default/application.yaml", "a: 3\n").status, 200u);
   ASSERT_EQ(api.put(std::string(kConfig) + "?from=draft&secret=false", "").status, 200u);
   EXPECT_EQ(api.get(kConfig).header("X-Config-Secret"), "");
-  const auto wrong = api.put(std::string(kConfig) + "?secret=1", "a: 2\n");
-  EXPECT_EQ(wrong.status, 400u);
-  EXPECT_THAT(std::string(wrong.bytes()), HasSubstr(R"("reason":"parameter_is_no_flag")"));
+  const auto invalid = api.put(std::string(kConfig) + "?secret=1", "a: 2\n");
+  EXPECT_EQ(invalid.status, 400u);
+  EXPECT_THAT(std::string(invalid.bytes()), HasSubstr(R"("reason":"parameter_is_no_flag")"));
 }
 
 TEST(Configs, SendsLargeContentWithoutCopying) {
   TestApi api;
   api.put(kConfig, "a: " + std::string(10'000, '1') + "\n");
   const auto read = api.get(kConfig);
-  EXPECT_EQ(read.bytes().data(), api.node.view().find("dev/shop/default/application.yaml")->content.unguarded().data());
+  EXPECT_EQ(read.bytes().data(), api.node.view().find("dev/shop/default/application.yaml")->content.unchecked_bytes().data());
 }
 
 TEST(Configs, Returns304ForTheLatestRevision) {
   TestApi api;
-  const std::string etag = '"' + revision_of(api.put(kConfig, "a: 1\n")) + '"';
+  const std::string etag = '"' + response_revision(api.put(kConfig, "a: 1\n")) + '"';
   for (const std::string& match : {etag, "W/" + etag, "\"0\", " + etag, std::string("*")}) {
-    const auto answer = api.get(kConfig, {{"If-None-Match", match}});
-    EXPECT_EQ(answer.status, 304u) << match;
-    EXPECT_EQ(answer.header("ETag"), etag);
-    EXPECT_EQ(answer.bytes(), "");
+    const auto response = api.get(kConfig, {{"If-None-Match", match}});
+    EXPECT_EQ(response.status, 304u) << match;
+    EXPECT_EQ(response.header("ETag"), etag);
+    EXPECT_EQ(response.bytes(), "");
   }
   EXPECT_EQ(api.get(kConfig, {{"If-None-Match", "\"0\""}}).status, 200u);
 }
@@ -89,15 +89,15 @@ TEST(Configs, Returns304ForTheLatestRevision) {
 TEST(Configs, SendsASecretAgainOnceTheClientMaySeeIt) {
   TestApi api;
   const Grant viewer{.role = Role::viewer, .scope = {}}, admin{.role = Role::admin, .scope = {}};
-  api.node.user("ann", {viewer});
-  const std::string revision = revision_of(api.put(std::string(kConfig) + "?secret=true", "a: 1\n"));
-  const auto read = [&](const TestApi::Headers& headers) { return api.get(kConfig, headers, api.node.token("ann")); };
+  api.node.create_user("ann", {viewer});
+  const std::string revision = response_revision(api.put(std::string(kConfig) + "?secret=true", "a: 1\n"));
+  const auto read = [&](const TestApi::Headers& headers) { return api.get(kConfig, headers, api.node.make_bearer_token("ann")); };
   const std::string masked(read({}).header("ETag"));
   EXPECT_EQ(read({}).header("X-Config-Revision"), revision);
   EXPECT_EQ(read({{"If-None-Match", masked}}).status, 304u);
-  api.node.grant("ann", admin);
+  api.node.change_grant("ann", admin);
   EXPECT_EQ(read({{"If-None-Match", masked}}).bytes(), "a: 1\n");
-  api.node.grant("ann", admin, true);
+  api.node.change_grant("ann", admin, true);
   EXPECT_EQ(read({{"If-None-Match", '"' + revision + '"'}}).bytes(), "***");
   EXPECT_EQ(api.put(kConfig, "a: 2\n", {{"If-Match", masked}}).status, 200u) << "it guards a change all the same";
 }
@@ -108,11 +108,11 @@ TEST(Configs, ReturnsTheRevisionOfADeletion) {
   api.put(kConfig, "a: 1\n");
   const auto deleted = api.send(Method::delete_, std::string(kConfig) + "?comment=away");
   ASSERT_EQ(deleted.status, 200u) << deleted.bytes();
-  EXPECT_EQ(json_of(deleted).at("version").as_int64(), 1);
+  EXPECT_EQ(json_body(deleted).at("version").as_int64(), 1);
   const auto read = api.get(kConfig);
   EXPECT_EQ(read.status, 404u);
   EXPECT_EQ(read.header("X-Config-Deleted"), "true");
-  EXPECT_EQ(read.header("X-Config-Revision"), revision_of(deleted));
+  EXPECT_EQ(read.header("X-Config-Revision"), response_revision(deleted));
 }
 
 TEST(Configs, DecodesPercentEncodingWithinSegments) {
@@ -126,7 +126,7 @@ TEST(Configs, DecodesPercentEncodingWithinSegments) {
 
 TEST(Configs, UsesEtagsAsConditions) {
   TestApi api;
-  const auto first = revision_of(api.put(kConfig, "a: 1\n", {{"If-None-Match", "*"}}));
+  const auto first = response_revision(api.put(kConfig, "a: 1\n", {{"If-None-Match", "*"}}));
   EXPECT_EQ(api.put(kConfig, "a: 2\n", {{"If-None-Match", "*"}}).status, 412u);
   EXPECT_EQ(api.put(kConfig, "a: 2\n", {{"If-Match", '"' + first + '"'}}).status, 200u);
   EXPECT_EQ(api.put(kConfig, "a: 3\n", {{"If-Match", '"' + first + '"'}}).status, 412u);
@@ -151,9 +151,9 @@ TEST(Configs, MarksRepeatedRequests) {
 
 TEST(Configs, NamesUnknownQueryParameters) {
   TestApi api;
-  const auto refused = api.get(std::string(kConfig) + "?versoin=1");
-  EXPECT_EQ(refused.status, 400u);
-  EXPECT_THAT(error_message(refused), HasReason("query_parameter_mistyped", {{"near", "version"}}));
+  const auto rejection = api.get(std::string(kConfig) + "?versoin=1");
+  EXPECT_EQ(rejection.status, 400u);
+  EXPECT_THAT(error_message(rejection), HasReason("query_parameter_mistyped", {{"near", "version"}}));
   for (const char* query : {"?wait=1s", "?after=x", "?after=-1", "?after=1&wait=6m", "?after=1&wait=30", "?version=x",
                             "?version=1&after=1"})
     EXPECT_EQ(api.get(std::string(kConfig) + query).status, 400u) << query;
@@ -161,10 +161,10 @@ TEST(Configs, NamesUnknownQueryParameters) {
 
 TEST(Configs, ReturnsAndRecords401ForAWrongToken) {
   TestApi api;
-  const auto refused = api.get(kConfig, {}, "Bearer nonsense");
-  EXPECT_EQ(refused.status, 401u);
-  EXPECT_NE(refused.header("WWW-Authenticate"), "");
-  const auto records = api.node.audited({.action = "authenticate"});
+  const auto rejection = api.get(kConfig, {}, "Bearer nonsense");
+  EXPECT_EQ(rejection.status, 401u);
+  EXPECT_NE(rejection.header("WWW-Authenticate"), "");
+  const auto records = api.node.audit_records({.action = "authenticate"});
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].target, "GET /v1/configs/{env}/{app}/{cluster}/{name...}");
   EXPECT_EQ(api.get(kConfig, {}, "").status, 401u);
@@ -173,7 +173,7 @@ TEST(Configs, ReturnsAndRecords401ForAWrongToken) {
 TEST(Configs, ListsThePartsOfEachKey) {
   TestApi api;
   api.put("/v1/configs/dev/shop/default/a/b.yaml?comment=why", "a: 1\n");
-  const auto list = json_of(api.get("/v1/configs?application=shop"));
+  const auto list = json_body(api.get("/v1/configs?application=shop"));
   ASSERT_EQ(list.at("items").as_array().size(), 1u);
   const auto& item = list.at("items").as_array()[0].as_object();
   EXPECT_EQ(item.at("environment").as_string(), "dev");
@@ -188,17 +188,17 @@ TEST(Drafts, ReturnsTheErrorsOfADraft) {
   TestApi api;
   const auto saved = api.put(kDraft, "a: 1\na: 2\n");
   ASSERT_EQ(saved.status, 200u);
-  EXPECT_FALSE(json_of(saved).at("valid").as_bool());
-  const boost::json::object problem = json_of(saved).at("problem").as_object();
+  EXPECT_FALSE(json_body(saved).at("valid").as_bool());
+  const boost::json::object problem = json_body(saved).at("problem").as_object();
   EXPECT_EQ(problem.at("line").to_number<int>(), 2);
   EXPECT_THAT(std::string(problem.at("message").as_string()),
               HasReason("syntax_error", {{"context", "application.yaml"}, {"line", 2}}));
-  const auto refused = api.put(std::string(kConfig) + "?from=draft", "");
-  EXPECT_EQ(refused.status, 400u);
-  EXPECT_EQ(json_of(refused).at("error").at("message"), problem.at("message"));
+  const auto rejection = api.put(std::string(kConfig) + "?from=draft", "");
+  EXPECT_EQ(rejection.status, 400u);
+  EXPECT_EQ(json_body(rejection).at("error").at("message"), problem.at("message"));
   const auto finished = api.put(kDraft, "a: 1\n");
-  EXPECT_TRUE(json_of(finished).at("valid").as_bool());
-  EXPECT_FALSE(json_of(finished).contains("problem"));
+  EXPECT_TRUE(json_body(finished).at("valid").as_bool());
+  EXPECT_FALSE(json_body(finished).contains("problem"));
 }
 
 TEST(Drafts, SavesReadsPublishesAndDiscards) {
@@ -207,9 +207,9 @@ TEST(Drafts, SavesReadsPublishesAndDiscards) {
   ASSERT_EQ(saved.status, 200u) << saved.bytes();
   const auto draft = api.get(kDraft);
   EXPECT_EQ(draft.bytes(), "a: 1\n");
-  EXPECT_EQ(draft.header("ETag"), '"' + revision_of(saved) + '"');
+  EXPECT_EQ(draft.header("ETag"), '"' + response_revision(saved) + '"');
   EXPECT_EQ(draft.header("X-Config-Base-Version"), "0");
-  EXPECT_EQ(json_of(api.get("/v1/drafts")).at("items").as_array()[0].as_object().at("size").to_number<int>(), 5);
+  EXPECT_EQ(json_body(api.get("/v1/drafts")).at("items").as_array()[0].as_object().at("size").to_number<int>(), 5);
   EXPECT_EQ(api.put(std::string(kConfig) + "?from=draft", "not empty").status, 400u);
   EXPECT_EQ(api.put(std::string(kConfig) + "?from=draft", "").status, 201u);
   EXPECT_EQ(api.send(Method::delete_, kDraft).status, 404u);
@@ -219,15 +219,15 @@ TEST(Releases, ReturnsHistorySingleReleasesAndDifferences) {
   TestApi api;
   api.put(std::string(kConfig) + "?comment=first", "a: 1\nb: 2\n");
   api.put(kConfig, "a: 1\nb: 3\n");
-  const auto history = json_of(api.get(std::string(kReleases) + "?limit=1"));
+  const auto history = json_body(api.get(std::string(kReleases) + "?limit=1"));
   EXPECT_EQ(history.at("items").as_array()[0].as_object().at("version").to_number<int>(), 2);
   EXPECT_TRUE(history.contains("next"));
-  const auto one = json_of(api.get(std::string(kReleases) + "?version=1"));
-  EXPECT_EQ(one.at("content").as_string(), "a: 1\nb: 2\n");
-  EXPECT_EQ(one.at("comment").as_string(), "first");
+  const auto release = json_body(api.get(std::string(kReleases) + "?version=1"));
+  EXPECT_EQ(release.at("content").as_string(), "a: 1\nb: 2\n");
+  EXPECT_EQ(release.at("comment").as_string(), "first");
   const auto diff = api.get(std::string(kReleases) + "?diff=1..published");
   EXPECT_THAT(std::string(diff.bytes()), HasSubstr("\n-b: 2\n+b: 3\n"));
-  const auto lines = json_of(api.get(std::string(kReleases) + "?diff=1..2&output=json"));
+  const auto lines = json_body(api.get(std::string(kReleases) + "?diff=1..2&output=json"));
   EXPECT_FALSE(lines.at("equal").as_bool());
   EXPECT_EQ(lines.at("lines").as_array().size(), 3u);
   const auto back = api.post(std::string(kReleases) + "?rollback=1", "");
@@ -240,9 +240,9 @@ TEST(Releases, ReturnsEachLineOfADiffInJson) {
   TestApi api;
   api.put("/v1/configs/dev/shop/default/a.txt", "same\n\"old\"\t中\n");
   api.put("/v1/configs/dev/shop/default/a.txt", "same\nnew\x01\\");
-  const auto answer = api.get("/v1/releases/dev/shop/default/a.txt?diff=1..2&output=json");
-  EXPECT_EQ(answer.header("Content-Type"), "application/json");
-  EXPECT_EQ(boost::json::parse(answer.bytes()),
+  const auto response = api.get("/v1/releases/dev/shop/default/a.txt?diff=1..2&output=json");
+  EXPECT_EQ(response.header("Content-Type"), "application/json");
+  EXPECT_EQ(boost::json::parse(response.bytes()),
             (boost::json::value{{"from", "1"},
                                 {"to", "2"},
                                 {"equal", false},
@@ -259,16 +259,16 @@ TEST(Releases, StreamsADiffOfAMillionLines) {
   TestApi api;
   api.put("/v1/configs/dev/shop/default/a.txt", std::string(1'000'000, '\n'));
   api.put("/v1/configs/dev/shop/default/a.txt", "x");
-  const auto answer = api.get("/v1/releases/dev/shop/default/a.txt?diff=1..2&output=json");
-  EXPECT_EQ(answer.status, 200u);
-  EXPECT_TRUE(answer.stream());
+  const auto response = api.get("/v1/releases/dev/shop/default/a.txt?diff=1..2&output=json");
+  EXPECT_EQ(response.status, 200u);
+  EXPECT_TRUE(response.stream());
   EXPECT_EQ(api.get("/v1/releases/dev/shop/default/a.txt?diff=1..2").status, 200u);
 }
 
 TEST(Transfer, ImportsAndExportsAZip) {
   TestApi api;
   const std::string zip = write_zip({{.name = "default/a.yaml", .content = "a: 1\n"}}).value();
-  const auto dry = json_of(api.post("/v1/import/dev/shop?dry_run=true", zip));
+  const auto dry = json_body(api.post("/v1/import/dev/shop?dry_run=true", zip));
   EXPECT_EQ(dry.at("published").as_array().size(), 1u);
   EXPECT_EQ(api.get("/v1/configs/dev/shop/default/a.yaml").status, 404u);
   const auto in = api.post("/v1/import/dev/shop?comment=moved", zip);

@@ -14,57 +14,57 @@ namespace cc::api::native {
 namespace {
 
 // Null if there is no base, or the difference does not pay.
-Task<service::AnswerPtr> difference_for(service::Context& context, const identity::Owner& owner,
-                                        const InstanceIdentity& who, const Dictionary& dictionary,
+Task<service::CachedResponsePtr> compute_delta(service::ServiceContext& services, const identity::Owner& owner,
+                                        const InstanceIdentity& instance, const CompressionDictionary& dictionary,
                                         const Release& release) {
-  const service::WantedBase wanted{.key = release.key,
-                                   .version = dictionary.version.value_or(release.version - 1),
+  const service::DeltaBaseQuery query{.address = release.address,
+                                   .release_number = dictionary.release_number.value_or(release.number - 1),
                                    .matches = [&](const Release& base) { return base.sha256 == dictionary.sha256; }};
-  const ReleasePtr in_view = service::find_base_in_view(context, who, wanted);
+  const ReleasePtr in_view = service::find_base_in_view(services, instance, query);
   // A base in the view can be a gray release, so its difference must not be found by other instances.
-  service::AnswerKey key("dcz");
-  key.add(dictionary.sha256).add(in_view ? "" : std::to_string(wanted.version)).add_source(&release);
-  const service::MakeAnswer make = [&]() -> Result<service::MadeAnswer> {
-    const ReleasePtr base = in_view ? in_view : service::find_base_in_history(context, wanted);
-    if (!base) return service::MadeAnswer{};
-    std::string bytes = http::encode_dcz(service::public_content(release), service::public_content(*base));
-    if (!service::difference_pays(bytes.size(), release.content.size())) return service::MadeAnswer{};
-    return service::MadeAnswer{.bytes = std::move(bytes)};
+  service::ResponseKey key("dcz");
+  key.add_parameter(dictionary.sha256).add_parameter(in_view ? "" : std::to_string(query.release_number)).add_source(&release);
+  const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
+    const ReleasePtr base = in_view ? in_view : service::find_base_in_history(services, query);
+    if (!base) return service::CachedResponse{};
+    std::string bytes = http::encode_dcz(service::content_if_public(release), service::content_if_public(*base));
+    if (!service::is_delta_worthwhile(bytes.size(), release.content.size())) return service::CachedResponse{};
+    return service::CachedResponse{.bytes = std::move(bytes)};
   };
-  const std::uint64_t work = in_view ? release.content.size() + in_view->content.size() : service::kLargeResponse;
-  const auto answer = co_await service::shared_answer(context, owner, key, work, make);
-  co_return answer && !(*answer)->bytes.empty() ? *answer : nullptr;
+  const std::uint64_t cost = in_view ? release.content.size() + in_view->content.size() : service::kLargeResponseBytes;
+  const auto cached = co_await service::get_or_build_response(services, owner, key, cost, build);
+  co_return cached && !(*cached)->bytes.empty() ? *cached : nullptr;
 }
 
 }  // namespace
 
-std::optional<Dictionary> dictionary_of(const http::Request& request) {
-  const std::string_view available = request.header(http::kAvailableDictionary);
+std::optional<CompressionDictionary> parse_dictionary_headers(const http::Request& request) {
+  const std::string_view available = request.header(http::kAvailableDictionaryHeader);
   if (available.empty() || request.method != http::Method::get) return std::nullopt;
   http::AcceptedEncodings accepted;
-  for (const std::string_view each : request.headers("Accept-Encoding"))
-    accepted.add(each);
+  for (const std::string_view value : request.headers("Accept-Encoding"))
+    accepted.add(value);
   const auto hash = http::parse_available_dictionary(available);
-  if (!hash || !accepted.takes_dcz()) return std::nullopt;
-  Dictionary dictionary{.sha256 = to_hex(*hash), .version = std::nullopt};
-  const std::string_view id = request.header(http::kDictionaryId);
+  if (!hash || !accepted.accepts_dcz()) return std::nullopt;
+  CompressionDictionary dictionary{.sha256 = to_hex(*hash), .release_number = std::nullopt};
+  const std::string_view id = request.header(http::kDictionaryIdHeader);
   if (id.size() > 2 && id.front() == '"' && id.back() == '"') {
-    if (const auto version = parse_uint(id.substr(1, id.size() - 2), "version")) dictionary.version = *version;
+    if (const auto version = parse_uint(id.substr(1, id.size() - 2), "version")) dictionary.release_number = *version;
   }
   return dictionary;
 }
 
-Task<http::Response> as_difference(service::Context& context, identity::Owner owner, InstanceIdentity who,
-                                   Dictionary dictionary, Task<http::Response> whole) {
-  http::Response response = co_await std::move(whole);
+Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner, InstanceIdentity instance,
+                                   CompressionDictionary dictionary, Task<http::Response> full_response) {
+  http::Response response = co_await std::move(full_response);
   const Release* const release = response.release();
-  if (release == nullptr || release->content.size() < service::kSmallestForDifference ||
-      !service::allows_difference(context, *release))
+  if (release == nullptr || release->content.size() < service::kMinDeltaContentBytes ||
+      !service::allows_delta(services, *release))
     co_return response;
-  service::AnswerPtr difference = co_await difference_for(context, owner, who, dictionary, *release);
-  if (!difference) co_return response;
-  response.header("Content-Encoding", http::kDcz).header("Vary", "Accept-Encoding, Available-Dictionary");
-  set_shared_body(context, response, std::move(difference));
+  service::CachedResponsePtr delta = co_await compute_delta(services, owner, instance, dictionary, *release);
+  if (!delta) co_return response;
+  response.header("Content-Encoding", http::kDczEncoding).header("Vary", "Accept-Encoding, Available-Dictionary");
+  set_cached_body(services, response, std::move(delta));
   co_return response;
 }
 

@@ -11,16 +11,16 @@
 namespace cc::api::native {
 
 // The content that the client has.
-struct Dictionary {
+struct CompressionDictionary {
   std::string sha256;  // in hex
-  std::optional<Version> version;
+  std::optional<ReleaseNumber> release_number;
 };
 // Nothing unless the request asks for a difference. Malformed headers are ignored, as RFC 9651 requires.
-std::optional<Dictionary> dictionary_of(const http::Request& request);
+std::optional<CompressionDictionary> parse_dictionary_headers(const http::Request& request);
 
-// The result of `whole`. If that is the content of a release, a difference takes its place where this is possible and
+// The result of `full_response`. If that is the content of a release, a difference takes its place where this is possible and
 // pays. `owner`: of the request.
-Task<http::Response> as_difference(service::Context& context, identity::Owner owner, InstanceIdentity who,
-                                   Dictionary dictionary, Task<http::Response> whole);
+Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner, InstanceIdentity instance,
+                                   CompressionDictionary dictionary, Task<http::Response> full_response);
 
 }  // namespace cc::api::native

@@ -13,65 +13,65 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<http::Response>> get_draft(service::Context& context, const service::Call& call,
-                                       contract::DraftToRead wanted) {
-  CO_TRY(Draft draft, co_await service::read_draft(context, call, wanted.key));
+Task<Result<http::Response>> get_draft(service::ServiceContext& services, const service::RequestContext& ctx,
+                                       contract::ReadDraftRequest params) {
+  CO_TRY(Draft draft, co_await service::read_draft(services, ctx, params.address));
   const std::string revision = std::to_string(draft.revision);
-  const std::string tag = draft.md5.empty() ? revision + std::string(service::kMaskedTag) : revision;
-  const bool known = http::if_none_match_matches(wanted.if_none_match, tag);
-  http::Response response(known ? 304 : 200);
-  response.header("ETag", http::etag(tag))
+  const std::string tag = draft.md5.empty() ? revision + std::string(service::kMaskedEtagSuffix) : revision;
+  const bool not_modified = http::if_none_match_matches(params.if_none_match, tag);
+  http::Response response(not_modified ? 304 : 200);
+  response.header("ETag", http::format_etag(tag))
       .header("X-Config-Revision", revision)
-      .header("X-Config-Base-Version", std::to_string(draft.base_version));
-  if (known) co_return response;
+      .header("X-Config-Base-Version", std::to_string(draft.base_release));
+  if (not_modified) co_return response;
   if (draft.secret) response.header("X-Config-Secret", "true");
-  mark_user_content(response, media_type(draft.format))
+  mark_untrusted_content(response, media_type(draft.format))
       .header("X-Config-Format", to_string(draft.format))
       .header(draft.md5.empty() ? "X-Config-Masked" : "X-Config-Md5", draft.md5.empty() ? "true" : draft.md5)
       .body(std::move(draft.content));
   co_return response;
 }
 
-Task<Result<Reply<contract::SavedDraft>>> put_draft(service::Context& context, const service::Call& call,
-                                                    contract::DraftToSave draft, http::Request& request) {
-  CO_TRYV(check_document(request));
-  CO_TRY(const auto expected, expected_of(request));
-  CO_TRY(const service::SavedDraft saved, co_await service::save_draft(context, call,
-                                                                       {.key = std::move(draft.key),
+Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                    contract::SaveDraftRequest draft, http::Request& request) {
+  CO_TRYV(validate_document_body(request));
+  CO_TRY(const auto expected, parse_precondition(request));
+  CO_TRY(const service::DraftResult saved, co_await service::save_draft(services, ctx,
+                                                                       {.address = std::move(draft.address),
                                                                         .content = std::move(request.body),
                                                                         .format = draft.format,
                                                                         .expected = expected,
-                                                                        .base = draft.base_version,
+                                                                        .base_release = draft.base_release,
                                                                         .force = draft.force,
-                                                                        .may_be_empty = draft.may_be_empty}));
-  contract::SavedDraft body{.key = saved.key,
+                                                                        .allow_empty = draft.allow_empty}));
+  contract::SaveDraftResponse body{.address = saved.address,
                             .revision = saved.revision,
-                            .base_version = saved.base,
+                            .base_release = saved.base_release,
                             .md5 = saved.md5,
-                            .valid = !saved.problem,
-                            .warnings = contract::warnings_of(saved.warnings)};
-  if (saved.problem) body.problem = contract::Invalid{*saved.problem};
-  co_return Reply<contract::SavedDraft>{std::move(body), {.repeated = saved.repeated}};
+                            .valid = !saved.validation_error,
+                            .warnings = contract::to_warnings(saved.warnings)};
+  if (saved.validation_error) body.problem = contract::ValidationFailure{*saved.validation_error};
+  co_return Reply<contract::SaveDraftResponse>{std::move(body), {.repeated = saved.replayed}};
 }
 
-Task<Result<Reply<contract::DiscardedDraft>>> discard_draft(service::Context& context, const service::Call& call,
-                                                            contract::DraftToDiscard draft, http::Request& request) {
-  CO_TRY(const auto expected, expected_of(request));
-  CO_TRY(const service::SavedDraft discarded,
-         co_await service::discard_draft(context, call, draft.key, expected, draft.force));
-  co_return Reply<contract::DiscardedDraft>{{discarded.key, discarded.revision}, {.repeated = discarded.repeated}};
+Task<Result<Reply<contract::DiscardDraftResponse>>> discard_draft(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                            contract::DiscardDraftRequest draft, http::Request& request) {
+  CO_TRY(const auto expected, parse_precondition(request));
+  CO_TRY(const service::DraftResult discarded,
+         co_await service::discard_draft(services, ctx, draft.address, expected, draft.force));
+  co_return Reply<contract::DiscardDraftResponse>{{discarded.address, discarded.revision}, {.repeated = discarded.replayed}};
 }
 
-Task<Result<Page<Draft>>> list_drafts(service::Context& context, const service::Call& call,
-                                      contract::DraftFilter filter) {
-  return service::list_drafts(context, call, filter_of(std::move(filter.where)), std::move(filter.page));
+Task<Result<Page<Draft>>> list_drafts(service::ServiceContext& services, const service::RequestContext& ctx,
+                                      contract::ListDraftsRequest filter) {
+  return service::list_drafts(services, ctx, to_config_filter(std::move(filter.filter)), std::move(filter.page));
 }
 
 }  // namespace
 
-void add_draft_routes(Routes& routes) {
+void add_draft_routes(RouteRegistry& routes) {
   routes.serve(contract::kReadDraft, get_draft);
-  routes.describe(contract::kReadDraftHead);
+  routes.add_to_openapi(contract::kReadDraftHead);
   routes.serve(contract::kSaveDraft, put_draft);
   routes.serve(contract::kDiscardDraft, discard_draft);
   routes.serve(contract::kListDrafts, list_drafts);

@@ -9,16 +9,16 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<contract::Explanation>> explain_for_client(service::Context& context, const service::Call& call,
-                                                       contract::KeyToExplain wanted) {
+Task<Result<contract::ExplainKeyResponse>> explain_for_client(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                       contract::ExplainKeyRequest params) {
   co_return co_await service::explain_key(
-      context, call, wanted,
-      wanted.apollo_namespace.empty() ? service::select_merged_sources : apollo::select_namespace_sources);
+      services, ctx, params,
+      params.apollo_namespace.empty() ? service::select_merged_sources : apollo::select_namespace_sources);
 }
 
 }  // namespace
 
-void add_explain_routes(Routes& routes) {
+void add_explain_routes(RouteRegistry& routes) {
   routes.serve(contract::kExplainKey, explain_for_client);
   routes.serve(contract::kBlameConfig, service::blame_config);
 }

@@ -9,43 +9,43 @@
 namespace cc::api::native {
 namespace {
 
-Result<contract::Mappings> list_mappings(service::Context& context, const service::Call& call, contract::Nothing) {
-  TRY(const std::vector<Mapping> mappings, service::list_mappings(context, call));
-  contract::Mappings shown;
-  for (const Mapping& each : mappings)
-    shown.items.push_back(contract::shown_mapping(each));
-  return shown;
+Result<contract::ListMappingsResponse> list_mappings(service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+  TRY(const std::vector<Mapping> mappings, service::list_mappings(services, ctx));
+  contract::ListMappingsResponse response;
+  for (const Mapping& mapping : mappings)
+    response.items.push_back(contract::to_mapping_info(mapping));
+  return response;
 }
 
 // Completes the response. `after`: as for service::preview_mapping().
 template <class Body>
-Task<Result<Reply<Body>>> mapping_reply(service::Context& context, const service::Call& call, Mapping after, Body body,
+Task<Result<Reply<Body>>> mapping_reply(service::ServiceContext& services, const service::RequestContext& ctx, Mapping after, Body body,
                                         ReplyHead head) {
-  if (call.dry_run) {
-    CO_TRY(body.preview, co_await service::preview_mapping(context, call, std::move(after)));
-    head = {.also_after_dry_run = !body.preview.empty()};
+  if (ctx.dry_run) {
+    CO_TRY(body.preview, co_await service::preview_mapping(services, ctx, std::move(after)));
+    head = {.send_body_on_dry_run = !body.preview.empty()};
   }
   co_return Reply<Body>{std::move(body), std::move(head)};
 }
 
-Task<Result<Reply<contract::SavedMapping>>> put_mapping(service::Context& context, const service::Call& call,
+Task<Result<Reply<contract::PutMappingResponse>>> put_mapping(service::ServiceContext& services, const service::RequestContext& ctx,
                                                         Mapping mapping) {
-  CO_TRY(const auto done, co_await service::put_mapping(context, call, mapping));
-  const contract::SavedMapping saved{contract::shown_mapping(mapping), done.revision};
-  co_return co_await mapping_reply(context, call, mapping, saved, head_of(done));
+  CO_TRY(const auto result, co_await service::put_mapping(services, ctx, mapping));
+  const contract::PutMappingResponse saved{contract::to_mapping_info(mapping), result.revision};
+  co_return co_await mapping_reply(services, ctx, mapping, saved, make_reply_head(result));
 }
 
-Task<Result<Reply<contract::RemovedMapping>>> delete_mapping(service::Context& context, const service::Call& call,
-                                                             contract::MappedName which) {
-  CO_TRY(const auto done, co_await service::delete_mapping(context, call, which.kind, which.name));
-  const contract::RemovedMapping removed{std::string(to_string(which.kind)), which.name, done.revision};
-  const Mapping none{.kind = which.kind, .name = which.name, .target = {}};
-  co_return co_await mapping_reply(context, call, none, removed, head_of(done));
+Task<Result<Reply<contract::DeleteMappingResponse>>> delete_mapping(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                             contract::DeleteMappingRequest target) {
+  CO_TRY(const auto result, co_await service::delete_mapping(services, ctx, target.kind, target.name));
+  const contract::DeleteMappingResponse removed{std::string(to_string(target.kind)), target.name, result.revision};
+  const Mapping unmapped{.kind = target.kind, .name = target.name, .target = {}};
+  co_return co_await mapping_reply(services, ctx, unmapped, removed, make_reply_head(result));
 }
 
 }  // namespace
 
-void add_mapping_routes(Routes& routes) {
+void add_mapping_routes(RouteRegistry& routes) {
   routes.serve(contract::kListMappings, list_mappings);
   routes.serve(contract::kPutMapping, put_mapping);
   routes.serve(contract::kDeleteMapping, delete_mapping);

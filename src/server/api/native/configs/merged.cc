@@ -21,56 +21,56 @@ Result<std::optional<Format>> document_format(const std::optional<std::string>& 
   return fail(errors::MergedFormatInvalid{});
 }
 
-Result<std::string> merged_json(const service::Call& call, const service::PropertySources& sources, bool resolve,
-                                std::optional<Format> as, const std::vector<std::string>& left_out) {
-  FlatKeys written = service::merged_keys(sources);
+Result<std::string> merged_json(const service::RequestContext& ctx, const service::PropertySources& sources, bool resolve,
+                                std::optional<Format> output_format, const std::vector<std::string>& omitted) {
+  FlatKeys unresolved = service::merge_sources(sources);
   FlatKeys resolved;
   if (resolve) {
-    TRY(resolved, service::resolved_keys(sources, written));
+    TRY(resolved, service::resolve_source_placeholders(sources, unresolved));
   }
-  FlatKeys& keys = resolve ? resolved : written;
-  contract::Merged merged{.revision = service::revision_of(sources), .left_out = left_out};
+  FlatKeys& keys = resolve ? resolved : unresolved;
+  contract::ReadMergedResponse merged{.revision = service::max_source_revision(sources), .omitted_configs = omitted};
   merged.secret = service::has_secrets(sources);
   for (const service::PropertySource& source : sources)
     merged.sources.emplace_back(source.name);
-  if (as) {
-    TRY(merged.document, merged_document(service::document_texts(call, sources), *as, written, keys));
+  if (output_format) {
+    TRY(merged.document, render_merged_document(service::document_texts(ctx, sources), *output_format, unresolved, keys));
   }
   merged.keys.reserve(keys.size());
-  for (FlatKey& each : keys)
-    merged.keys.emplace_back(std::move(each.key), std::move(each.value));
+  for (FlatKey& entry : keys)
+    merged.keys.emplace_back(std::move(entry.key), std::move(entry.value));
   return json::serialize(contract::to_json(merged));
 }
 
-Task<Result<http::Response>> read_merged(service::Context& context, const service::Call& call,
-                                         contract::ConfigsToMerge wanted, http::Request& request) {
-  CO_TRY(const std::optional<Format> as, document_format(wanted.as));
-  service::SourcesRequest asked{.environment = std::move(wanted.environment),
-                                .applications = {std::move(wanted.application)},
-                                .cluster = std::move(wanted.cluster)};
-  if (wanted.profiles) asked.profiles = service::source_names_in(*wanted.profiles);
-  std::vector<std::string> left_out = service::choose_configs(context, call, wanted.configs, asked);
-  if (service::is_slow_to_select(context, call, asked) && request.defer()) co_return http::Response();
-  CO_TRYV(check_name(asked.cluster, "cluster", context.limits.name));
-  CO_TRYV(service::authorize_sources(context, call, asked));
-  CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
-  record_client(context, request, call, *found, kNativeProtocol);
-  left_out = service::without_sources(std::move(left_out), found->sources);
-  SharedBody body{.key = service::AnswerKey("merged"),
-                  .maker = call.owner(),
+Task<Result<http::Response>> read_merged(service::ServiceContext& services, const service::RequestContext& ctx,
+                                         contract::ReadMergedRequest params, http::Request& request) {
+  CO_TRY(const std::optional<Format> output_format, document_format(params.output_format));
+  service::SourcesRequest sources_request{.environment = std::move(params.environment),
+                                .applications = {std::move(params.application)},
+                                .cluster = std::move(params.cluster)};
+  if (params.profiles) sources_request.profiles = service::parse_name_list(*params.profiles);
+  std::vector<std::string> omitted = service::apply_config_selection(services, ctx, params.configs, sources_request);
+  if (service::is_selection_expensive(services, ctx, sources_request) && request.try_defer()) co_return http::Response();
+  CO_TRYV(validate_name(sources_request.cluster, "cluster", services.limits.max_name_bytes));
+  CO_TRYV(service::authorize_sources(services, ctx, sources_request));
+  CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, sources_request));
+  record_instance_read(services, request, ctx, *found, kNativeProtocol);
+  omitted = service::remove_selected_names(std::move(omitted), found->sources);
+  CachedBodySpec body{.cache_key = service::ResponseKey("merged"),
+                  .owner = ctx.owner(),
                   // A document needs the configs to be parsed again.
-                  .work = as ? service::kLargeResponse : service::bytes_to_merge(*found, wanted.resolve),
-                  .make = [&] { return merged_json(call, found->sources, wanted.resolve, as, left_out); }};
-  body.key.add(wanted.resolve ? "resolved" : "").add(as ? to_string(*as) : "").add_sources(found->key);
-  for (const std::string& name : left_out)
-    body.key.add(name);
-  co_return co_await shared_response(context, request, http::Response::json(200, {}), std::move(body));
+                  .estimated_bytes = output_format ? service::kLargeResponseBytes : service::estimate_merge_bytes(*found, params.resolve_placeholders),
+                  .build = [&] { return merged_json(ctx, found->sources, params.resolve_placeholders, output_format, omitted); }};
+  body.cache_key.add_parameter(params.resolve_placeholders ? "resolved" : "").add_parameter(output_format ? to_string(*output_format) : "").add_sources(found->cache_key);
+  for (const std::string& name : omitted)
+    body.cache_key.add_parameter(name);
+  co_return co_await make_cached_response(services, request, http::Response::json(200, {}), std::move(body));
 }
 
 }  // namespace
 
-void add_merged_routes(Routes& routes) {
-  routes.serve(contract::kReadMerged, read_merged, {.cost = http::Cost::bounded});
+void add_merged_routes(RouteRegistry& routes) {
+  routes.serve(contract::kReadMerged, read_merged, {.cost = http::HandlerCost::bounded});
 }
 
 }  // namespace cc::api::native

@@ -10,22 +10,22 @@ namespace {
 
 constexpr std::size_t kMaxPromotedValues = 15'000;
 
-Task<Result<Reply<contract::Promotion>>> promote(service::Context& context, service::Call& call,
-                                                 contract::PromotionRequest wanted) {
-  call.dry_run = wanted.dry_run;
-  CO_TRY(service::Promotion done, co_await service::promote(context, call, std::move(wanted)));
-  contract::Promotion& shown = done;
-  co_return Reply{std::move(shown), {.repeated = done.repeated}};
+Task<Result<Reply<contract::PromotionResponse>>> promote(service::ServiceContext& services, service::RequestContext& ctx,
+                                                 contract::PromotionRequest params) {
+  ctx.dry_run = params.dry_run;
+  CO_TRY(service::PromotionResult result, co_await service::promote(services, ctx, std::move(params)));
+  contract::PromotionResponse& body = result;
+  co_return Reply{std::move(body), {.repeated = result.replayed}};
 }
 
 }  // namespace
 
-void add_promote_routes(Routes& routes) {
+void add_promote_routes(RouteRegistry& routes) {
   routes.serve(contract::kPromote, promote,
-               {.limits = {.bytes = routes.context().limits.transfer, .values = kMaxPromotedValues}});
+               {.limits = {.max_bytes = routes.context().limits.max_transfer_bytes, .max_values = kMaxPromotedValues}});
   routes.serve(contract::kReadEnvironmentKeys,
-               [](service::Context& context, const service::Call& call, contract::Nothing) {
-                 return service::read_environment_keys(context, call);
+               [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+                 return service::read_environment_keys(services, ctx);
                });
   routes.serve(contract::kPutEnvironmentKeys, service::put_environment_keys);
 }

@@ -15,82 +15,82 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<Reply<contract::Committed>>> roll_back(service::Context& context, const service::Call& call,
-                                                   contract::RevisionToRollBack wanted) {
-  CO_TRY(const service::Change change, co_await service::roll_back_revision(context, call, std::move(wanted)));
-  co_return committed_reply(change);
+Task<Result<Reply<contract::CommitResponse>>> roll_back(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                   contract::RollBackRevisionRequest params) {
+  CO_TRY(const service::PublishResult change, co_await service::roll_back_revision(services, ctx, std::move(params)));
+  co_return make_commit_reply(change);
 }
 
-Task<Result<Reply<contract::Committed>>> roll_back_target(service::Context& context, const service::Call& call,
-                                                          contract::Rollback wanted) {
-  CO_TRY(const service::Change change, co_await service::roll_back_configs(context, call, std::move(wanted)));
-  co_return committed_reply(change);
+Task<Result<Reply<contract::CommitResponse>>> roll_back_target(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                          contract::RollbackRequest params) {
+  CO_TRY(const service::PublishResult change, co_await service::roll_back_configs(services, ctx, std::move(params)));
+  co_return make_commit_reply(change);
 }
 
 // --- waiting for the next commit ---
 
-struct AwaitedRevision {
+struct RevisionWatchParams {
   service::SessionPtr session;
   Revision after = 0;
-  Mono until;
-  service::ReadConsistency fresh;
+  SteadyTime deadline;
+  service::ReadConsistency consistency;
 };
 
-Result<AwaitedRevision> revision_in_query(service::Context& context, const http::Request& request) {
-  TRY(service::Call call, call_of(context, request));
-  contract::RevisionWait wanted;
-  TRYV(read_request(contract::kWatchRevisions, request, {}, &wanted, call));
-  TRYV(service::require_login(context, call, AuditAction::revision_watch));
-  AwaitedRevision awaited{.session = std::move(call.session), .until = context.clock.now(), .fresh = {}};
-  awaited.after = wanted.after.value_or(0);
-  if (wanted.wait) {
-    if (!wanted.after) return fail(errors::WaitWithoutAfter{});
-    TRY(const auto timeout, parse_wait(*wanted.wait));
-    awaited.until += timeout;
+Result<RevisionWatchParams> parse_revision_watch(service::ServiceContext& services, const http::Request& request) {
+  TRY(service::RequestContext ctx, authenticate(services, request));
+  contract::WatchRevisionsRequest params;
+  TRYV(decode_request(contract::kWatchRevisions, request, {}, &params, ctx));
+  TRYV(service::require_login(services, ctx, AuditAction::revision_watch));
+  RevisionWatchParams watch_params{.session = std::move(ctx.session), .deadline = services.clock.now(), .consistency = {}};
+  watch_params.after = params.after_revision.value_or(0);
+  if (params.wait_timeout) {
+    if (!params.after_revision) return fail(errors::WaitWithoutAfter{});
+    TRY(const auto timeout, parse_wait(*params.wait_timeout));
+    watch_params.deadline += timeout;
   }
-  TRY(awaited.fresh, consistency_of(request));
-  return awaited;
+  TRY(watch_params.consistency, parse_consistency(request));
+  return watch_params;
 }
 
-http::Response revision_answer(const service::Context& context, const http::Request& request,
-                               const Result<contract::NewestRevision>& revision) {
+http::Response revision_response(const service::ServiceContext& services, const http::Request& request,
+                               const Result<contract::WatchRevisionsResponse>& revision) {
   http::Response response = revision ? json_response(200, contract::to_json(*revision))
                                      : http::Response::error(revision.error(), request.request_id);
-  mark_stale(context, response);
+  mark_if_stale(services, response);
   return response;
 }
 
 // The frame of this coroutine is the memory cost of a waiting client.
-Task<http::Response> wait_and_answer(service::Context& context, http::Request& request, service::SessionPtr session,
-                                     Revision after, Mono until) {
-  service::RevisionWatch watch(context, std::move(session), after);
-  while (watch.must_wait(until))
-    co_await watch.sleep();
+Task<http::Response> wait_for_revision(service::ServiceContext& services, http::Request& request, service::SessionPtr session,
+                                     Revision after, SteadyTime deadline) {
+  service::RevisionWatch watch(services, std::move(session), after);
+  while (watch.prepare_wait(deadline))
+    co_await watch.async_wait();
   const auto revision = watch.revision();
-  co_await service::await_settled(context, context.view.revision());
-  co_return revision_answer(context, request, revision);
+  co_await service::await_propagation(services, services.view.revision());
+  co_return revision_response(services, request, revision);
 }
 
-Task<http::Response> catch_up_with_revision(service::Context& context, http::Request& request,
-                                            AwaitedRevision awaited) {
-  const Mono deadline = context.clock.now() + context.timeout;
-  if (auto fresh = co_await service::await_consistency(context, awaited.session, deadline, awaited.fresh); !fresh)
-    co_return revision_answer(context, request, fail(std::move(fresh).error()));
-  co_return co_await wait_and_answer(context, request, std::move(awaited.session), awaited.after, awaited.until);
+Task<http::Response> catch_up_with_revision(service::ServiceContext& services, http::Request& request,
+                                            RevisionWatchParams watch_params) {
+  const SteadyTime deadline = services.clock.now() + services.request_timeout;
+  if (auto caught_up = co_await service::await_consistency(services, watch_params.session, deadline, watch_params.consistency); !caught_up)
+    co_return revision_response(services, request, fail(std::move(caught_up).error()));
+  co_return co_await wait_for_revision(services, request, std::move(watch_params.session), watch_params.after, watch_params.deadline);
 }
 
-Task<http::Response> watch_revisions(service::Context& context, http::Request& request) {
-  auto awaited = revision_in_query(context, request);
-  if (!awaited) return ready(http::Response::error(awaited.error(), request.request_id));
-  awaited->until = request.begin_to_wait(awaited->until);
-  if (awaited->fresh.asked()) return catch_up_with_revision(context, request, *std::move(awaited));
-  return wait_and_answer(context, request, std::move(awaited->session), awaited->after, awaited->until);
+Task<http::Response> watch_revisions(service::ServiceContext& services, http::Request& request) {
+  auto watch_params = parse_revision_watch(services, request);
+  if (!watch_params) return make_ready_response(http::Response::error(watch_params.error(), request.request_id));
+  watch_params->deadline = request.start_long_poll(watch_params->deadline);
+  if (watch_params->consistency.is_requested()) return catch_up_with_revision(services, request, *std::move(watch_params));
+  return wait_for_revision(services, request, std::move(watch_params->session), watch_params->after, watch_params->deadline);
 }
 
 }  // namespace
 
-void add_revision_routes(Routes& routes) {
-  routes.serve_by_hand(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.context())));
+void add_revision_routes(RouteRegistry& routes) {
+  routes.serve_raw(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.context())));
   routes.serve(contract::kReadRevision, service::describe_revision);
   routes.serve(contract::kRollBackRevision, roll_back);
   routes.serve(contract::kListRecentChanges, service::list_recent_changes);

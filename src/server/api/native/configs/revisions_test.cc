@@ -10,21 +10,21 @@ using http::Method;
 
 class RevisionWatch : public testing::Test {
  protected:
-  Revision newest() { return api.node.view().revision(); }
+  Revision latest() { return api.node.view().revision(); }
   static std::string after(Revision revision, const std::string& wait = "30s") {
     return "/v1/revisions?after=" + std::to_string(revision) + "&wait=" + wait;
   }
   static Revision revision_in(const http::Response& response) {
     EXPECT_EQ(response.status, 200u) << response.bytes();
-    return json_of(response).at("revision").to_number<Revision>();
+    return json_body(response).at("revision").to_number<Revision>();
   }
 
   TestApi api;
 };
 
 TEST_F(RevisionWatch, ReturnsTheLatestRevisionWithoutAfter) {
-  EXPECT_EQ(revision_in(api.get("/v1/revisions")), newest());
-  EXPECT_EQ(revision_in(api.get(after(newest() - 1))), newest());
+  EXPECT_EQ(revision_in(api.get("/v1/revisions")), latest());
+  EXPECT_EQ(revision_in(api.get(after(latest() - 1))), latest());
 }
 
 TEST_F(RevisionWatch, EndsWithEveryKindOfCommit) {
@@ -38,45 +38,45 @@ TEST_F(RevisionWatch, EndsWithEveryKindOfCommit) {
       [&] { return api.put("/v1/environments/prod", R"({"description":"x"})"); },
       [&] { return api.put("/v1/applications/shop", R"({"description":"x"})"); }};
   for (const auto& change : changes) {
-    auto waiting = api.start(Method::get, after(newest()));
-    EXPECT_FALSE(waiting->done());
-    const auto answer = change();
-    ASSERT_LT(answer.status, 300u) << answer.bytes();
-    EXPECT_EQ(revision_in(waiting->value()), newest());
+    auto watch_params = api.start(Method::get, after(latest()));
+    EXPECT_FALSE(watch_params->done());
+    const auto response = change();
+    ASSERT_LT(response.status, 300u) << response.bytes();
+    EXPECT_EQ(revision_in(watch_params->value()), latest());
   }
 }
 
 TEST_F(RevisionWatch, ReturnsTheRevisionOfTheClientAfterATimeout) {
-  auto waiting = api.start(Method::get, after(newest() + 7, "5ms"));
+  auto watch_params = api.start(Method::get, after(latest() + 7, "5ms"));
   api.node.clock().advance(std::chrono::milliseconds(5));
-  EXPECT_EQ(revision_in(waiting->value()), newest() + 7);
-  EXPECT_EQ(revision_in(api.get(after(newest(), "0s"))), newest());
-  EXPECT_EQ(api.node.view().waiters(), 0u);
+  EXPECT_EQ(revision_in(watch_params->value()), latest() + 7);
+  EXPECT_EQ(revision_in(api.get(after(latest(), "0s"))), latest());
+  EXPECT_EQ(api.node.view().waiter_count(), 0u);
 }
 
 TEST_F(RevisionWatch, EndsWithTheSessionAndWithTheNode) {
-  api.node.user("zhang", {});
-  const std::string token = api.node.token("zhang");
-  auto waiting = api.start(Method::get, after(newest()), "", {}, token);
+  api.node.create_user("zhang", {});
+  const std::string token = api.node.make_bearer_token("zhang");
+  auto watch_params = api.start(Method::get, after(latest()), "", {}, token);
   log::Command command;
   command.mutable_revoke_token()->set_token_id(api.node.last_token_id());
   command.mutable_revoke_token()->set_user("zhang");
   command.mutable_revoke_token()->set_expires_ms(
-      (api.node.clock().wall() + std::chrono::hours(1)).time_since_epoch().count());
-  api.node.must(std::move(command));
-  EXPECT_EQ(waiting->value().status, 401u);
+      (api.node.clock().wall_time() + std::chrono::hours(1)).time_since_epoch().count());
+  api.node.must_propose(std::move(command));
+  EXPECT_EQ(watch_params->value().status, 401u);
 
-  auto last = api.start(Method::get, after(newest()));
-  service::stop_waiting(api.node.context());
-  EXPECT_EQ(revision_in(last->value()), newest());
+  auto last = api.start(Method::get, after(latest()));
+  service::cancel_all_waits(api.node.context());
+  EXPECT_EQ(revision_in(last->value()), latest());
 }
 
 TEST_F(RevisionWatch, WaitsForTheLargestNumber) {
-  auto waiting = api.start(Method::get, "/v1/revisions?after=18446744073709551615&wait=30s");
+  auto watch_params = api.start(Method::get, "/v1/revisions?after=18446744073709551615&wait=30s");
   api.put("/v1/configs/dev/shop/default/a", "1");
-  EXPECT_FALSE(waiting->done());
-  waiting->cancel();
-  api.node.until([&] { return waiting->done(); });
+  EXPECT_FALSE(watch_params->done());
+  watch_params->cancel();
+  api.node.run_until([&] { return watch_params->done(); });
 }
 
 TEST_F(RevisionWatch, RejectsInvalidParameters) {
@@ -86,10 +86,10 @@ TEST_F(RevisionWatch, RejectsInvalidParameters) {
 }
 
 TEST_F(RevisionWatch, SupportsReadConsistency) {
-  auto waiting = api.start(Method::get, "/v1/revisions?min_revision=" + std::to_string(newest() + 1));
-  EXPECT_FALSE(waiting->done());
+  auto watch_params = api.start(Method::get, "/v1/revisions?min_revision=" + std::to_string(latest() + 1));
+  EXPECT_FALSE(watch_params->done());
   api.put("/v1/configs/dev/shop/default/a", "1");
-  EXPECT_EQ(revision_in(waiting->value()), newest());
+  EXPECT_EQ(revision_in(watch_params->value()), latest());
 }
 
 }  // namespace

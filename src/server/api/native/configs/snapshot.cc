@@ -20,24 +20,24 @@ namespace {
 // The request of a program, from its arrival until its response.
 class SnapshotPoll {
  public:
-  SnapshotPoll(service::Context& context, http::Request& request) : context_(context), request_(request) {}
+  SnapshotPoll(service::ServiceContext& services, http::Request& request) : services_(services), request_(request) {}
 
   Task<Result<http::Response>> run() {
-    CO_TRY(call_, call_of(context_, request_, Fingerprint::by_handler));
-    CO_TRYV(read_request(contract::kFollowConfigs, request_, {}, &wanted_, call_));
-    CO_TRY(const std::chrono::milliseconds wait, parse_wait(wanted_.wait.empty() ? "0s" : wanted_.wait));
-    const Mono until = context_.clock.now() + wait;
-    if (service::is_slow_to_select(context_, call_, service::sources_of_snapshot(context_, call_, wanted_)) &&
-        request_.defer())
+    CO_TRY(ctx_, authenticate(services_, request_, FingerprintSource::handler));
+    CO_TRYV(decode_request(contract::kFollowConfigs, request_, {}, &params_, ctx_));
+    CO_TRY(const std::chrono::milliseconds wait, parse_wait(params_.wait_timeout.empty() ? "0s" : params_.wait_timeout));
+    const SteadyTime deadline = services_.clock.now() + wait;
+    if (service::is_selection_expensive(services_, ctx_, service::make_sources_request(services_, ctx_, params_)) &&
+        request_.try_defer())
       co_return http::Response();
     // Only a node that has all changes can tell that the program's snapshot is not newer than its own.
-    if (!wanted_.after.empty() && !service::known_cursor(context_, wanted_.after)) CO_TRYV(co_await catch_up());
-    const auto had = service::known_cursor(context_, wanted_.after);
+    if (!params_.after_cursor.empty() && !service::parse_snapshot_cursor(services_, params_.after_cursor)) CO_TRYV(co_await catch_up());
+    const auto client_cursor = service::parse_snapshot_cursor(services_, params_.after_cursor);
 
-    CO_TRY(snapshot_, co_await service::take_snapshot(context_, call_, wanted_));
-    CO_TRYV(service::report_snapshot(context_, call_, requester(), wanted_, snapshot_));
-    if (had && wait.count() != 0 && had->releases == snapshot_.cursor.releases) {
-      CO_TRY(const bool has_changed, co_await wait_for_change(*had, until));
+    CO_TRY(snapshot_, co_await service::take_snapshot(services_, ctx_, params_));
+    CO_TRYV(service::record_snapshot_report(services_, ctx_, requester(), params_, snapshot_));
+    if (client_cursor && wait.count() != 0 && client_cursor->release_hashes == snapshot_.cursor.release_hashes) {
+      CO_TRY(const bool has_changed, co_await wait_for_change(*client_cursor, deadline));
       if (!has_changed) co_return http::Response(204);
     }
     co_return co_await respond();
@@ -45,85 +45,85 @@ class SnapshotPoll {
 
  private:
   service::Requester requester() const {
-    return requester_of(request_, *call_.caller, kNativeProtocol, call_.instance);
+    return make_requester(request_, *ctx_.caller, kNativeProtocol, ctx_.instance);
   }
 
   Task<Result<>> catch_up() {
-    CO_TRY(const Authorization authorization, authorization_of(context_, request_));
-    CO_TRY(call_, co_await await_read_consistency(context_, call_, request_, authorization.view(), {.strong = true}));
+    CO_TRY(const Authorization authorization, extract_authorization(services_, request_));
+    CO_TRY(ctx_, co_await await_read_consistency(services_, ctx_, request_, authorization.view(), {.strong = true}));
     co_return Result<>();
   }
 
   // Leaves the newest snapshot in snapshot_.
-  Task<Result<bool>> wait_for_change(const service::SnapshotCursor& had, Mono until) {
-    until = request_.begin_to_wait(until, {"X-Config-Instance", "X-Config-Labels", "User-Agent", "Accept-Encoding"});
+  Task<Result<bool>> wait_for_change(const service::SnapshotCursor& client_cursor, SteadyTime deadline) {
+    deadline = request_.start_long_poll(deadline, {"X-Config-Instance", "X-Config-Labels", "User-Agent", "Accept-Encoding"});
     service::InstanceWait instance;
     {
-      std::vector<view::Interest> configs;
-      for (std::string& key : service::configs_of_snapshot(snapshot_))
-        configs.push_back({.text = std::move(key), .after = snapshot_.taken_at});
-      instance.add(context_, requester(), configs, service::ChangeQuestion::Kind::long_poll);
+      std::vector<view::WatchKey> configs;
+      for (std::string& address : service::snapshot_addresses(snapshot_))
+        configs.push_back({.address = std::move(address), .after_revision = snapshot_.view_revision});
+      instance.add(services_, requester(), configs, service::PollRequest::Kind::long_poll);
     }
-    service::Watch watch(context_, call_.session, call_.instance,
-                         service::interests_of_snapshot(context_, call_, wanted_, snapshot_), std::move(instance));
-    until = watch.end_of_wait(until);
+    service::Watch watch(services_, ctx_.session, ctx_.instance,
+                         service::snapshot_watch_keys(services_, ctx_, params_, snapshot_), std::move(instance));
+    deadline = watch.clamp_deadline(deadline);
     for (;;) {
       snapshot_ = {};
-      const Mono next_check = std::min<Mono>(until, context_.clock.now() + kFreshnessCheck);
-      while (watch.must_wait(next_check))
-        co_await watch.sleep();
-      if (watch.refused()) co_return fail(*watch.refused());
-      if (watch.stopping()) co_return fail(errors::NodeStoppingUseAnother{});
-      if (watch.has_changes() || watch.caller() != call_.caller) {
-        call_.caller = watch.caller();
-        call_.deadline = context_.clock.now() + context_.timeout;
-        CO_TRY(snapshot_, co_await service::take_snapshot(context_, call_, wanted_));
-        if (snapshot_.cursor.releases != had.releases) co_return true;
-        watch.advance(snapshot_.taken_at);
+      const SteadyTime next_check = std::min<SteadyTime>(deadline, services_.clock.now() + kStalenessCheckInterval);
+      while (watch.prepare_wait(next_check))
+        co_await watch.async_wait();
+      if (watch.error()) co_return fail(*watch.error());
+      if (watch.is_stopping()) co_return fail(errors::NodeStoppingUseAnother{});
+      if (watch.has_changes() || watch.caller() != ctx_.caller) {
+        ctx_.caller = watch.caller();
+        ctx_.deadline = services_.clock.now() + services_.request_timeout;
+        CO_TRY(snapshot_, co_await service::take_snapshot(services_, ctx_, params_));
+        if (snapshot_.cursor.release_hashes != client_cursor.release_hashes) co_return true;
+        watch.advance(snapshot_.view_revision);
       }
-      if (context_.clock.now() >= until || context_.group->stale() || context_.timeline != had.timeline)
+      if (services_.clock.now() >= deadline || services_.cluster->is_stale() || services_.timeline != client_cursor.timeline)
         co_return false;
     }
   }
 
   Task<Result<http::Response>> respond() {
-    const bool is_start = wanted_.applied.empty() && wanted_.refusal.empty();
-    service::note_reads(context_, requester(), service::configs_of_snapshot(snapshot_), is_start);
-    SharedBody body{.key = service::AnswerKey("snapshot"),
-                    .maker = call_.owner(),
-                    .work = kCostOfParsing * service::bytes_to_merge(*snapshot_.selected, wanted_.resolve),
-                    .make = [this] { return service::snapshot_json(call_, snapshot_, wanted_.resolve); }};
-    body.key.add(wanted_.resolve ? "resolved" : "").add_sources(snapshot_.selected->key);
-    body.key.add_version(snapshot_.cursor.text());
-    auto response = co_await shared_response(context_, request_, http::Response::json(200, {}), std::move(body));
-    if (!service::is_all_settled(context_)) co_await service::await_settled(context_, snapshot_.cursor.revision);
+    const bool is_start = params_.applied_cursor.empty() && params_.refusal_reason.empty();
+    service::record_reads(services_, requester(), service::snapshot_addresses(snapshot_), is_start);
+    CachedBodySpec body{.cache_key = service::ResponseKey("snapshot"),
+                    .owner = ctx_.owner(),
+                    .estimated_bytes = kParseCostFactor * service::estimate_merge_bytes(*snapshot_.selection, params_.resolve_placeholders),
+                    .build = [this] { return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders); }};
+    body.cache_key.add_parameter(params_.resolve_placeholders ? "resolved" : "").add_sources(snapshot_.selection->cache_key);
+    body.cache_key.add_version(snapshot_.cursor.to_string());
+    auto response = co_await make_cached_response(services_, request_, http::Response::json(200, {}), std::move(body));
+    if (!service::is_fully_propagated(services_)) co_await service::await_propagation(services_, snapshot_.cursor.revision);
     co_return response;
   }
 
-  static constexpr std::uint64_t kCostOfParsing = 16;  // against copying: the types need the configs to be parsed again
+  static constexpr std::uint64_t kParseCostFactor = 16;  // against copying: the types need the configs to be parsed again
 
-  service::Context& context_;
+  service::ServiceContext& services_;
   http::Request& request_;
-  service::Call call_;
-  contract::SnapshotRequest wanted_;
+  service::RequestContext ctx_;
+  contract::SnapshotRequest params_;
   service::Snapshot snapshot_;
 };
 
-Task<http::Response> follow_configs(service::Context& context, http::Request& request) {
-  SnapshotPoll poll(context, request);
+Task<http::Response> follow_configs(service::ServiceContext& services, http::Request& request) {
+  SnapshotPoll poll(services, request);
   Result<http::Response> result = co_await poll.run();
   http::Response response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
-  mark_stale(context, response);
+  mark_if_stale(services, response);
   co_return response;
 }
 
 }  // namespace
 
-void add_snapshot_routes(Routes& routes) {
-  routes.serve_by_hand(
+void add_snapshot_routes(RouteRegistry& routes) {
+  routes.serve_raw(
       contract::kFollowConfigs,
-      [&context = routes.context()](http::Request& request) { return follow_configs(context, request); },
-      http::Cost::bounded);
+      [&services = routes.context()](http::Request& request) { return follow_configs(services, request); },
+      http::HandlerCost::bounded);
 }
 
 }  // namespace cc::api::native

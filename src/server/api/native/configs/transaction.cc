@@ -10,33 +10,33 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<Reply<contract::Committed>>> write_all(service::Context& context, const service::Call& call,
-                                                   contract::ConfigWrites writes) {
-  service::Transaction transaction{.writes = {}, .comment = std::move(writes.comment), .reads = {}};
+Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                   contract::WriteConfigsRequest writes) {
+  service::Transaction transaction{.writes = {}, .comment = std::move(writes.comment), .read_set = {}};
   for (contract::ConfigWrite& write : writes.configs) {
-    if (write.remove && call.caller->may(Permission::read, write.key.environment, write.key.application)) {
-      const std::string key = write.key.to_string();
-      const view::PackedRelease* const release = context.view.look_up(key);
-      if (release == nullptr || release->deleted()) co_return fail(errors::ConfigToDeleteNotFound{.key = key});
+    if (write.remove && ctx.caller->has_permission(Permission::read, write.address.environment, write.address.application)) {
+      const std::string address = write.address.to_string();
+      const view::PackedRelease* const release = services.view.find_packed(address);
+      if (release == nullptr || release->deleted()) co_return fail(errors::ConfigToDeleteNotFound{.key = address});
     }
-    transaction.writes.push_back({.key = std::move(write.key),
+    transaction.writes.push_back({.address = std::move(write.address),
                                   .remove = write.remove,
                                   .content = std::move(write.content).value_or(""),
                                   .format = write.format,
                                   .flags = {},
                                   .expected = write.if_match,
-                                  .draft = write.draft_revision,
-                                  .may_be_empty = write.may_be_empty.value_or(false)});
+                                  .draft_revision = write.draft_revision,
+                                  .allow_empty = write.allow_empty.value_or(false)});
   }
-  CO_TRY(const service::Change change, co_await service::write_configs(context, call, std::move(transaction)));
-  co_return committed_reply(change);
+  CO_TRY(const service::PublishResult change, co_await service::commit_transaction(services, ctx, std::move(transaction)));
+  co_return make_commit_reply(change);
 }
 
 }  // namespace
 
-void add_transaction_routes(Routes& routes) {
-  routes.serve(contract::kWriteConfigs, write_all,
-               {.limits = {.bytes = routes.context().limits.transfer, .values = 10 * contract::ConfigWrites::kMax}});
+void add_transaction_routes(RouteRegistry& routes) {
+  routes.serve(contract::kWriteConfigs, handle_write_configs,
+               {.limits = {.max_bytes = routes.context().limits.max_transfer_bytes, .max_values = 10 * contract::WriteConfigsRequest::kMaxWrites}});
 }
 
 }  // namespace cc::api::native

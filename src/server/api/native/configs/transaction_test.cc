@@ -12,37 +12,37 @@ using testing::HasSubstr;
 
 constexpr auto kConfigs = "/v1/configs";
 
-Revision number_of_commit(const http::Response& response) {
-  return json_of(response).at("revision").to_number<Revision>();
+Revision commit_revision(const http::Response& response) {
+  return json_body(response).at("revision").to_number<Revision>();
 }
 
-std::string content_of(TestApi& api, const std::string& key) {
-  const auto answer = api.get("/v1/configs/" + key);
-  return answer.status == 200 ? std::string(answer.bytes()) : std::to_string(answer.status);
+std::string read_content(TestApi& api, const std::string& key) {
+  const auto response = api.get("/v1/configs/" + key);
+  return response.status == 200 ? std::string(response.bytes()) : std::to_string(response.status);
 }
 
 TEST(Transaction, PublishesAndDeletesInOneCommit) {
   TestApi api;
   api.put("/v1/configs/dev/shop/default/old.txt", "x");
-  const auto answer = api.post("/v1/configs?comment=move", R"({"configs": [
+  const auto response = api.post("/v1/configs?comment=move", R"({"configs": [
     {"key": "dev/shop/default/a.yaml", "content": "a: 1\n"},
     {"key": "dev/pay/default/b", "content": "{}", "format": "json"},
     {"key": "dev/shop/default/old.txt", "delete": true}]})");
-  ASSERT_EQ(answer.status, 200u) << answer.bytes();
-  const auto published = json_of(answer).at("published").as_array();
+  ASSERT_EQ(response.status, 200u) << response.bytes();
+  const auto published = json_body(response).at("published").as_array();
   ASSERT_EQ(published.size(), 3u);
-  for (const auto& one : published)
-    EXPECT_EQ(one.at("revision").to_number<Revision>(), number_of_commit(answer));
-  EXPECT_EQ(content_of(api, "dev/shop/default/a.yaml"), "a: 1\n");
+  for (const auto& config : published)
+    EXPECT_EQ(config.at("revision").to_number<Revision>(), commit_revision(response));
+  EXPECT_EQ(read_content(api, "dev/shop/default/a.yaml"), "a: 1\n");
   EXPECT_EQ(api.get("/v1/configs/dev/pay/default/b").header("X-Config-Format"), "json");
-  EXPECT_EQ(content_of(api, "dev/shop/default/old.txt"), "404");
+  EXPECT_EQ(read_content(api, "dev/shop/default/old.txt"), "404");
   const auto history = api.get("/v1/releases/dev/shop/default/a.yaml");
-  EXPECT_EQ(json_of(history).at("items").at(0).at("comment").as_string(), "move");
+  EXPECT_EQ(json_body(history).at("items").at(0).at("comment").as_string(), "move");
 }
 
 TEST(Transaction, ChangesNothingIfOneChangeIsInvalid) {
   TestApi api;
-  const Revision first = number_of_commit(api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n"));
+  const Revision first = commit_revision(api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n"));
   api.put("/v1/configs/dev/shop/default/a.yaml", "a: 2\n");
   const auto others = [&](const std::string& last) {
     return R"({"configs": [{"key": "dev/shop/default/new.txt", "content": "x"}, )" + last + "]}";
@@ -67,13 +67,13 @@ TEST(Transaction, ChangesNothingIfOneChangeIsInvalid) {
        "unknown member \\\"comment\\\""},
       {R"({"key": "nowhere/shop/default/a.yaml", "content": "a: 3\n"})", 404, "nowhere"},
   };
-  for (const Case& each : cases) {
-    const auto answer = api.post(kConfigs, others(each.last));
-    EXPECT_EQ(answer.status, each.status) << answer.bytes();
-    EXPECT_THAT(std::string(answer.bytes()), HasSubstr(each.message));
-    EXPECT_EQ(content_of(api, "dev/shop/default/new.txt"), "404") << each.last;
+  for (const Case& test_case : cases) {
+    const auto response = api.post(kConfigs, others(test_case.last));
+    EXPECT_EQ(response.status, test_case.status) << response.bytes();
+    EXPECT_THAT(std::string(response.bytes()), HasSubstr(test_case.message));
+    EXPECT_EQ(read_content(api, "dev/shop/default/new.txt"), "404") << test_case.last;
   }
-  EXPECT_EQ(content_of(api, "dev/shop/default/a.yaml"), "a: 2\n");
+  EXPECT_EQ(read_content(api, "dev/shop/default/a.yaml"), "a: 2\n");
 }
 
 class SeveralDrafts : public testing::Test {
@@ -83,27 +83,27 @@ class SeveralDrafts : public testing::Test {
     const auto saved = api.put("/v1/drafts/dev/shop/default/" + name, content);
     EXPECT_EQ(saved.status, 200u) << saved.bytes();
     return R"({"key": "dev/shop/default/)" + name + R"(", "draft_revision": )" +
-           std::to_string(number_of_commit(saved)) + more + "}";
+           std::to_string(commit_revision(saved)) + more + "}";
   }
   http::Response publish(const std::vector<std::string>& items) {
     return api.post(kConfigs, R"({"configs": [)" + fmt::format("{}", fmt::join(items, ", ")) + "]}");
   }
-  std::string content(const std::string& name) { return content_of(api, "dev/shop/default/" + name); }
+  std::string content(const std::string& name) { return read_content(api, "dev/shop/default/" + name); }
 
   TestApi api;
 };
 
 TEST_F(SeveralDrafts, ArePublishedInOneCommit) {
   api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n");
-  const auto answer = publish(
+  const auto response = publish(
       {save("a.yaml", "a: 2\n"), save("b.json", "{}"), R"({"key": "dev/shop/default/c", "content": "beside them"})"});
-  ASSERT_EQ(answer.status, 200u) << answer.bytes();
-  for (const auto& one : json_of(answer).at("published").as_array())
-    EXPECT_EQ(one.at("revision").to_number<Revision>(), number_of_commit(answer));
+  ASSERT_EQ(response.status, 200u) << response.bytes();
+  for (const auto& config : json_body(response).at("published").as_array())
+    EXPECT_EQ(config.at("revision").to_number<Revision>(), commit_revision(response));
   EXPECT_EQ(content("a.yaml"), "a: 2\n");
   EXPECT_EQ(content("b.json"), "{}");
   EXPECT_EQ(content("c"), "beside them");
-  EXPECT_EQ(json_of(api.get("/v1/drafts")).at("items").as_array().size(), 0u);
+  EXPECT_EQ(json_body(api.get("/v1/drafts")).at("items").as_array().size(), 0u);
 }
 
 TEST_F(SeveralDrafts, AreAllKeptIfOneHasChangedOrIsInvalid) {
@@ -112,19 +112,19 @@ TEST_F(SeveralDrafts, AreAllKeptIfOneHasChangedOrIsInvalid) {
   const auto late = publish({other, seen});
   EXPECT_EQ(late.status, 412u) << late.bytes();
   EXPECT_THAT(std::string(late.bytes()), HasSubstr("dev/shop/default/a.yaml"));
-  const auto broken = publish({other, save("a.yaml", "a: [")});
-  EXPECT_EQ(broken.status, 400u);
-  EXPECT_THAT(error_message(broken), HasReason("syntax_error", {{"context", "dev/shop/default/a.yaml"}}));
+  const auto parse_error = publish({other, save("a.yaml", "a: [")});
+  EXPECT_EQ(parse_error.status, 400u);
+  EXPECT_THAT(error_message(parse_error), HasReason("syntax_error", {{"context", "dev/shop/default/a.yaml"}}));
   EXPECT_EQ(content("b.yaml"), "404");
-  EXPECT_EQ(json_of(api.get("/v1/drafts")).at("items").as_array().size(), 2u);
+  EXPECT_EQ(json_body(api.get("/v1/drafts")).at("items").as_array().size(), 2u);
 }
 
 TEST_F(SeveralDrafts, DoNotReplaceANewerRelease) {
   const std::string draft = save("a.yaml", "a: 1\n");
-  const Revision newer = number_of_commit(api.put("/v1/configs/dev/shop/default/a.yaml?comment=urgent", "a: 9\n"));
-  const auto refused = publish({draft});
-  EXPECT_EQ(refused.status, 412u);
-  EXPECT_EQ(json_of(refused).at("error").at("details").at("comment").as_string(), "urgent");
+  const Revision newer = commit_revision(api.put("/v1/configs/dev/shop/default/a.yaml?comment=urgent", "a: 9\n"));
+  const auto rejection = publish({draft});
+  EXPECT_EQ(rejection.status, 412u);
+  EXPECT_EQ(json_body(rejection).at("error").at("details").at("comment").as_string(), "urgent");
   const std::string seen = draft.substr(0, draft.size() - 1) + R"(, "if_match": )" + std::to_string(newer) + "}";
   EXPECT_EQ(publish({seen}).status, 200u);
   EXPECT_EQ(content("a.yaml"), "a: 1\n");

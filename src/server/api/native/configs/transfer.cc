@@ -13,94 +13,94 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<http::Chunk>> next_of(service::Context& context, identity::Owner owner, service::ExportPtr exporting) {
-  CO_TRY(std::string bytes, co_await service::next_piece(context, std::move(owner), *exporting, http::Chunk::kEnough));
-  co_return http::Chunk{.bytes = std::move(bytes), .last = exporting->finished()};
+Task<Result<http::Chunk>> next_export_chunk(service::ServiceContext& services, identity::Owner owner, service::ExportStreamPtr exporter) {
+  CO_TRY(std::string bytes, co_await service::read_export_chunk(services, std::move(owner), *exporter, http::Chunk::kTargetBytes));
+  co_return http::Chunk{.bytes = std::move(bytes), .last = exporter->is_finished()};
 }
 
-Task<Result<http::Response>> send_export(service::Context& context, const service::Call& call,
-                                         contract::ExportedApplication what, http::Request& request) {
-  CO_TRY(const service::ExportPtr exporting,
-         co_await service::export_configs(context, call, what.environment, what.application));
+Task<Result<http::Response>> send_export(service::ServiceContext& services, const service::RequestContext& ctx,
+                                         contract::ExportApplicationRequest params, http::Request& request) {
+  CO_TRY(const service::ExportStreamPtr exporter,
+         co_await service::export_configs(services, ctx, params.environment, params.application));
   // One chunk, the config at its end, and the buffers of the compression.
-  CO_TRYV(request.reserve_answer(2 * http::Chunk::kEnough + exporting->largest()));
+  CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + exporter->max_config_bytes()));
   http::Response response(200);
   response.header("Content-Type", "application/zip");
   co_return co_await http::stream_chunks(
-      std::move(response), [&context, owner = call.owner(), exporting] { return next_of(context, owner, exporting); });
+      std::move(response), [&services, owner = ctx.owner(), exporter] { return next_export_chunk(services, owner, exporter); });
 }
 
 std::vector<std::string> printable_names(std::vector<std::string> names) {
   for (std::string& name : names)
-    name = printable(name);
+    name = escape_unprintable(name);
   return names;
 }
 
-contract::Imported shown_import(const service::Imported& done, bool is_migration) {
-  contract::Imported shown{.revision = done.revision,
+contract::ImportResponse to_import_response(const service::ImportResult& result, bool is_migration) {
+  contract::ImportResponse response{.revision = result.revision,
                            .published = {},
-                           .deleted = printable_names(done.deleted),
-                           .left_out = printable_names(done.left_out),
-                           .as_text = printable_names(done.as_text),
-                           .compared = done.compared,
-                           .kept = is_migration ? std::optional(printable_names(done.kept)) : std::nullopt,
-                           .refusal = done.refusal,
-                           .emergency = done.emergency,
-                           .rollout = done.rollout,
-                           .conflicts = done.conflicts,
-                           .other_sources = {done.other_sources.begin(), done.other_sources.end()},
-                           .earlier_releases = done.earlier_releases,
-                           .history_left_out = done.history_left_out};
-  for (const service::Published& one : done.published) {
-    shown.published.push_back({.key = one.key,
-                               .version = one.version,
-                               .revision = one.revision,
-                               .md5 = one.md5,
-                               .sha256 = one.sha256,
-                               .warnings = contract::warnings_of(one.warnings),
-                               .gray_releases = one.gray_releases,
-                               .unchanged = one.unchanged,
-                               .format = one.format,
-                               .at_once = one.at_once});
-    if (const auto found = done.plain_secrets.find(one.key); found != done.plain_secrets.end())
-      shown.published.back().plain_secrets = found->second;
+                           .deleted = printable_names(result.deleted),
+                           .skipped_files = printable_names(result.ignored_files),
+                           .imported_as_text = printable_names(result.imported_as_text),
+                           .revisions_compared = result.revisions_compared,
+                           .retained = is_migration ? std::optional(printable_names(result.skipped)) : std::nullopt,
+                           .rejection = result.rejection,
+                           .emergency = result.emergency,
+                           .rollout = result.rollout,
+                           .conflicts = result.conflicts,
+                           .other_sources = {result.other_sources.begin(), result.other_sources.end()},
+                           .imported_history_count = result.imported_history_count,
+                           .skipped_history_count = result.omitted_history_count};
+  for (const service::PublishedConfig& published : result.published) {
+    response.published.push_back({.address = published.address,
+                               .release_number = published.release_number,
+                               .revision = published.revision,
+                               .md5 = published.md5,
+                               .sha256 = published.sha256,
+                               .warnings = contract::to_warnings(published.warnings),
+                               .gray_releases = published.gray_releases,
+                               .unchanged = published.unchanged,
+                               .format = published.format,
+                               .rollout_skip_reason = published.rollout_skip_reason});
+    if (const auto found = result.plain_secrets.find(published.address); found != result.plain_secrets.end())
+      response.published.back().plaintext_secrets = found->second;
   }
-  return shown;
+  return response;
 }
 
 template <class Request>
-Task<Result<Reply<contract::Imported>>> receive_import(service::Context& context, service::Call& call, Request wanted,
+Task<Result<Reply<contract::ImportResponse>>> receive_import(service::ServiceContext& services, service::RequestContext& ctx, Request params,
                                                        http::Request& request) {
-  CO_TRYV(check_zip(request));
-  call.dry_run = wanted.dry_run;
-  wanted.what.zip = std::exchange(request.body, {});
-  set_fingerprints(call, context, request);  // without the zip: the service adds its files
-  const bool is_migration = wanted.what.migration;
-  CO_TRY(const service::Imported done, co_await service::import_configs(context, call, std::move(wanted.what)));
-  co_return Reply{shown_import(done, is_migration), call.dry_run ? ReplyHead{} : head_of_change(done)};
+  CO_TRYV(validate_zip_body(request));
+  ctx.dry_run = params.dry_run;
+  params.params.zip = std::exchange(request.body, {});
+  set_fingerprints(ctx, services, request);  // without the zip: the service adds its files
+  const bool is_migration = params.params.migration;
+  CO_TRY(const service::ImportResult result, co_await service::import_configs(services, ctx, std::move(params.params)));
+  co_return Reply{to_import_response(result, is_migration), ctx.dry_run ? ReplyHead{} : make_change_head(result)};
 }
 
-Task<Result<Reply<contract::Nothing>>> mark_import_steps(service::Context& context, const service::Call& call,
-                                                         contract::ImportMarks marks) {
-  CO_TRY(const auto done, co_await service::put_import_marks(context, call, std::move(marks)));
-  co_return Reply{contract::Nothing{}, {.repeated = done.repeated}};
+Task<Result<Reply<contract::Empty>>> mark_import_steps(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                         contract::PutImportMarksRequest marks) {
+  CO_TRY(const auto result, co_await service::put_import_marks(services, ctx, std::move(marks)));
+  co_return Reply{contract::Empty{}, {.repeated = result.replayed}};
 }
 
 }  // namespace
 
-void add_transfer_routes(Routes& routes) {
-  routes.serve(contract::kExportEnvironment, [](service::Context& context, const service::Call& call,
-                                                contract::EnvironmentName which, http::Request& request) {
-    return send_export(context, call, {.environment = std::move(which.name), .application = {}}, request);
+void add_transfer_routes(RouteRegistry& routes) {
+  routes.serve(contract::kExportEnvironment, [](service::ServiceContext& services, const service::RequestContext& ctx,
+                                                contract::EnvironmentRef target, http::Request& request) {
+    return send_export(services, ctx, {.environment = std::move(target.name), .application = {}}, request);
   });
   routes.serve(contract::kExportApplication, send_export);
   routes.serve(contract::kListMigratedConfigs, service::list_migrated_configs);
   routes.serve(contract::kListImportMarks, service::list_import_marks);
   routes.serve(contract::kPutImportMarks, mark_import_steps);
-  routes.serve(contract::kImportEnvironment, receive_import<contract::EnvironmentImport>,
-               {.fingerprint = Fingerprint::by_handler});
-  routes.serve(contract::kImportApplication, receive_import<contract::ApplicationImport>,
-               {.fingerprint = Fingerprint::by_handler});
+  routes.serve(contract::kImportEnvironment, receive_import<contract::ImportEnvironmentRequest>,
+               {.fingerprint_source = FingerprintSource::handler});
+  routes.serve(contract::kImportApplication, receive_import<contract::ImportApplicationRequest>,
+               {.fingerprint_source = FingerprintSource::handler});
 }
 
 }  // namespace cc::api::native

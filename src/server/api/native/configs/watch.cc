@@ -15,96 +15,96 @@
 namespace cc::api::native {
 namespace {
 
-constexpr std::size_t kChangesPerAnswer = 1000;
+constexpr std::size_t kChangesPerResponse = 1000;
 constexpr std::size_t kMaxUnsharedChanges = 3;  // more are worth compressing
 // Each item has three values: itself, its key, its revision. Larger requests get a better error for each item.
-constexpr JsonLimits kWatchLimits{.bytes = std::numeric_limits<std::size_t>::max(),
-                                  .values = 4 * service::kMaxInterests};
+constexpr JsonLimits kWatchLimits{.max_bytes = std::numeric_limits<std::size_t>::max(),
+                                  .max_values = 4 * service::kMaxWatchKeys};
 
-Result<Waiting> waiting_in_body(service::Context& context, const http::Request& request) {
-  TRY(service::Call call, call_of(context, request));
-  contract::WatchRequest wanted;
-  TRYV(read_request(contract::kWatch, request, kWatchLimits, &wanted, call));
+Result<WatchParams> parse_watch_body(service::ServiceContext& services, const http::Request& request) {
+  TRY(service::RequestContext ctx, authenticate(services, request));
+  contract::WatchRequest params;
+  TRYV(decode_request(contract::kWatch, request, kWatchLimits, &params, ctx));
   std::chrono::milliseconds wait{0};
-  if (!wanted.wait.empty()) {
-    TRY(wait, parse_wait(wanted.wait));
+  if (!params.wait_timeout.empty()) {
+    TRY(wait, parse_wait(params.wait_timeout));
   }
-  TRY(const service::ReadConsistency fresh, consistency_of(request));
-  Waiting waiting{.session = std::move(call.session),
-                  .instance = call.instance,
-                  .interests = {},
-                  .until = context.clock.now() + wait,
-                  .fresh = fresh,
-                  .may_wait = wait.count() != 0};
-  waiting.interests.reserve(wanted.items.size());
-  for (contract::WatchItem& item : wanted.items) {
-    waiting.interests.push_back({.text = std::move(item.prefix ? *item.prefix : item.key.value()),
-                                 .prefix = item.prefix.has_value(),
-                                 .after = std::max(item.revision, wanted.last_event)});
+  TRY(const service::ReadConsistency consistency, parse_consistency(request));
+  WatchParams watch_params{.session = std::move(ctx.session),
+                  .instance = ctx.instance,
+                  .watch_keys = {},
+                  .deadline = services.clock.now() + wait,
+                  .consistency = consistency,
+                  .is_long_poll = wait.count() != 0};
+  watch_params.watch_keys.reserve(params.items.size());
+  for (contract::WatchItem& item : params.items) {
+    watch_params.watch_keys.push_back({.address = std::move(item.prefix ? *item.prefix : item.address.value()),
+                                 .is_prefix = item.prefix.has_value(),
+                                 .after_revision = std::max(item.revision, params.last_event_id)});
   }
-  TRYV(service::authorize_watch(context, call, waiting.interests));
-  if (wanted.timeline == context.timeline) {
-    waiting.needs_current = std::ranges::min(waiting.interests, {}, &view::Interest::after).after;
-  } else if (wanted.timeline) {  // the client's revisions mean nothing here: do not wait for them
-    waiting.until = context.clock.now();
-    waiting.fresh.min_revision = 0;
-    waiting.is_of_other_timeline = true;
+  TRYV(service::authorize_watch(services, ctx, watch_params.watch_keys));
+  if (params.timeline == services.timeline) {
+    watch_params.required_revision = std::ranges::min(watch_params.watch_keys, {}, &view::WatchKey::after_revision).after_revision;
+  } else if (params.timeline) {  // the client's revisions mean nothing here: do not wait for them
+    watch_params.deadline = services.clock.now();
+    watch_params.consistency.min_revision = 0;
+    watch_params.has_timeline_mismatch = true;
   }
-  return waiting;
+  return watch_params;
 }
 
 std::string changes_json(const service::Watch::Changes& found) {
-  contract::Changes body{.revision = found.revision};
+  contract::WatchResponse body{.revision = found.revision};
   body.changes.reserve(found.releases.size());
   for (const ReleasePtr& release : found.releases)
-    body.changes.push_back(change_record(*release));
+    body.changes.push_back(to_change_record(*release));
   return json::serialize(contract::to_json(body));
 }
 
 // The name has only the first release, so that the answer after the next import replaces this one.
-service::AnswerKey key_of_changes(const service::Watch::Changes& found) {
-  service::AnswerKey all;
+service::ResponseKey changes_cache_key(const service::Watch::Changes& found) {
+  service::ResponseKey all_sources;
   for (const ReleasePtr& release : found.releases)
-    all.add_source(release.get());
-  service::AnswerKey key("changes");
-  key.add_source(found.releases.front().get()).add(std::to_string(found.releases.size()));
-  key.add_version(found.revision).add_version(all.name()).add_version(all.version());
+    all_sources.add_source(release.get());
+  service::ResponseKey key("changes");
+  key.add_source(found.releases.front().get()).add_parameter(std::to_string(found.releases.size()));
+  key.add_version(found.revision).add_version(all_sources.name()).add_version(all_sources.version());
   return key;
 }
 
-Task<http::Response> changes_answer(service::Context& context, http::Request& request, service::Watch& watch) {
-  const auto found = watch.changes(kChangesPerAnswer);
-  if (std::ranges::any_of(found.releases, service::tells_secret)) {
-    service::Call call = call_without_caller(context, request);
-    call.caller = watch.caller();
-    service::note_private(call);
+Task<http::Response> build_changes_response(service::ServiceContext& services, http::Request& request, service::Watch& watch) {
+  const auto found = watch.changes(kChangesPerResponse);
+  if (std::ranges::any_of(found.releases, service::exposes_secret)) {
+    service::RequestContext ctx = make_unauthenticated_context(services, request);
+    ctx.caller = watch.caller();
+    service::mark_response_private(ctx);
   }
   const bool is_shared = found.releases.size() > kMaxUnsharedChanges;
   http::Response head = http::Response::json(200, is_shared ? std::string() : changes_json(found));
-  head.header(contract::kTimelineHeader, context.timeline);
-  mark_forgotten(context, head);
-  head.header("X-Config-Revision", std::to_string(context.view.revision()));
+  head.header(contract::kTimelineHeader, services.timeline);
+  set_purged_revision_header(services, head);
+  head.header("X-Config-Revision", std::to_string(services.view.revision()));
   if (!is_shared) co_return head;
-  auto response = co_await shared_response(context, request, std::move(head),
-                                           {.key = key_of_changes(found),
-                                            .maker = watch.caller()->owner(request.remote_address),
-                                            .work = found.releases.size() * service::kResponseBytesPerItem,
-                                            .make = [&] { return changes_json(found); }});
+  auto response = co_await make_cached_response(services, request, std::move(head),
+                                           {.cache_key = changes_cache_key(found),
+                                            .owner = watch.caller()->owner(request.remote_address),
+                                            .estimated_bytes = found.releases.size() * service::kResponseBytesPerItem,
+                                            .build = [&] { return changes_json(found); }});
   co_return response ? *std::move(response) : http::Response::error(response.error(), request.request_id);
 }
 
 }  // namespace
 
-void add_watch_routes(Routes& routes) {
-  service::Context& context = routes.context();
-  routes.serve_by_hand(
+void add_watch_routes(RouteRegistry& routes) {
+  service::ServiceContext& services = routes.context();
+  routes.serve_raw(
       contract::kWatch,
-      [&context](http::Request& request) {
-        auto waiting = waiting_in_body(context, request);
-        if (waiting && !context.view.finds_changes_quickly(waiting->interests) && request.defer()) return ready({});
-        return wait_or_stream(context, request, std::move(waiting), changes_answer);
+      [&services](http::Request& request) {
+        auto watch_params = parse_watch_body(services, request);
+        if (watch_params && !services.view.is_cheap_to_scan(watch_params->watch_keys) && request.try_defer()) return make_ready_response({});
+        return wait_or_stream(services, request, std::move(watch_params), build_changes_response);
       },
-      http::Cost::bounded);
+      http::HandlerCost::bounded);
 }
 
 }  // namespace cc::api::native

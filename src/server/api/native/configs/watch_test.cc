@@ -17,15 +17,15 @@ using testing::StartsWith;
 const std::string kWatched = "/v1/configs/dev/shop/default/a";
 
 std::string revision_in(const http::Response& response) {
-  return std::to_string(json_of(response).at("revision").to_number<Revision>());
+  return std::to_string(json_body(response).at("revision").to_number<Revision>());
 }
 
 // Collects the events of a stream. While it is set to slow, it accepts no more data.
 class Reader final : public http::StreamWriter {
  public:
   explicit Reader(asio::io_context& io) : resumed(io, asio::steady_timer::time_point::max()) {}
-  Task<Result<>> write(std::string piece) override {
-    pieces.push_back(std::move(piece));
+  Task<Result<>> write(std::string chunk) override {
+    chunks.push_back(std::move(chunk));
     while (slow && !gone) {
       boost::system::error_code ignored;
       co_await resumed.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
@@ -33,7 +33,7 @@ class Reader final : public http::StreamWriter {
     if (gone) co_return fail(Code::unavailable, "the client is gone");
     co_return Result<>{};
   }
-  std::vector<std::string> pieces;
+  std::vector<std::string> chunks;
   bool slow = false, gone = false;
   asio::steady_timer resumed;
 };
@@ -41,9 +41,9 @@ class Reader final : public http::StreamWriter {
 class Watch : public testing::Test {
  protected:
   std::string publish(const std::string& name, const std::string& content = "x") {
-    const auto answer = api.put("/v1/configs/dev/shop/default/" + name, content);
-    EXPECT_LT(answer.status, 300u) << answer.bytes();
-    return revision_in(answer);
+    const auto response = api.put("/v1/configs/dev/shop/default/" + name, content);
+    EXPECT_LT(response.status, 300u) << response.bytes();
+    return revision_in(response);
   }
   auto listen(const http::Response& response, Reader& reader) {
     return api.node.start([](const http::Response& from, Reader& to) -> Task<bool> {
@@ -60,29 +60,29 @@ TEST_F(Watch, AnswersAPollAfterTheNextPublish) {
   auto poll = api.start(Method::get, kWatched + "?after=" + first + "&wait=30s");
   EXPECT_FALSE(poll->done());
   const auto second = publish("a", "2");
-  const auto answer = poll->value();
-  EXPECT_EQ(answer.status, 200u);
-  EXPECT_EQ(answer.bytes(), "2");
-  EXPECT_EQ(answer.header("X-Config-Revision"), second);
+  const auto response = poll->value();
+  EXPECT_EQ(response.status, 200u);
+  EXPECT_EQ(response.bytes(), "2");
+  EXPECT_EQ(response.header("X-Config-Revision"), second);
 }
 
 TEST_F(Watch, AnswersAPollAfterADeletion) {
   const auto first = publish("a");
   auto poll = api.start(Method::get, kWatched + "?after=" + first + "&wait=30s");
   const auto deleted = revision_in(api.send(Method::delete_, kWatched));
-  const auto answer = poll->value();
-  EXPECT_EQ(answer.status, 404u);
-  EXPECT_EQ(answer.header("X-Config-Deleted"), "true");
-  EXPECT_EQ(answer.header("X-Config-Revision"), deleted);
+  const auto response = poll->value();
+  EXPECT_EQ(response.status, 404u);
+  EXPECT_EQ(response.header("X-Config-Deleted"), "true");
+  EXPECT_EQ(response.header("X-Config-Revision"), deleted);
   EXPECT_EQ(api.get(kWatched + "?after=" + deleted).status, 304u);
 }
 
 TEST_F(Watch, Returns304WithTheLatestRevisionAfterATimeout) {
-  const auto mine = publish("a");
+  const auto watched = publish("a");
   const auto other = publish("b");
-  const auto answer = api.get(kWatched + "?after=" + mine);
-  EXPECT_EQ(answer.status, 304u);
-  EXPECT_EQ(answer.header("X-Config-Revision"), other);
+  const auto response = api.get(kWatched + "?after=" + watched);
+  EXPECT_EQ(response.status, 304u);
+  EXPECT_EQ(response.header("X-Config-Revision"), other);
   EXPECT_EQ(api.get(kWatched + "?after=0").bytes(), "x");
 }
 
@@ -92,17 +92,17 @@ TEST_F(Watch, ReportsThatAConfigNeverExisted) {
   EXPECT_EQ(missing.header("X-Config-Missing"), "true");
   publish("a");
   const auto deleted = revision_in(api.send(Method::delete_, kWatched));
-  const auto answer = api.get(kWatched + "?after=" + deleted);
-  EXPECT_EQ(answer.header("X-Config-Deleted"), "true");
-  EXPECT_EQ(answer.header("X-Config-Missing"), "");
+  const auto response = api.get(kWatched + "?after=" + deleted);
+  EXPECT_EQ(response.header("X-Config-Deleted"), "true");
+  EXPECT_EQ(response.header("X-Config-Missing"), "");
 }
 
 TEST_F(Watch, ReturnsTheChangesOfSeveralConfigsOldestFirst) {
   const auto a = publish("a"), b = publish("b");
   publish("c");
-  const auto answer = json_of(api.post("/v1/watch", R"({"items":[{"key":"dev/shop/default/b","revision":0},
+  const auto response = json_body(api.post("/v1/watch", R"({"items":[{"key":"dev/shop/default/b","revision":0},
       {"key":"dev/shop/default/a"},{"key":"dev/shop/default/none","revision":7}]})"));
-  const auto& changes = answer.at("changes").as_array();
+  const auto& changes = response.at("changes").as_array();
   ASSERT_EQ(changes.size(), 2u);
   EXPECT_EQ(boost::json::serialize(changes[0]),
             boost::json::serialize(boost::json::object{{"key", "dev/shop/default/a"},
@@ -115,7 +115,7 @@ TEST_F(Watch, ReturnsTheChangesOfSeveralConfigsOldestFirst) {
                                                        {"size", 1},
                                                        {"deleted", false}}));
   EXPECT_EQ(changes[1].as_object().at("revision").to_number<Revision>(), std::stoull(b));
-  EXPECT_EQ(answer.at("revision").to_number<Revision>(), api.node.view().revision());
+  EXPECT_EQ(response.at("revision").to_number<Revision>(), api.node.view().revision());
 }
 
 TEST_F(Watch, WaitsForTheFirstChangeOfSeveralConfigs) {
@@ -124,9 +124,9 @@ TEST_F(Watch, WaitsForTheFirstChangeOfSeveralConfigs) {
       api.start(Method::post, "/v1/watch", R"({"wait":"30s","items":[{"prefix":"dev/shop/","revision":)" + at + "}]}");
   EXPECT_FALSE(watch->done());
   publish("new");
-  const auto answer = json_of(watch->value());
-  ASSERT_EQ(answer.at("changes").as_array().size(), 1u);
-  EXPECT_EQ(answer.at("changes").as_array()[0].as_object().at("key").as_string(), "dev/shop/default/new");
+  const auto response = json_body(watch->value());
+  ASSERT_EQ(response.at("changes").as_array().size(), 1u);
+  EXPECT_EQ(response.at("changes").as_array()[0].as_object().at("key").as_string(), "dev/shop/default/new");
 }
 
 TEST_F(Watch, RejectsInvalidRequests) {
@@ -136,9 +136,9 @@ TEST_F(Watch, RejectsInvalidRequests) {
         R"({"items":[{"key":"dev/a/b/c","revision":"1"}]})", R"({"items":[{"key":"dev/a/b/c","revision":-1}]})",
         R"({"items":[{"key":"dev/a/b/c","revision":1.5}]})", R"({"items":[{"key":"dev/a/b/c","revison":1}]})",
         R"({"items":[{"key":"dev/a/b/c"}],"wait":"6m"})", R"({"items":[{"key":"dev/a/b/c"}],"later":1})"}) {
-    const auto answer = api.post("/v1/watch", body);
-    EXPECT_EQ(answer.status, 400u) << body;
-    EXPECT_EQ(error_code(answer), "invalid_argument") << body;
+    const auto response = api.post("/v1/watch", body);
+    EXPECT_EQ(response.status, 400u) << body;
+    EXPECT_EQ(error_code(response), "invalid_argument") << body;
   }
 }
 
@@ -150,14 +150,14 @@ TEST_F(Watch, StreamsEachChange) {
   ASSERT_TRUE(response.stream());
   Reader reader(api.node.context().io);
   auto stream = listen(response, reader);
-  ASSERT_EQ(reader.pieces.size(), 1u);
-  EXPECT_THAT(reader.pieces[0],
+  ASSERT_EQ(reader.chunks.size(), 1u);
+  EXPECT_THAT(reader.chunks[0],
               StartsWith("id: " + first + "\nevent: published\ndata: {\"key\":\"dev/shop/default/a\""));
-  EXPECT_THAT(reader.pieces[0], testing::EndsWith("}\n\n"));
+  EXPECT_THAT(reader.chunks[0], testing::EndsWith("}\n\n"));
   publish("b");
   const auto deleted = revision_in(api.send(Method::delete_, kWatched));
-  api.node.until([&] { return reader.pieces.size() == 2; });
-  EXPECT_THAT(reader.pieces[1], StartsWith("id: " + deleted + "\nevent: deleted\n"));
+  api.node.run_until([&] { return reader.chunks.size() == 2; });
+  EXPECT_THAT(reader.chunks[1], StartsWith("id: " + deleted + "\nevent: deleted\n"));
   EXPECT_FALSE(stream->done());
 }
 
@@ -167,10 +167,10 @@ TEST_F(Watch, ContinuesAStreamAfterTheLastEvent) {
   const auto response = api.get(kWatched, {{"Accept", "text/event-stream"}, {"Last-Event-ID", seen}});
   Reader reader(api.node.context().io);
   auto stream = listen(response, reader);
-  EXPECT_TRUE(reader.pieces.empty());
+  EXPECT_TRUE(reader.chunks.empty());
   const auto third = publish("a", "3");
-  api.node.until([&] { return !reader.pieces.empty(); });
-  EXPECT_THAT(reader.pieces[0], StartsWith("id: " + third + "\n"));
+  api.node.run_until([&] { return !reader.chunks.empty(); });
+  EXPECT_THAT(reader.chunks[0], StartsWith("id: " + third + "\n"));
 }
 
 TEST_F(Watch, SendsOnlyTheLatestReleaseToASlowClient) {
@@ -179,30 +179,30 @@ TEST_F(Watch, SendsOnlyTheLatestReleaseToASlowClient) {
   reader.slow = true;
   auto stream = listen(response, reader);
   publish("first");
-  api.node.until([&] { return reader.pieces.size() == 1; });
+  api.node.run_until([&] { return reader.chunks.size() == 1; });
   std::string a, b;
   for (int i = 0; i < 10; ++i) {
     a = publish("a", std::to_string(i));
     b = publish("b", std::to_string(i));
   }
-  EXPECT_EQ(reader.pieces.size(), 1u);
+  EXPECT_EQ(reader.chunks.size(), 1u);
   reader.slow = false;
   reader.resumed.cancel();
-  api.node.until([&] { return reader.pieces.size() == 2; });
-  api.node.settle();
-  ASSERT_EQ(reader.pieces.size(), 2u);
-  EXPECT_THAT(reader.pieces[1], StartsWith("id: " + a + "\n"));
-  EXPECT_THAT(reader.pieces[1], HasSubstr("\n\nid: " + b + "\n"));
-  EXPECT_EQ(std::ranges::count(reader.pieces[1], '\n'), 8);
+  api.node.run_until([&] { return reader.chunks.size() == 2; });
+  api.node.run_until_idle();
+  ASSERT_EQ(reader.chunks.size(), 2u);
+  EXPECT_THAT(reader.chunks[1], StartsWith("id: " + a + "\n"));
+  EXPECT_THAT(reader.chunks[1], HasSubstr("\n\nid: " + b + "\n"));
+  EXPECT_EQ(std::ranges::count(reader.chunks[1], '\n'), 8);
 }
 
 TEST_F(Watch, LetsOtherRequestsRunDuringALongStream) {
-  std::vector<Event> events;
+  std::vector<ConfigEvent> events;
   const Revision before = api.node.view().revision();
   for (int i = 1; i <= 2'000; ++i) {
     auto release = std::make_shared<Release>();
-    release->key = {.environment = "dev", .application = "shop", .cluster = "default", .name = std::to_string(i)};
-    release->key_text = release->key.to_string();
+    release->address = {.environment = "dev", .application = "shop", .cluster = "default", .name = std::to_string(i)};
+    release->address_text = release->address.to_string();
     release->revision = before + i;
     events.push_back({.revision = release->revision, .release = std::move(release)});
   }
@@ -212,32 +212,32 @@ TEST_F(Watch, LetsOtherRequestsRunDuringALongStream) {
   std::set<std::size_t> seen;  // number of chunks at each turn of another task
   int turns = 0;
   std::function<void()> turn = [&] {
-    seen.insert(reader.pieces.size());
+    seen.insert(reader.chunks.size());
     if (++turns < 100) asio::post(api.node.context().io, turn);
   };
   turn();
   auto stream = listen(response, reader);
-  EXPECT_EQ(reader.pieces.size(), 8u);
+  EXPECT_EQ(reader.chunks.size(), 8u);
   EXPECT_EQ(seen.size(), 9u);
 }
 
 TEST_F(Watch, SendsAnIdOnlyWithTheLastChangeOfARevision) {
   log::Command command;
   for (const char* name : {"a", "b"}) {
-    auto& one = *command.mutable_publish_configs()->add_configs();
-    one.mutable_key()->set_environment("dev");
-    one.mutable_key()->set_application("shop");
-    one.mutable_key()->set_cluster("default");
-    one.mutable_key()->set_name(name);
-    one.set_format("text");
+    auto& config = *command.mutable_publish_configs()->add_configs();
+    config.mutable_address()->set_environment("dev");
+    config.mutable_address()->set_application("shop");
+    config.mutable_address()->set_cluster("default");
+    config.mutable_address()->set_name(name);
+    config.set_format("text");
   }
-  const auto revision = api.node.must(std::move(command)).revision();
+  const auto revision = api.node.must_propose(std::move(command)).revision();
   const auto response = api.post("/v1/watch", R"({"items":[{"prefix":"dev/"}]})", {{"Accept", "text/event-stream"}});
   Reader reader(api.node.context().io);
   auto stream = listen(response, reader);
-  ASSERT_EQ(reader.pieces.size(), 1u);
-  EXPECT_THAT(reader.pieces[0], StartsWith("event: published\n"));
-  EXPECT_THAT(reader.pieces[0], HasSubstr("\n\nid: " + std::to_string(revision) + "\n"));
+  ASSERT_EQ(reader.chunks.size(), 1u);
+  EXPECT_THAT(reader.chunks[0], StartsWith("event: published\n"));
+  EXPECT_THAT(reader.chunks[0], HasSubstr("\n\nid: " + std::to_string(revision) + "\n"));
 }
 
 TEST_F(Watch, EndsAStreamWithItsClientOrToken) {
@@ -247,7 +247,7 @@ TEST_F(Watch, EndsAStreamWithItsClientOrToken) {
   gone.gone = true;
   EXPECT_TRUE(listen(response, gone)->value());
 
-  const std::string token = api.node.token("admin");
+  const std::string token = api.node.make_bearer_token("admin");
   const auto other = api.get(kWatched, {{"Accept", "text/event-stream"}}, token);
   Reader reader(api.node.context().io);
   auto stream = listen(other, reader);
@@ -256,8 +256,8 @@ TEST_F(Watch, EndsAStreamWithItsClientOrToken) {
   command.mutable_revoke_token()->set_token_id(api.node.last_token_id());
   command.mutable_revoke_token()->set_user("admin");
   command.mutable_revoke_token()->set_expires_ms(
-      (api.node.clock().wall() + std::chrono::hours(1)).time_since_epoch().count());
-  api.node.must(std::move(command));
+      (api.node.clock().wall_time() + std::chrono::hours(1)).time_since_epoch().count());
+  api.node.must_propose(std::move(command));
   EXPECT_TRUE(stream->value());
 }
 
@@ -267,18 +267,18 @@ TEST_F(Watch, FreesTheRequestBodyWhileWaiting) {
     http::Request request;
     request.method = Method::post;
     request.target = "/v1/watch";
-    request.add_header("Authorization", api.node.token("admin"));
+    request.add_header("Authorization", api.node.make_bearer_token("admin"));
     for (const auto& [name, value] : headers)
       request.add_header(name, value);
     request.body = R"({"wait":"30s","items":[{"prefix":"dev/none/"}]})";
-    ASSERT_TRUE(request.body_share.grow(usage.bodies, request.body.size(), usage.bodies.max));
-    auto answer = api.start(request);
-    EXPECT_EQ(answer->done(), !headers.empty()) << "a stream's head is sent at once";
+    ASSERT_TRUE(request.body_reservation.try_grow_to(usage.request_memory, request.body.size(), usage.request_memory.max_bytes));
+    auto response = api.start(request);
+    EXPECT_EQ(response->done(), !headers.empty()) << "a stream's head is sent at once";
     EXPECT_EQ(request.body, "");
-    EXPECT_EQ(usage.bodies.used, 0u);
-    EXPECT_TRUE(request.waits());
-    if (!answer->done()) answer->cancel();
-    api.node.until([&] { return answer->done(); });
+    EXPECT_EQ(usage.request_memory.used_bytes, 0u);
+    EXPECT_TRUE(request.is_long_polling());
+    if (!response->done()) response->cancel();
+    api.node.run_until([&] { return response->done(); });
   }
 }
 

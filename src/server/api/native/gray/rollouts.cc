@@ -7,10 +7,10 @@
 
 namespace cc::api::native {
 
-void add_rollout_routes(Routes& routes) {
+void add_rollout_routes(RouteRegistry& routes) {
   routes.serve(contract::kReadRollout,
-               [](service::Context& context, const service::Call& call, contract::RolloutName which) {
-                 return service::read_rollout(context, call, std::move(which.name));
+               [](service::ServiceContext& services, const service::RequestContext& ctx, contract::ReadRolloutRequest target) {
+                 return service::read_rollout(services, ctx, std::move(target.name));
                });
 }
 

@@ -8,6 +8,6 @@
 namespace cc::api::native {
 
 // A change of only the instances and steps of this gray release. Errors: those of contract::steps_of().
-Result<service::GrayChange> gray_change_of(const std::string& name, const contract::GrayTargeting& targeting);
+Result<service::GrayChange> make_gray_change(const std::string& name, const contract::GrayTargeting& targeting);
 
 }  // namespace cc::api::native

@@ -10,72 +10,72 @@
 namespace cc::api::native {
 namespace {
 
-constexpr std::size_t kRecordsPerPiece = 500;  // chunk size of an export
+constexpr std::size_t kRecordsPerChunk = 500;  // chunk size of an export
 
-std::string lines_of(const std::vector<AuditRecord>& records) {
+std::string to_json_lines(const std::vector<AuditRecord>& records) {
   std::string lines;
   for (const AuditRecord& record : records)
     lines += json::serialize(contract::to_json(record)) + "\n";
   return lines;
 }
 
-struct Export {
-  service::Context& context;
-  service::Call call;
+struct AuditExport {
+  service::ServiceContext& services;
+  service::RequestContext ctx;
   AuditFilter filter;
   Page<AuditRecord> page;  // the next records to write
 };
 
 // The time limit of a request applies to each chunk. The caller's permissions may change during a long export.
-Task<Result<Page<AuditRecord>>> next_records(Export& all) {
-  CO_TRY(all.call.caller, all.call.session->caller(all.context.directory, all.context.clock.wall()));
-  all.call.deadline = all.context.clock.now() + all.context.timeout;
-  CO_TRY(auto found, co_await service::audit_records(all.context, all.call, all.filter,
-                                                     {.limit = kRecordsPerPiece, .cursor = all.page.next}));
+Task<Result<Page<AuditRecord>>> next_records(AuditExport& audit_export) {
+  CO_TRY(audit_export.ctx.caller, audit_export.ctx.session->caller(audit_export.services.user_directory, audit_export.services.clock.wall_time()));
+  audit_export.ctx.deadline = audit_export.services.clock.now() + audit_export.services.request_timeout;
+  CO_TRY(auto found, co_await service::list_audit_records(audit_export.services, audit_export.ctx, audit_export.filter,
+                                                     {.limit = kRecordsPerChunk, .cursor = audit_export.page.next}));
   co_return std::move(found.value);
 }
 
 // After the first chunk an error can only be reported as the last line, so that an incomplete list is not mistaken for
 // a complete one.
-Task<> write_all(std::shared_ptr<Export> all, http::StreamWriter& writer) {
+Task<> stream_audit_export(std::shared_ptr<AuditExport> audit_export, http::StreamWriter& writer) {
   for (;;) {
-    if (!all->page.items.empty() && !co_await writer.write(lines_of(all->page.items))) co_return;
-    if (all->page.next.empty()) co_return;
-    auto next = co_await next_records(*all);
+    if (!audit_export->page.items.empty() && !co_await writer.write(to_json_lines(audit_export->page.items))) co_return;
+    if (audit_export->page.next.empty()) co_return;
+    auto next = co_await next_records(*audit_export);
     if (!next) {
-      const json::object line{{"error", error_json(next.error())}};
+      const json::object line{{"error", error_to_json(next.error())}};
       co_await writer.write(json::serialize(line) + "\n");
       co_return;
     }
-    all->page = *std::move(next);
+    audit_export->page = *std::move(next);
   }
 }
 
-Task<Result<http::Response>> export_all(service::Context& context, service::Call call, AuditFilter filter) {
-  CO_TRY(auto page, co_await service::audit_records(context, call, filter, {.limit = kRecordsPerPiece, .cursor = {}}));
-  auto all = std::make_shared<Export>(context, std::move(call), std::move(filter), std::move(page.value));
+Task<Result<http::Response>> export_audit_log(service::ServiceContext& services, service::RequestContext ctx, AuditFilter filter) {
+  CO_TRY(auto page, co_await service::list_audit_records(services, ctx, filter, {.limit = kRecordsPerChunk, .cursor = {}}));
+  auto audit_export = std::make_shared<AuditExport>(services, std::move(ctx), std::move(filter), std::move(page.value));
   http::Response response(200);
-  mark_source(page.source, response);
+  set_source_header(page.source, response);
   response.header("Content-Type", contract::kAuditExportType);
-  response.stream([all](http::StreamWriter& writer) { return write_all(all, writer); });
+  response.stream([audit_export](http::StreamWriter& writer) { return stream_audit_export(audit_export, writer); });
   co_return response;
 }
 
-Task<Result<http::Response>> read_audit(service::Context& context, const service::Call& call,
+Task<Result<http::Response>> read_audit(service::ServiceContext& services, const service::RequestContext& ctx,
                                         contract::AuditQuery query, http::Request& request) {
   if (request.method != http::Method::head && request.header("Accept").contains(contract::kAuditExportType)) {
     if (request.query("limit") || request.query("cursor")) co_return fail(errors::AuditExportWithPage{});
-    co_return co_await export_all(context, call, std::move(query.filter));
+    co_return co_await export_audit_log(services, ctx, std::move(query.filter));
   }
-  CO_TRY(const auto found, co_await service::audit_records(context, call, std::move(query.filter), query.page));
-  http::Response response = write_response(contract::kReadAudit, call, &found.value, {});
-  mark_source(found.source, response);
+  CO_TRY(const auto found, co_await service::list_audit_records(services, ctx, std::move(query.filter), query.page));
+  http::Response response = encode_response(contract::kReadAudit, ctx, &found.value, {});
+  set_source_header(found.source, response);
   co_return response;
 }
 
 }  // namespace
 
-void add_audit_routes(Routes& routes) {
+void add_audit_routes(RouteRegistry& routes) {
   routes.serve(contract::kReadAudit, read_audit);
 }
 

@@ -8,32 +8,32 @@
 namespace cc::api::native {
 namespace {
 
-using service::Call;
-using service::Context;
+using service::RequestContext;
+using service::ServiceContext;
 
-Task<Result<Page<contract::ShownKey>>> list_keys(Context& context, const Call& call, PageRequest page) {
-  CO_TRY(auto found, service::list_keys(context, call, page));
-  CO_TRY(auto shown, co_await service::show_keys(context, call, std::move(found.items)));
-  co_return Page<contract::ShownKey>{.items = std::move(shown), .next = std::move(found.next)};
+Task<Result<Page<contract::AccessKeyResponse>>> list_keys(ServiceContext& services, const RequestContext& ctx, PageRequest page) {
+  CO_TRY(auto found, service::list_access_keys(services, ctx, page));
+  CO_TRY(auto items, co_await service::describe_access_keys(services, ctx, std::move(found.items)));
+  co_return Page<contract::AccessKeyResponse>{.items = std::move(items), .next = std::move(found.next)};
 }
 
-Task<Result<Reply<contract::CreatedKey>>> create_key(Context& context, const Call& call, contract::KeyRequest request) {
-  CO_TRY(const auto created, co_await service::create_key(context, call, std::move(request)));
-  co_return Reply{created, {.repeated = created.repeated, .headers = {{"Cache-Control", "no-store"}}}};
+Task<Result<Reply<contract::CreateAccessKeyResponse>>> create_key(ServiceContext& services, const RequestContext& ctx, contract::CreateAccessKeyRequest request) {
+  CO_TRY(const auto created, co_await service::create_access_key(services, ctx, std::move(request)));
+  co_return Reply{created, {.repeated = created.replayed, .headers = {{"Cache-Control", "no-store"}}}};
 }
 
-Task<Result<Reply<contract::ShownKey>>> revoke_key(Context& context, const Call& call, contract::KeyId which) {
-  CO_TRY(const auto revoked, co_await service::revoke_key(context, call, which.id));
-  co_return Reply{revoked.item, {.repeated = revoked.repeated, .also_after_dry_run = true}};
+Task<Result<Reply<contract::AccessKeyResponse>>> revoke_key(ServiceContext& services, const RequestContext& ctx, contract::RevokeAccessKeyRequest target) {
+  CO_TRY(const auto revoked, co_await service::revoke_access_key(services, ctx, target.id));
+  co_return Reply{revoked.item, {.repeated = revoked.replayed, .send_body_on_dry_run = true}};
 }
 
 }  // namespace
 
-void add_key_routes(Routes& routes) {
-  routes.serve(contract::kListKeys, list_keys);
-  routes.serve(contract::kCreateKey, create_key);
-  routes.serve(contract::kRevokeKey, revoke_key);
-  routes.serve(contract::kReportAccess, service::report_access);
+void add_access_key_routes(RouteRegistry& routes) {
+  routes.serve(contract::kListAccessKeys, list_keys);
+  routes.serve(contract::kCreateAccessKey, create_key);
+  routes.serve(contract::kRevokeAccessKey, revoke_key);
+  routes.serve(contract::kReportAccess, service::build_access_report);
 }
 
 }  // namespace cc::api::native

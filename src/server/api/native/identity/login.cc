@@ -8,31 +8,31 @@
 namespace cc::api::native {
 namespace {
 
-using service::Call;
-using service::Context;
+using service::RequestContext;
+using service::ServiceContext;
 
-Task<Result<Reply<contract::Token>>> log_in(Context& context, const Call& call, contract::LoginRequest request) {
+Task<Result<Reply<contract::LoginResponse>>> log_in(ServiceContext& services, const RequestContext& ctx, contract::LoginRequest request) {
   CO_TRY(const auto login,
-         co_await service::log_in(context, call, std::move(request.username), std::move(request.password)));
+         co_await service::log_in(services, ctx, std::move(request.username), std::move(request.password)));
   co_return Reply{login, {.headers = {{"Cache-Control", "no-store"}}}};
 }
 
 // A client that is logged in at another node calls this before it sends its token here. A man in the middle cannot
 // reuse the response as its own: the proof includes the connection.
-Result<contract::Proof> prove(Context& context, const Call&, const contract::Challenge& asked, http::Request& request) {
-  const std::string& secret = identity::names_secret(asked.claims, context.previous_jwt_secret)
-                                  ? context.previous_jwt_secret
-                                  : context.jwt_secret;
-  TRY(std::string proof, identity::prove_secret(asked.claims, secret, asked.challenge + "\n" + request.channel()));
-  return contract::Proof{std::move(proof)};
+Result<contract::ClusterProofResponse> prove(ServiceContext& services, const RequestContext&, const contract::ClusterProofRequest& params, http::Request& request) {
+  const std::string& secret = identity::key_id_matches_secret(params.claims, services.previous_jwt_secret)
+                                  ? services.previous_jwt_secret
+                                  : services.jwt_secret;
+  TRY(std::string proof, identity::compute_secret_proof(params.claims, secret, params.challenge + "\n" + request.channel_binding()));
+  return contract::ClusterProofResponse{std::move(proof)};
 }
 
-Task<Result<contract::Nothing>> log_out(Context& context, const Call& call, contract::Nothing) {
-  CO_TRYV(co_await service::log_out(context, call));
-  co_return contract::Nothing{};
+Task<Result<contract::Empty>> log_out(ServiceContext& services, const RequestContext& ctx, contract::Empty) {
+  CO_TRYV(co_await service::log_out(services, ctx));
+  co_return contract::Empty{};
 }
 
-std::string_view word_of_caller(identity::Caller::Kind kind) {
+std::string_view caller_kind_name(identity::Caller::Kind kind) {
   switch (kind) {
     case identity::Caller::Kind::user:
       return "user";
@@ -43,21 +43,21 @@ std::string_view word_of_caller(identity::Caller::Kind kind) {
   }
 }
 
-Result<contract::CallerSummary> who_am_i(Context& context, const Call& call, contract::Nothing) {
-  TRYV(service::require_login(context, call, AuditAction::whoami));
-  const identity::Caller& caller = *call.caller;
-  return contract::CallerSummary{.name = caller.name,
-                                 .kind = std::string(word_of_caller(caller.kind)),
-                                 .expires = caller.expires,
+Result<contract::WhoAmIResponse> who_am_i(ServiceContext& services, const RequestContext& ctx, contract::Empty) {
+  TRYV(service::require_login(services, ctx, AuditAction::whoami));
+  const identity::Caller& caller = *ctx.caller;
+  return contract::WhoAmIResponse{.name = caller.name,
+                                 .kind = std::string(caller_kind_name(caller.kind)),
+                                 .expires_at = caller.expires_at,
                                  .grants = caller.grants,
                                  .workload = caller.workload};
 }
 
 }  // namespace
 
-void add_login_routes(Routes& routes) {
-  routes.serve(contract::kLogIn, log_in, {.cost = http::Cost::bounded, .at_voter = true});
-  routes.serve(contract::kProveGroup, prove, {.at_voter = true});
+void add_login_routes(RouteRegistry& routes) {
+  routes.serve(contract::kLogIn, log_in, {.cost = http::HandlerCost::bounded, .forward_to_voter = true});
+  routes.serve(contract::kProveClusterIdentity, prove, {.forward_to_voter = true});
   routes.serve(contract::kLogOut, log_out);
   routes.serve(contract::kWhoAmI, who_am_i);
 }

@@ -11,92 +11,92 @@
 namespace cc::api::native {
 namespace {
 
-using service::Call;
-using service::Context;
+using service::RequestContext;
+using service::ServiceContext;
 
 using SessionReply = Reply<contract::ConsoleSession>;
 
 // `user`: null without a login.
-SessionReply session_reply(const Context& context, const User* user, Wall expires) {
-  contract::ConsoleSession session{.version = std::string(context.node_version)};
-  session.password = context.local_passwords || context.has_ldap;
-  session.development = context.development;
-  if (!context.sso_name.empty()) session.sso = {.name = context.sso_name, .url = context.sso_url};
+SessionReply session_reply(const ServiceContext& services, const User* user, Timestamp expires) {
+  contract::ConsoleSession session{.version = std::string(services.node_version)};
+  session.password_enabled = services.allow_local_passwords || services.has_ldap;
+  session.development_mode = services.is_development;
+  if (!services.sso_name.empty()) session.sso = {.name = services.sso_name, .url = services.sso_url};
   if (user != nullptr) {
-    session.ldap = context.has_ldap;
-    const identity::CallerPtr caller = context.directory->find_by_name(user->name, context.clock.wall());
+    session.ldap_enabled = services.has_ldap;
+    const identity::CallerPtr caller = services.user_directory->find_caller_by_name(user->name, services.clock.wall_time());
     session.user = {.name = user->name,
                     .display_name = user->display_name,
-                    .expires = expires,
+                    .expires_at = expires,
                     .grants = caller ? caller->grants : std::vector<Grant>()};
-    session.shared_application = context.directory->policy().shared_application;
+    session.shared_application = services.user_directory->policy().shared_application;
   }
   return {std::move(session), {.headers = {{"Cache-Control", "no-store"}}}};
 }
 
-SessionReply logged_in(const Context& context, const http::Request& request, const contract::Token& login) {
-  const auto lifetime = std::chrono::ceil<std::chrono::seconds>(login.expires - context.clock.wall());
-  SessionReply reply = session_reply(context, context.directory->find_user(login.user), login.expires);
-  reply.head.headers.emplace_back("Set-Cookie", set_session_cookie(context, request, login.token, lifetime));
+SessionReply login_reply(const ServiceContext& services, const http::Request& request, const contract::LoginResponse& login) {
+  const auto lifetime = std::chrono::ceil<std::chrono::seconds>(login.expires_at - services.clock.wall_time());
+  SessionReply reply = session_reply(services, services.user_directory->find_user(login.user), login.expires_at);
+  reply.head.headers.emplace_back("Set-Cookie", make_session_cookie(services, request, login.token, lifetime));
   return reply;
 }
 
 // The caller, or an anonymous call if the credential is missing or invalid. A login is possible with any Host header.
-Result<Call> call_if_any(Context& context, const http::Request& request) {
-  auto call = call_of(context, request);
-  if (call || call.error().code != Code::unauthenticated) return call;
-  return anonymous_call(context, request);
+Result<RequestContext> authenticate_or_anonymous(ServiceContext& services, const http::Request& request) {
+  auto ctx = authenticate(services, request);
+  if (ctx || ctx.error().code != Code::unauthenticated) return ctx;
+  return make_anonymous_context(services, request);
 }
 
-Task<Result<http::Response>> show_session(Context& context, const Call&, contract::Nothing, http::Request& request) {
-  CO_TRY(const service::ReadConsistency wanted, consistency_of(request));
-  CO_TRY(Call call, call_if_any(context, request));
-  if (wanted.asked() && call.caller->kind != identity::Caller::Kind::anonymous) {
-    CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, wanted));
-    CO_TRY(call, call_if_any(context, request));
+Task<Result<http::Response>> get_session(ServiceContext& services, const RequestContext&, contract::Empty, http::Request& request) {
+  CO_TRY(const service::ReadConsistency consistency, parse_consistency(request));
+  CO_TRY(RequestContext ctx, authenticate_or_anonymous(services, request));
+  if (consistency.is_requested() && ctx.caller->kind != identity::Caller::Kind::anonymous) {
+    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, consistency));
+    CO_TRY(ctx, authenticate_or_anonymous(services, request));
   }
-  const identity::Caller& caller = *call.caller;
+  const identity::Caller& caller = *ctx.caller;
   const bool is_user = caller.kind == identity::Caller::Kind::user;
   SessionReply reply =
-      session_reply(context, is_user ? context.directory->find_user(caller.name) : nullptr, caller.expires);
-  if (caller.may_somewhere(Permission::read))  // also access keys, and anonymous readers
-    reply.body.shared_application = context.directory->policy().shared_application;
-  http::Response response = write_response(contract::kGetSession, call, &reply.body, reply.head);
-  mark_stale(context, response);
+      session_reply(services, is_user ? services.user_directory->find_user(caller.name) : nullptr, caller.expires_at);
+  if (caller.has_permission_anywhere(Permission::read))  // also access keys, and anonymous readers
+    reply.body.shared_application = services.user_directory->policy().shared_application;
+  http::Response response = encode_response(contract::kGetSession, ctx, &reply.body, reply.head);
+  mark_if_stale(services, response);
   co_return response;
 }
 
-Task<Result<SessionReply>> begin_session(Context& context, const Call& call, contract::LoginRequest given,
+Task<Result<SessionReply>> create_session(ServiceContext& services, const RequestContext& ctx, contract::LoginRequest credentials,
                                          http::Request& request) {
-  std::string device_token(device_token_of(context, request));
-  CO_TRY(const auto login, co_await service::log_in(context, call, std::move(given.username), std::move(given.password),
+  std::string device_token(extract_device_token(services, request));
+  CO_TRY(const auto login, co_await service::log_in(services, ctx, std::move(credentials.username), std::move(credentials.password),
                                                     std::move(device_token)));
-  SessionReply reply = logged_in(context, request, login);
-  reply.head.headers.emplace_back("Set-Cookie", set_device_cookie(context, request, login.device_token));
+  SessionReply reply = login_reply(services, request, login);
+  reply.head.headers.emplace_back("Set-Cookie", make_device_cookie(services, request, login.device_token));
   co_return reply;
 }
 
-Result<SessionReply> renew_session(Context& context, const Call& call, const contract::FromConsole&,
+Result<SessionReply> renew_session(ServiceContext& services, const RequestContext& ctx, const contract::ConsoleRequest&,
                                    http::Request& request) {
-  TRY(const auto login, service::renew_login(context, call));
-  return logged_in(context, request, login);
+  TRY(const auto login, service::renew_login(services, ctx));
+  return login_reply(services, request, login);
 }
 
 // Removes the cookie also if the session has already ended.
-Task<Result<Reply<contract::Nothing>>> end_session(Context& context, const Call& anonymous, contract::FromConsole,
+Task<Result<Reply<contract::Empty>>> end_session(ServiceContext& services, const RequestContext& anonymous, contract::ConsoleRequest,
                                                    http::Request& request) {
-  CO_TRY(Call call, call_if_any(context, request));
-  call.current = anonymous.current;
-  if (call.caller->kind != identity::Caller::Kind::anonymous) CO_TRYV(co_await service::log_out(context, call));
-  co_return Reply{contract::Nothing{}, {.headers = {{"Set-Cookie", remove_session_cookie(context, request)}}}};
+  CO_TRY(RequestContext ctx, authenticate_or_anonymous(services, request));
+  ctx.freshness = anonymous.freshness;
+  if (ctx.caller->kind != identity::Caller::Kind::anonymous) CO_TRYV(co_await service::log_out(services, ctx));
+  co_return Reply{contract::Empty{}, {.headers = {{"Set-Cookie", make_expired_session_cookie(services, request)}}}};
 }
 
 }  // namespace
 
-void add_session_routes(Routes& routes) {
-  routes.serve(contract::kGetSession, show_session);
-  routes.serve(contract::kBeginSession, begin_session, {.at_voter = true});
-  routes.serve(contract::kRenewSession, renew_session, {.at_voter = true});
+void add_session_routes(RouteRegistry& routes) {
+  routes.serve(contract::kGetSession, get_session);
+  routes.serve(contract::kCreateSession, create_session, {.forward_to_voter = true});
+  routes.serve(contract::kRenewSession, renew_session, {.forward_to_voter = true});
   routes.serve(contract::kEndSession, end_session);
 }
 

@@ -20,7 +20,7 @@ using testing::Not;
 using testing::StartsWith;
 
 const TestApi::Headers kSentAsJson = {{"Content-Type", "application/json"}};
-constexpr std::string_view kLoginOfAnn = R"({"username":"ann","password":"password of ann"})";
+constexpr std::string_view kAnnLogin = R"({"username":"ann","password":"password of ann"})";
 
 class SessionApi : public testing::Test {
  protected:
@@ -32,11 +32,11 @@ class SessionApi : public testing::Test {
   // Returns the cookie for the next requests.
   std::string log_in() {
     const http::Response response =
-        api.send(Method::post, "/v1/session", std::string(kLoginOfAnn), kSentAsJson, std::string());
+        api.send(Method::post, "/v1/session", std::string(kAnnLogin), kSentAsJson, std::string());
     EXPECT_EQ(response.status, 200u) << response.bytes();
-    return cookie_of(response);
+    return extract_cookie(response);
   }
-  static std::string cookie_of(const http::Response& response) {
+  static std::string extract_cookie(const http::Response& response) {
     const std::string_view cookie = response.header("Set-Cookie");
     return std::string(cookie.substr(0, cookie.find(';')));
   }
@@ -60,7 +60,7 @@ TEST_F(SessionApi, ReturnsTheLoginMethodsWithoutALogin) {
 
 TEST_F(SessionApi, RemembersTheDeviceSoThatOtherUsersDoNotDelayIt) {
   const http::Response first =
-      api.send(Method::post, "/v1/session", std::string(kLoginOfAnn), kSentAsJson, std::string());
+      api.send(Method::post, "/v1/session", std::string(kAnnLogin), kSentAsJson, std::string());
   const std::string head = first.head();
   const std::size_t begin = head.rfind("Set-Cookie: ") + 12;
   const std::string cookie = head.substr(begin, head.find(';', begin) - begin);
@@ -78,11 +78,11 @@ TEST_F(SessionApi, RemembersTheDeviceSoThatOtherUsersDoNotDelayIt) {
 }
 
 TEST_F(SessionApi, ProtectsTheCookieFromScriptsAndOtherSites) {
-  const http::Response response = api.send(Method::post, "/v1/session", std::string(kLoginOfAnn), kSentAsJson, "");
+  const http::Response response = api.send(Method::post, "/v1/session", std::string(kAnnLogin), kSentAsJson, "");
   EXPECT_THAT(std::string(response.header("Set-Cookie")),
               AllOf(StartsWith("config-center-a9b0c1d2=ey"), HasSubstr("; Path=/;"), HasSubstr("; HttpOnly"),
                     HasSubstr("; SameSite=Strict"), HasSubstr("; Max-Age=86400"), Not(HasSubstr("Secure"))));
-  const auto user = json_of(response).at("user").as_object();
+  const auto user = json_body(response).at("user").as_object();
   EXPECT_EQ(user.at("name").as_string(), "ann");
   EXPECT_EQ(user.at("display_name").as_string(), "Ann");
   EXPECT_TRUE(user.contains("expires_at") && user.contains("grants"));
@@ -92,7 +92,7 @@ TEST_F(SessionApi, ProtectsTheCookieFromScriptsAndOtherSites) {
 TEST_F(SessionApi, SecuresTheCookieBehindATlsProxy) {
   TestApi::Headers headers = kSentAsJson;
   headers.emplace_back("X-Forwarded-Proto", "https");
-  const http::Response response = api.send(Method::post, "/v1/session", std::string(kLoginOfAnn), headers, "");
+  const http::Response response = api.send(Method::post, "/v1/session", std::string(kAnnLogin), headers, "");
   EXPECT_THAT(std::string(response.header("Set-Cookie")), EndsWith("; Secure"));
 }
 
@@ -101,27 +101,27 @@ TEST_F(SessionApi, SetsNoCookieAfterAWrongPassword) {
       api.send(Method::post, "/v1/session", R"({"username":"ann","password":"a wrong one"})", kSentAsJson, "");
   EXPECT_EQ(response.status, 401u);
   EXPECT_EQ(response.header("Set-Cookie"), "");
-  EXPECT_EQ(api.node.audited({.action = "login"}).front().outcome, "unauthenticated");
+  EXPECT_EQ(api.node.audit_records({.action = "login"}).front().outcome, "unauthenticated");
 }
 
 TEST_F(SessionApi, RejectsLoginFormsOfOtherSites) {
   const TestApi::Headers form = {{"Content-Type", "text/plain"}, {"Origin", "http://evil.example"}};
-  EXPECT_EQ(api.send(Method::post, "/v1/session", std::string(kLoginOfAnn), form, "").status, 400u);
+  EXPECT_EQ(api.send(Method::post, "/v1/session", std::string(kAnnLogin), form, "").status, 400u);
 }
 
 TEST_F(SessionApi, AcceptsTheCookieOnEveryPathAmongOthers) {
-  api.node.grant("ann", {.role = Role::viewer, .scope = {}});
+  api.node.change_grant("ann", {.role = Role::viewer, .scope = {}});
   const std::string cookie = "theme=dark; " + log_in() + "; config-center-other=x";
-  EXPECT_EQ(json_of(by_cookie(Method::get, "/v1/whoami", cookie)).at("name").as_string(), "ann");
-  EXPECT_EQ(json_of(by_cookie(Method::get, "/v1/whoami?min_revision=1", cookie)).at("name").as_string(), "ann");
-  EXPECT_EQ(json_of(by_cookie(Method::get, "/v1/session", cookie)).at("user").at("name").as_string(), "ann");
-  EXPECT_EQ(json_of(by_cookie(Method::get, "/v1/session?min_revision=1", cookie)).at("user").at("name").as_string(),
+  EXPECT_EQ(json_body(by_cookie(Method::get, "/v1/whoami", cookie)).at("name").as_string(), "ann");
+  EXPECT_EQ(json_body(by_cookie(Method::get, "/v1/whoami?min_revision=1", cookie)).at("name").as_string(), "ann");
+  EXPECT_EQ(json_body(by_cookie(Method::get, "/v1/session", cookie)).at("user").at("name").as_string(), "ann");
+  EXPECT_EQ(json_body(by_cookie(Method::get, "/v1/session?min_revision=1", cookie)).at("user").at("name").as_string(),
             "ann");
   EXPECT_EQ(by_cookie(Method::post, "/v1/watch", cookie, R"({"items":[{"key":"dev/a/b/c"}]})").status, 200u);
 }
 
 TEST_F(SessionApi, ReadsAConfigWithTheCookie) {
-  api.node.grant("ann", {.role = Role::viewer, .scope = {}});
+  api.node.change_grant("ann", {.role = Role::viewer, .scope = {}});
   ASSERT_EQ(api.put("/v1/configs/dev/a/b/c.txt", "content").status, 201u);
   const std::string cookie = log_in();
   EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", cookie).bytes(), "content");
@@ -130,13 +130,13 @@ TEST_F(SessionApi, ReadsAConfigWithTheCookie) {
 }
 
 TEST_F(SessionApi, ReadsPublishedContentWhereAnonymousClientsGetAGrayRelease) {
-  service::Context& context = api.node.context();
-  identity::UserDirectory::Content content;
-  content.users.assign(context.directory->users().begin(), context.directory->users().end());
-  identity::Policy policy = context.directory->policy();
-  policy.anonymous_may_read = true;
-  service::replace_directory(context, std::make_shared<const identity::UserDirectory>(std::move(content), policy));
-  api.node.grant("ann", {.role = Role::viewer, .scope = {}});
+  service::ServiceContext& services = api.node.context();
+  identity::UserDirectory::Data content;
+  content.users.assign(services.user_directory->users().begin(), services.user_directory->users().end());
+  identity::AuthPolicy policy = services.user_directory->policy();
+  policy.allow_anonymous_read = true;
+  service::replace_user_directory(services, std::make_shared<const identity::UserDirectory>(std::move(content), policy));
+  api.node.change_grant("ann", {.role = Role::viewer, .scope = {}});
   ASSERT_EQ(api.put("/v1/configs/dev/a/b/c.txt", "published").status, 201u);
   ASSERT_EQ(api.put("/v1/gray/dev/a/b/c.txt?gray=canary", R"({"content":"gray"})", kSentAsJson).status, 201u);
   EXPECT_EQ(api.get("/v1/configs/dev/a/b/c.txt", {}, "").bytes(), "gray");
@@ -145,20 +145,20 @@ TEST_F(SessionApi, ReadsPublishedContentWhereAnonymousClientsGetAGrayRelease) {
 
 TEST_F(SessionApi, PrefersTheAuthorizationHeader) {
   const http::Response response = api.get("/v1/whoami", {{"Cookie", log_in()}});
-  EXPECT_EQ(json_of(response).at("name").as_string(), "admin");
+  EXPECT_EQ(json_body(response).at("name").as_string(), "admin");
 }
 
 TEST_F(SessionApi, RequiresAHeaderForChangesWithTheCookie) {
   const std::string cookie = log_in();
   for (const Method method : {Method::post, Method::put, Method::delete_}) {
     const char* target = method == Method::post ? "/v1/watch" : "/v1/users/ann";
-    const http::Response refused = api.send(method, target, "{}", {{"Cookie", cookie}}, "");
-    EXPECT_EQ(refused.status, 403u);
-    EXPECT_THAT(std::string(refused.bytes()), HasSubstr("X-Requested-With: config-center-console"));
+    const http::Response rejection = api.send(method, target, "{}", {{"Cookie", cookie}}, "");
+    EXPECT_EQ(rejection.status, 403u);
+    EXPECT_THAT(std::string(rejection.bytes()), HasSubstr("X-Requested-With: config-center-console"));
   }
   EXPECT_EQ(api.send(Method::delete_, "/v1/session", "", {{"Cookie", cookie}}, "").status, 403u);
   EXPECT_EQ(by_cookie(Method::get, "/v1/whoami", cookie).status, 200u) << "still logged in";
-  const auto records = api.node.audited({.action = "authenticate"});
+  const auto records = api.node.audit_records({.action = "authenticate"});
   ASSERT_FALSE(records.empty());
   EXPECT_EQ(records.front().outcome, "permission_denied");
 }
@@ -167,14 +167,14 @@ TEST_F(SessionApi, RejectsThePageOfAnotherUser) {
   ASSERT_EQ(api.put("/v1/users/王芳", R"({"password":"password of wang"})").status, 201u);
   const http::Response response = api.send(
       Method::post, "/v1/session", R"({"username":"王芳","password":"password of wang"})", kSentAsJson, std::string());
-  const std::string cookie = cookie_of(response);
-  const auto ask_as = [&](const char* user) {
+  const std::string cookie = extract_cookie(response);
+  const auto request_as = [&](const char* user) {
     return api.get("/v1/whoami", {{"Cookie", cookie}, {"X-Config-User", user}}, "");
   };
-  EXPECT_EQ(ask_as("%E7%8E%8B%E8%8A%B3").status, 200u);
-  EXPECT_EQ(ask_as("ann").status, 401u);
-  EXPECT_THAT(std::string(ask_as("ann").bytes()), HasSubstr("王芳"));
-  EXPECT_EQ(ask_as("%").status, 400u);
+  EXPECT_EQ(request_as("%E7%8E%8B%E8%8A%B3").status, 200u);
+  EXPECT_EQ(request_as("ann").status, 401u);
+  EXPECT_THAT(std::string(request_as("ann").bytes()), HasSubstr("王芳"));
+  EXPECT_EQ(request_as("%").status, 400u);
   EXPECT_EQ(api.get("/v1/configs", {{"X-Config-User", "ann"}}, "").status, 401u) << "no cookie any more";
 }
 
@@ -183,7 +183,7 @@ TEST_F(SessionApi, RenewsTheCookieForTheFullDuration) {
   api.node.clock().advance(std::chrono::hours(23));
   const http::Response response = by_cookie(Method::put, "/v1/session", first);
   EXPECT_EQ(response.status, 200u);
-  const std::string second = cookie_of(response);
+  const std::string second = extract_cookie(response);
   EXPECT_NE(second, first);
   api.node.clock().advance(std::chrono::hours(2));
   EXPECT_EQ(by_cookie(Method::get, "/v1/whoami", first).status, 401u);
@@ -194,7 +194,7 @@ TEST_F(SessionApi, IsNotRenewedForADisabledUser) {
   const std::string cookie = log_in();
   ASSERT_EQ(api.put("/v1/users/ann", R"({"disabled":true})").status, 200u);
   EXPECT_EQ(by_cookie(Method::put, "/v1/session", cookie).status, 401u);
-  EXPECT_TRUE(json_of(by_cookie(Method::get, "/v1/session", cookie)).at("user").is_null());
+  EXPECT_TRUE(json_body(by_cookie(Method::get, "/v1/session", cookie)).at("user").is_null());
 }
 
 TEST_F(SessionApi, EndsAtLogoutAlsoIfRepeated) {
@@ -212,7 +212,7 @@ TEST_F(SessionApi, AcceptsTheCookieOnlyForThisApi) {
   request.add_header("Cookie", log_in());
   for (const auto& [target, taken] : {std::pair{"/v1/whoami", true}, {"/apollo/dev/configs", false}, {"/", false}}) {
     request.target = target;
-    EXPECT_EQ(authorization_of(api.node.context(), request).value().view().starts_with("Bearer ey"), taken) << target;
+    EXPECT_EQ(extract_authorization(api.node.context(), request).value().view().starts_with("Bearer ey"), taken) << target;
   }
 }
 

@@ -10,53 +10,53 @@
 namespace cc::api::native {
 namespace {
 
-using service::Call;
-using service::Context;
+using service::RequestContext;
+using service::ServiceContext;
 
-using TeamReply = Reply<contract::ShownTeam>;
+using TeamReply = Reply<contract::TeamResponse>;
 
 // The team after a change. A dry run has a body only if there are dependents; then the team is unchanged.
-Result<TeamReply> changed_team(const Context& context, const Call& call, const std::string& name,
-                               const service::CommitResult& done) {
-  if (call.dry_run && done.dependents.empty()) return TeamReply{};
-  TRY(contract::ShownTeam shown, service::shown_team(context, call, name));
-  shown.dependents = done.dependents;
-  return TeamReply{std::move(shown),
-                   {.status = done.created ? 201U : 200U, .repeated = done.repeated, .also_after_dry_run = true}};
+Result<TeamReply> team_reply(const ServiceContext& services, const RequestContext& ctx, const std::string& name,
+                               const service::CommitResult& result) {
+  if (ctx.dry_run && result.dependents.empty()) return TeamReply{};
+  TRY(contract::TeamResponse response, service::describe_team(services, ctx, name));
+  response.dependents = result.dependents;
+  return TeamReply{std::move(response),
+                   {.status = result.created ? 201U : 200U, .repeated = result.replayed, .send_body_on_dry_run = true}};
 }
 
-Task<Result<TeamReply>> put_team(Context& context, const Call& call, contract::TeamChange change) {
-  CO_TRY(const auto done, co_await service::put_team(context, call, change));
-  co_return changed_team(context, call, change.team.name, done);
+Task<Result<TeamReply>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest change) {
+  CO_TRY(const auto result, co_await service::put_team(services, ctx, change));
+  co_return team_reply(services, ctx, change.team.name, result);
 }
 
-Task<Result<Reply<contract::Removed>>> delete_team(Context& context, const Call& call, contract::TeamName which) {
-  CO_TRY(const auto done, co_await service::delete_team(context, call, which.name));
-  co_return Reply{contract::Removed{which.name, done.revision}, head_of(done)};
+Task<Result<Reply<contract::DeleteResponse>>> delete_team(ServiceContext& services, const RequestContext& ctx, contract::TeamRef target) {
+  CO_TRY(const auto result, co_await service::delete_team(services, ctx, target.name));
+  co_return Reply{contract::DeleteResponse{target.name, result.revision}, make_reply_head(result)};
 }
 
-Task<Result<TeamReply>> change_team_member(Context& context, const Call& call, contract::TeamMemberRequest change,
+Task<Result<TeamReply>> change_team_member(ServiceContext& services, const RequestContext& ctx, contract::TeamMemberRequest change,
                                            http::Request& request) {
   const bool remove = request.method == http::Method::delete_;
-  CO_TRY(const auto done, co_await service::change_team_member(context, call, change, remove));
-  co_return changed_team(context, call, change.team.name, done);
+  CO_TRY(const auto result, co_await service::change_team_member(services, ctx, change, remove));
+  co_return team_reply(services, ctx, change.team.name, result);
 }
 
-Task<Result<TeamReply>> change_team_grant(Context& context, const Call& call, contract::TeamGrantRequest change,
+Task<Result<TeamReply>> change_team_grant(ServiceContext& services, const RequestContext& ctx, contract::TeamGrantRequest change,
                                           http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
-  CO_TRY(const auto done, co_await service::change_team_grant(context, call, change, revoke));
-  co_return changed_team(context, call, change.team.name, done);
+  CO_TRY(const auto result, co_await service::change_team_grant(services, ctx, change, revoke));
+  co_return team_reply(services, ctx, change.team.name, result);
 }
 
-Task<Result<TeamReply>> put_team_rules(Context& context, const Call& call, contract::TeamRulesChange change) {
-  CO_TRY(const auto done, co_await service::put_team_rules(context, call, change));
-  co_return changed_team(context, call, change.team.name, done);
+Task<Result<TeamReply>> put_team_rules(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRulesRequest change) {
+  CO_TRY(const auto result, co_await service::put_team_rules(services, ctx, change));
+  co_return team_reply(services, ctx, change.team.name, result);
 }
 
 }  // namespace
 
-void add_team_routes(Routes& routes) {
+void add_team_routes(RouteRegistry& routes) {
   routes.serve(contract::kListTeams, service::list_teams);
   routes.serve(contract::kReadTeam, service::read_team);
   routes.serve(contract::kPutTeam, put_team);

@@ -14,82 +14,82 @@
 namespace cc::api::native {
 namespace {
 
-using service::Call;
-using service::Context;
+using service::RequestContext;
+using service::ServiceContext;
 
-using contract::ShownUser;
-using contract::UserName;
+using contract::UserResponse;
+using contract::UserRef;
 
-ShownUser shown_user(const Context& context, const Call& call, const User& user) {
-  const identity::Lockout::Status status = context.lockout.status_of(user.name);
-  ShownUser shown{user};
-  shown.grants = service::visible_grants(*call.caller, user);
-  shown.teams = service::visible_teams(context, *call.caller, user);
-  if (!call.caller->may(Permission::inspect) && !call.caller->is(user.name)) shown.groups.clear();
-  shown.failed_logins = status.failures;
-  if (status.locked.count() > 0) shown.locked_until = context.clock.wall() + status.locked;
-  return shown;
+UserResponse to_user_response(const ServiceContext& services, const RequestContext& ctx, const User& user) {
+  const identity::Lockout::Status status = services.lockout.get_status(user.name);
+  UserResponse response{user};
+  response.grants = service::visible_grants(*ctx.caller, user);
+  response.teams = service::visible_teams(services, *ctx.caller, user);
+  if (!ctx.caller->has_permission(Permission::inspect) && !ctx.caller->matches_actor(user.name)) response.groups.clear();
+  response.failed_logins = status.failures;
+  if (status.lock_remaining.count() > 0) response.locked_until = services.clock.wall_time() + status.lock_remaining;
+  return response;
 }
 
 // The user after a change. A dry run has a body only if there are dependents; then the user is unchanged.
-Result<Reply<ShownUser>> changed_user(const Context& context, const Call& call, const std::string& name,
-                                      const service::CommitResult& done, unsigned status = 200) {
-  if (call.dry_run && done.dependents.empty()) return Reply<ShownUser>{};
-  const User* user = context.directory->find_user(name);
+Result<Reply<UserResponse>> user_reply(const ServiceContext& services, const RequestContext& ctx, const std::string& name,
+                                      const service::CommitResult& result, unsigned status = 200) {
+  if (ctx.dry_run && result.dependents.empty()) return Reply<UserResponse>{};
+  const User* user = services.user_directory->find_user(name);
   if (user == nullptr) return fail(errors::UserDeletedMeanwhile{});
-  ShownUser shown = shown_user(context, call, *user);
-  shown.dependents = done.dependents;
-  return Reply{std::move(shown), {.status = status, .repeated = done.repeated, .also_after_dry_run = true}};
+  UserResponse response = to_user_response(services, ctx, *user);
+  response.dependents = result.dependents;
+  return Reply{std::move(response), {.status = status, .repeated = result.replayed, .send_body_on_dry_run = true}};
 }
 
-Result<Page<ShownUser>> list_users(Context& context, const Call& call, const PageRequest& page) {
-  TRY(const auto found, service::list_users(context, call, page));
-  Page<ShownUser> shown{.next = found.next};
-  for (const User& each : found.items)
-    shown.items.push_back(shown_user(context, call, each));
-  return shown;
+Result<Page<UserResponse>> list_users(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
+  TRY(const auto found, service::list_users(services, ctx, page));
+  Page<UserResponse> response{.next = found.next};
+  for (const User& user : found.items)
+    response.items.push_back(to_user_response(services, ctx, user));
+  return response;
 }
 
-Result<ShownUser> read_user(Context& context, const Call& call, const UserName& which) {
-  TRY(const User user, service::read_user(context, call, which.name));
-  return shown_user(context, call, user);
+Result<UserResponse> read_user(ServiceContext& services, const RequestContext& ctx, const UserRef& target) {
+  TRY(const User user, service::read_user(services, ctx, target.name));
+  return to_user_response(services, ctx, user);
 }
 
-Task<Result<Reply<ShownUser>>> put_user(Context& context, const Call& call, contract::UserChange change) {
-  CO_TRY(const auto done, co_await service::put_user(context, call, change));
-  co_return changed_user(context, call, change.name, done, done.created ? 201 : 200);
+Task<Result<Reply<UserResponse>>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest change) {
+  CO_TRY(const auto result, co_await service::put_user(services, ctx, change));
+  co_return user_reply(services, ctx, change.name, result, result.created ? 201 : 200);
 }
 
-Task<Result<Reply<contract::DeletedUser>>> delete_user(Context& context, const Call& call, UserName which) {
-  CO_TRY(const auto done, co_await service::delete_user(context, call, which.name));
-  co_return Reply{contract::DeletedUser{which.name, done.revision, done.dependents},
-                  {.repeated = done.repeated, .also_after_dry_run = true}};
+Task<Result<Reply<contract::DeleteUserResponse>>> delete_user(ServiceContext& services, const RequestContext& ctx, UserRef target) {
+  CO_TRY(const auto result, co_await service::delete_user(services, ctx, target.name));
+  co_return Reply{contract::DeleteUserResponse{target.name, result.revision, result.dependents},
+                  {.repeated = result.replayed, .send_body_on_dry_run = true}};
 }
 
-Task<Result<Reply<ShownUser>>> unlock_user(Context& context, const Call& call, UserName which) {
-  CO_TRY(const auto done, co_await service::unlock_user(context, call, which.name));
-  co_return changed_user(context, call, which.name, done);
+Task<Result<Reply<UserResponse>>> unlock_user(ServiceContext& services, const RequestContext& ctx, UserRef target) {
+  CO_TRY(const auto result, co_await service::unlock_user(services, ctx, target.name));
+  co_return user_reply(services, ctx, target.name, result);
 }
 
-Task<Result<Reply<contract::Nothing>>> set_password(Context& context, const Call& call,
-                                                    contract::PasswordChange change) {
-  CO_TRY(const auto done, co_await service::set_password(context, call, change.user.name, std::move(change.password),
+Task<Result<Reply<contract::Empty>>> set_password(ServiceContext& services, const RequestContext& ctx,
+                                                    contract::SetPasswordRequest change) {
+  CO_TRY(const auto result, co_await service::set_password(services, ctx, change.user.name, std::move(change.password),
                                                          std::move(change.current_password)));
-  co_return Reply{contract::Nothing{}, {.repeated = done.repeated}};
+  co_return Reply{contract::Empty{}, {.repeated = result.replayed}};
 }
 
-Task<Result<Reply<ShownUser>>> change_grant(Context& context, const Call& call, contract::GrantRequest change,
+Task<Result<Reply<UserResponse>>> change_grant(ServiceContext& services, const RequestContext& ctx, contract::GrantRequest change,
                                             http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
-  CO_TRY(const auto done, co_await service::change_grant(context, call, change.user.name, change.grant, revoke));
-  co_return changed_user(context, call, change.user.name, done);
+  CO_TRY(const auto result, co_await service::change_grant(services, ctx, change.user.name, change.grant, revoke));
+  co_return user_reply(services, ctx, change.user.name, result);
 }
 
-struct RoleText {
+struct RoleDescription {
   Role role;
   std::string_view description;
 };
-constexpr std::array<RoleText, 9> kRoles{
+constexpr std::array<RoleDescription, 9> kRoles{
     {{Role::admin, "Has all permissions in its scope"},
      {Role::publisher, "Reads, edits drafts, publishes, rolls back, imports and deletes configs"},
      {Role::developer, "Reads configs and edits drafts, which a publisher publishes"},
@@ -101,13 +101,13 @@ constexpr std::array<RoleText, 9> kRoles{
      {Role::secrets, "Together with a role that reads: sees secret configs and encrypted values"},
      {Role::keys, "Together with another role: creates access keys with at most these permissions, and revokes them"}}};
 
-Result<contract::Roles> list_roles(Context& context, const Call& call, contract::Nothing) {
-  TRYV(service::require_login(context, call, AuditAction::role_list));
-  contract::Roles roles;
+Result<contract::ListRolesResponse> list_roles(ServiceContext& services, const RequestContext& ctx, contract::Empty) {
+  TRYV(service::require_login(services, ctx, AuditAction::role_list));
+  contract::ListRolesResponse roles;
   for (const auto& [role, description] : kRoles) {
     contract::RoleSummary summary{.name = std::string(to_string(role)), .description = std::string(description)};
     for (const Permission permission : kPermissions) {
-      if (allows(role, permission)) summary.permissions.emplace_back(to_string(permission));
+      if (role_allows(role, permission)) summary.permissions.emplace_back(to_string(permission));
     }
     roles.items.push_back(std::move(summary));
   }
@@ -116,7 +116,7 @@ Result<contract::Roles> list_roles(Context& context, const Call& call, contract:
 
 }  // namespace
 
-void add_user_routes(Routes& routes) {
+void add_user_routes(RouteRegistry& routes) {
   routes.serve(contract::kListUsers, list_users);
   routes.serve(contract::kReadUser, read_user);
   routes.serve(contract::kPutUser, put_user);
@@ -126,7 +126,7 @@ void add_user_routes(Routes& routes) {
   routes.serve(contract::kGrantRole, change_grant);
   routes.serve(contract::kRevokeRole, change_grant);
   routes.serve(contract::kListRoles, list_roles);
-  routes.serve(contract::kCheckLdap, service::check_ldap, {.at_voter = true});
+  routes.serve(contract::kCheckLdap, service::diagnose_ldap, {.forward_to_voter = true});
 }
 
 }  // namespace cc::api::native

@@ -7,90 +7,90 @@
 namespace cc::api::native {
 namespace {
 
-using contract::EnvironmentNow;
-using contract::Removed;
-using service::Call;
-using service::Context;
+using contract::EnvironmentResponse;
+using contract::DeleteResponse;
+using service::RequestContext;
+using service::ServiceContext;
 
-Task<Result<Page<EnvironmentNow>>> list_environments(Context& context, const Call& call, PageRequest page) {
-  CO_TRY(const auto found, co_await service::list_environments(context, call, page));
-  Page<EnvironmentNow> shown{.next = found.next};
-  CO_TRY(const auto of_teams, co_await service::list_rules_of_teams(context, call));
-  for (const Environment& each : found.items) {
-    shown.items.push_back(contract::environment_at(each, context.clock.wall()));
-    for (const state::RulesOfApplications& one : of_teams) {
-      if (one.rules.name != each.name) continue;
+Task<Result<Page<EnvironmentResponse>>> list_environments(ServiceContext& services, const RequestContext& ctx, PageRequest page) {
+  CO_TRY(const auto found, co_await service::list_environments(services, ctx, page));
+  Page<EnvironmentResponse> response{.next = found.next};
+  CO_TRY(const auto team_rules, co_await service::list_team_rules(services, ctx));
+  for (const Environment& environment : found.items) {
+    response.items.push_back(contract::to_environment_response(environment, services.clock.wall_time()));
+    for (const state::TeamRulesInfo& entry : team_rules) {
+      if (entry.rules.name != environment.name) continue;
       // NOLINTNEXTLINE(cppcoreguidelines-slicing): only its freeze times matter
-      const EnvironmentNow now = contract::environment_at(one.rules, context.clock.wall());
-      shown.items.back().teams.push_back({.team = one.rules.team,
-                                          .applications = one.applications,
-                                          .configs = one.configs,
-                                          .approvals = now.approvals,
-                                          .steps = now.steps,
-                                          .frozen_until = now.frozen_until,
-                                          .frozen_reason = now.frozen_reason});
+      const EnvironmentResponse status = contract::to_environment_response(entry.rules, services.clock.wall_time());
+      response.items.back().teams.push_back({.team = entry.rules.team,
+                                          .applications = entry.applications,
+                                          .configs = entry.configs,
+                                          .approvals = status.approvals,
+                                          .steps = status.steps,
+                                          .frozen_until = status.frozen_until,
+                                          .frozen_reason = status.frozen_reason});
     }
   }
-  co_return shown;
+  co_return response;
 }
 
-Task<Result<EnvironmentNow>> read_environment(Context& context, const Call& call, contract::EnvironmentName which) {
-  CO_TRY(const Environment found, co_await service::read_environment(context, call, which.name));
-  co_return contract::environment_at(found, context.clock.wall());
+Task<Result<EnvironmentResponse>> read_environment(ServiceContext& services, const RequestContext& ctx, contract::EnvironmentRef target) {
+  CO_TRY(const Environment found, co_await service::read_environment(services, ctx, target.name));
+  co_return contract::to_environment_response(found, services.clock.wall_time());
 }
 
-Task<Result<Reply<EnvironmentNow>>> put_environment(Context& context, const Call& call, EnvironmentChange change) {
-  CO_TRY(const auto put, co_await service::put_environment(context, call, std::move(change)));
-  co_return Reply{contract::environment_at(put.item, context.clock.wall()), head_of(put)};
+Task<Result<Reply<EnvironmentResponse>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentChange change) {
+  CO_TRY(const auto put, co_await service::put_environment(services, ctx, std::move(change)));
+  co_return Reply{contract::to_environment_response(put.item, services.clock.wall_time()), make_reply_head(put)};
 }
 
-Task<Result<Reply<Removed>>> delete_environment(Context& context, const Call& call, contract::EnvironmentName which) {
-  CO_TRY(const auto done, co_await service::delete_environment(context, call, which.name));
-  co_return Reply{Removed{which.name, done.revision}, head_of(done)};
+Task<Result<Reply<DeleteResponse>>> delete_environment(ServiceContext& services, const RequestContext& ctx, contract::EnvironmentRef target) {
+  CO_TRY(const auto result, co_await service::delete_environment(services, ctx, target.name));
+  co_return Reply{DeleteResponse{target.name, result.revision}, make_reply_head(result)};
 }
 
-Task<Result<Reply<contract::CopiedEnvironment>>> copy_environment(Context& context, Call& call,
-                                                                  contract::EnvironmentToCopy wanted) {
-  call.dry_run = wanted.dry_run;
-  CO_TRY(const auto done, co_await service::copy_environment(context, call, std::move(wanted)));
+Task<Result<Reply<contract::CopyEnvironmentResponse>>> copy_environment(ServiceContext& services, RequestContext& ctx,
+                                                                  contract::CopyEnvironmentRequest params) {
+  ctx.dry_run = params.dry_run;
+  CO_TRY(const auto result, co_await service::copy_environment(services, ctx, std::move(params)));
   // NOLINTNEXTLINE(cppcoreguidelines-slicing): `repeated` is no part of the body
-  co_return Reply<contract::CopiedEnvironment>{done, {.repeated = done.repeated}};
+  co_return Reply<contract::CopyEnvironmentResponse>{result, {.repeated = result.replayed}};
 }
 
-Task<Result<Reply<contract::DeletedApplication>>> delete_application(Context& context, const Call& call,
-                                                                     contract::ApplicationToDelete wanted) {
-  CO_TRY(const auto done, co_await service::delete_application(context, call, wanted));
+Task<Result<Reply<contract::DeleteApplicationResponse>>> delete_application(ServiceContext& services, const RequestContext& ctx,
+                                                                     contract::DeleteApplicationRequest params) {
+  CO_TRY(const auto result, co_await service::delete_application(services, ctx, params));
   // NOLINTNEXTLINE(cppcoreguidelines-slicing): `repeated` is no part of the body
-  co_return Reply<contract::DeletedApplication>{done,
-                                                {.repeated = done.repeated, .also_after_dry_run = wanted.with_configs}};
+  co_return Reply<contract::DeleteApplicationResponse>{result,
+                                                {.repeated = result.replayed, .send_body_on_dry_run = params.with_configs}};
 }
 
-Task<Result<Reply<contract::RemovedCluster>>> delete_cluster(Context& context, const Call& call,
-                                                             contract::ClusterName which) {
-  CO_TRY(const auto done, co_await service::delete_cluster(context, call, which));
-  co_return Reply{contract::RemovedCluster{which.environment, which.application, which.name, done.revision},
-                  head_of(done)};
+Task<Result<Reply<contract::DeleteClusterResponse>>> delete_cluster(ServiceContext& services, const RequestContext& ctx,
+                                                             contract::ClusterRef target) {
+  CO_TRY(const auto result, co_await service::delete_cluster(services, ctx, target));
+  co_return Reply{contract::DeleteClusterResponse{target.environment, target.application, target.name, result.revision},
+                  make_reply_head(result)};
 }
 
 }  // namespace
 
-void add_place_routes(Routes& routes) {
+void add_scope_routes(RouteRegistry& routes) {
   routes.serve(contract::kListEnvironments, list_environments);
   routes.serve(contract::kReadEnvironment, read_environment);
   routes.serve(contract::kPutEnvironment, put_environment);
   routes.serve(contract::kCopyEnvironment, copy_environment);
   routes.serve(contract::kDeleteEnvironment, delete_environment);
   routes.serve(contract::kListApplications, service::list_applications);
-  routes.serve(contract::kReadApplication, [](Context& context, const Call& call, contract::ApplicationName which) {
-    return service::read_application(context, call, std::move(which.name));
+  routes.serve(contract::kReadApplication, [](ServiceContext& services, const RequestContext& ctx, contract::ApplicationRef target) {
+    return service::read_application(services, ctx, std::move(target.name));
   });
   routes.serve(contract::kPutApplication, service::put_application);
   routes.serve(contract::kDeleteApplication, delete_application);
-  routes.serve(contract::kListClusters, [](Context& context, const Call& call, contract::ClusterFilter filter) {
-    return service::list_clusters(context, call, filter.environment, filter.application, filter.page);
+  routes.serve(contract::kListClusters, [](ServiceContext& services, const RequestContext& ctx, contract::ListClustersRequest filter) {
+    return service::list_clusters(services, ctx, filter.environment, filter.application, filter.page);
   });
-  routes.serve(contract::kPutCluster, [](Context& context, const Call& call, contract::ClusterChange change) {
-    return service::put_cluster(context, call, change.cluster, change.description);
+  routes.serve(contract::kPutCluster, [](ServiceContext& services, const RequestContext& ctx, contract::PutClusterRequest change) {
+    return service::put_cluster(services, ctx, change.cluster, change.description);
   });
   routes.serve(contract::kDeleteCluster, delete_cluster);
 }

@@ -7,46 +7,46 @@
 namespace cc::api::native {
 namespace {
 
-using service::Call;
-using service::Context;
+using service::RequestContext;
+using service::ServiceContext;
 
-using contract::Removed;
-using contract::SubscriptionName;
+using contract::DeleteResponse;
+using contract::SubscriptionRef;
 
-Task<Result<Reply<contract::ChangedSubscription>>> put_subscription(Context& context, const Call& call,
-                                                                    contract::SubscriptionChange change) {
-  CO_TRY(const auto put, co_await service::put_subscription(context, call, std::move(change)));
-  Reply reply{put.item, head_of(put)};
+Task<Result<Reply<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                                    contract::PutSubscriptionRequest change) {
+  CO_TRY(const auto put, co_await service::put_subscription(services, ctx, std::move(change)));
+  Reply reply{put.item, make_reply_head(put)};
   reply.head.headers.emplace_back("Cache-Control", "no-store");
   co_return reply;
 }
 
-Task<Result<Reply<Removed>>> delete_subscription(Context& context, const Call& call, SubscriptionName which) {
-  CO_TRY(const auto done, co_await service::delete_subscription(context, call, which.name));
-  co_return Reply{Removed{which.name, done.revision}, {.repeated = done.repeated}};
+Task<Result<Reply<DeleteResponse>>> delete_subscription(ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
+  CO_TRY(const auto result, co_await service::delete_subscription(services, ctx, target.name));
+  co_return Reply{DeleteResponse{target.name, result.revision}, {.repeated = result.replayed}};
 }
 
-Task<Result<Reply<Removed>>> retry_deliveries(Context& context, const Call& call, contract::RetriedDeliveries retried) {
+Task<Result<Reply<DeleteResponse>>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, contract::RetryDeliveriesRequest retried) {
   const std::string& name = retried.subscription.name;
-  CO_TRY(const auto done, co_await service::repeat_deliveries(context, call, name, std::move(retried.deliveries)));
-  co_return Reply{Removed{name, done.revision}, {.repeated = done.repeated}};
+  CO_TRY(const auto result, co_await service::retry_deliveries(services, ctx, name, std::move(retried.delivery_ids)));
+  co_return Reply{DeleteResponse{name, result.revision}, {.repeated = result.replayed}};
 }
 
 }  // namespace
 
-void add_subscription_routes(Routes& routes) {
+void add_subscription_routes(RouteRegistry& routes) {
   routes.serve(contract::kListSubscriptions, service::list_subscriptions);
-  routes.serve(contract::kReadSubscription, [](Context& context, const Call& call, SubscriptionName which) {
-    return service::read_subscription(context, call, std::move(which.name));
+  routes.serve(contract::kReadSubscription, [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
+    return service::read_subscription(services, ctx, std::move(target.name));
   });
   routes.serve(contract::kPutSubscription, put_subscription);
   routes.serve(contract::kDeleteSubscription, delete_subscription);
-  routes.serve(contract::kTestSubscription, [](Context& context, const Call& call, SubscriptionName which) {
-    return service::test_subscription(context, call, std::move(which.name));
+  routes.serve(contract::kTestSubscription, [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
+    return service::test_subscription(services, ctx, std::move(target.name));
   });
   routes.serve(contract::kListDeliveries,
-               [](Context& context, const Call& call, const contract::DeliveryFilter& filter) {
-                 return service::list_deliveries(context, call, filter.subscription.name, filter.state, filter.page);
+               [](ServiceContext& services, const RequestContext& ctx, const contract::ListDeliveriesRequest& filter) {
+                 return service::list_deliveries(services, ctx, filter.subscription.name, filter.state, filter.page);
                });
   routes.serve(contract::kRetryDeliveries, retry_deliveries);
 }
